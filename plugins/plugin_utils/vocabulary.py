@@ -59,17 +59,21 @@ def known_variables(words: Iterable[str], inputs: Iterable[str], stacks: Iterabl
     return {*words, *inputs, *INVENTORY_VARIABLES, *stack_variables(stacks)}
 
 
+def inputs_of(role: str) -> dict[str, dict[str, Any]]:
+    """{input of a role of this collection: its specification}. Raises OSError for another role."""
+    specs = _read(COLLECTION / "roles" / role / "meta/argument_specs.yml")["argument_specs"]
+    return {
+        name: option
+        for entry in specs.values()
+        for name, option in (entry.get("options") or {}).items()
+    }
+
+
 def _roles(operations: bool = False) -> dict[str, dict[str, dict[str, Any]]]:
     """{role: {input: its specification}}, of the roles for the inventory or of the others."""
-    return {
-        specs.parents[1].name: {
-            name: option
-            for entry in _read(specs)["argument_specs"].values()
-            for name, option in (entry.get("options") or {}).items()
-        }
-        for specs in sorted(COLLECTION.glob("roles/*/meta/argument_specs.yml"))
-        if (specs.parents[1].name in OPERATIONS) == operations
-    }
+    specs = COLLECTION.glob("roles/*/meta/argument_specs.yml")
+    roles = sorted(one.parents[1].name for one in specs)
+    return {role: inputs_of(role) for role in roles if (role in OPERATIONS) == operations}
 
 
 @cache

@@ -92,3 +92,32 @@ def test_a_misspelt_input_is_refused(tmp_path: Path) -> None:
     done = Stage(tmp_path, {}).play([{"hosts": "managers", "gather_facts": False, "roles": [role]}])
     assert done.code == 2, done.output
     assert "guard_stacks" in done.output
+
+
+MISSPELT = {"guard_work": "nothing.yml", "guard_stak": "shop"}
+GUARD = {"name": f"{OURS}.guard"}
+CALLS = {
+    "included": {"tasks": [{"ansible.builtin.include_role": GUARD, "vars": MISSPELT}]},
+    "imported": {"tasks": [{"ansible.builtin.import_role": GUARD, "vars": MISSPELT}]},
+    "under roles": {"roles": [{**GUARD, "vars": MISSPELT}]},
+}
+
+
+@pytest.mark.fault("A4")
+@pytest.mark.parametrize("call", CALLS.values(), ids=CALLS)
+def test_a_misspelt_variable_is_refused(tmp_path: Path, call: dict[str, Any]) -> None:
+    done = Stage(tmp_path, {}).play([{"hosts": "managers", "gather_facts": False, **call}])
+    assert done.code == 2, done.output
+    assert "guard_stak: the role guard has no such input. Did you mean guard_stack?" in done.output
+
+
+def test_a_loop_over_stacks_locks_one_after_the_other(tmp_path: Path) -> None:
+    """What the inventory calls guard_… is somebody else's."""
+    given = {"guard_work": "nothing.yml", "guard_stack": "{{ item }}"}
+    task = {"ansible.builtin.include_role": GUARD, "vars": given, "loop": ["shop", "blog"]}
+    done = Stage(tmp_path, {f"{OURS}.stack_lock": [({}, {})]}).play(
+        [{"hosts": "managers", "gather_facts": False, "tasks": [task]}], guard_dog="Rex"
+    )
+    assert done.code == 0, done.output
+    locks = [f"{call['args']['stack']} {call['args']['state']}" for call in done.calls]
+    assert locks == ["shop taken", "shop released", "blog taken", "blog released"]

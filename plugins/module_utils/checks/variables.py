@@ -100,6 +100,18 @@ def check_typed(typed: Iterable[str], known: Iterable[str]) -> list[Finding]:
     return findings
 
 
+def check_inputs(role: str, given: Iterable[str], inputs: Iterable[str]) -> list[Finding]:
+    """Names that begin with a role's name and are none of its inputs."""
+    known = sorted(inputs)
+    findings: list[Finding] = []
+    for name in sorted(set(given) - set(known)):
+        if name.startswith(f"{role}_"):
+            close = difflib.get_close_matches(name, known, 1, 0.8)
+            remedy = f"Did you mean {close[0]}?" if close else f"It takes {', '.join(known)}."
+            findings.append(error(name, f"the role {role} has no such input", remedy))
+    return findings
+
+
 def _slips(name: str) -> set[str]:
     """What was meant if two neighbours changed places, or a capital was typed: in words as short as
     `tag` that is too much for difflib."""

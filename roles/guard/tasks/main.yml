@@ -1,4 +1,11 @@
 ---
+# With a misspelt guard_stack the work would be done without its lock.
+- name: Refuse misspelt inputs
+  monsterstack.swarm.role_inputs:
+    role: guard
+  run_once: true
+  tags: [always]
+
 # The nesting is the order in which things end: the probe, the stack's lock, the cluster's. What was not begun
 # is not ended. Tagged `always`, because the work has tags of its own.
 - name: With the cluster's lock

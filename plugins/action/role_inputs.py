@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""role_inputs: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.playbook.role_include import IncludeRole
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
+    check_inputs,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import inputs_of
+
+SPEC: dict[str, Any] = {"role": {"type": "str", "required": True}}
+
+
+class ActionModule(ActionBase):
+    """Works on the controller alone."""
+
+    _requires_connection = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        call = self._task
+        while call is not None and not isinstance(call, IncludeRole):
+            call = call._parent
+        given = (call or self._task._role).vars
+        if findings := check_inputs(args["role"], given, inputs_of(args["role"])):
+            return printing.refuse(self, [str(finding) for finding in findings])
+        return {"changed": False}
