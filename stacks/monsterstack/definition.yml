@@ -40,8 +40,8 @@ stack_definition:
   # its container before and after the copy. Redis' append-only files may grow during a copy; only
   # the rewriting of them has to wait.
   backup:
-    - name: "{{ __stack }}_redis_data"
-      service: "{{ __stack }}_redis"
+    - name: "{{ stack }}_redis_data"
+      service: "{{ stack }}_redis"
       before:
         - sh
         - -ec
@@ -67,7 +67,7 @@ stack_definition:
   # What the stack `edge` leads to the page, where there is one.
   routes:
     - service: frontend
-      host: "{{ lookup('ansible.builtin.vars', __stack_prefix ~ 'settings', default={}).hostname | default('monsterstack.local') }}"
+      host: "{{ lookup('ansible.builtin.vars', stack | replace('-', '_') ~ '_settings', default={}).hostname | default('monsterstack.local') }}"
       port: 5000
       answer_within: 1s
 
