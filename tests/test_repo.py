@@ -89,9 +89,9 @@ def test_a_role_explains_itself(role: str) -> None:
 
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
-def test_the_readme_lists_the_playbook(playbook: str) -> None:
-    listed = re.findall(r"[\w-]+\.yml", text_of(Path("README.md")))
-    assert playbook in listed, "the README does not list this playbook"
+def test_the_docs_list_the_playbook(playbook: str) -> None:
+    listed = re.findall(r"\(\.\./playbooks/([\w-]+\.yml)\)", text_of(Path("docs/command-line.md")))
+    assert playbook in listed, "docs/command-line.md wants a row with a link to this playbook"
 
 
 def test_root_playbooks_are_thin_wrappers_by_path() -> None:

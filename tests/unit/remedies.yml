@@ -86,7 +86,7 @@ node_replace.yml: {test: "molecule/nodes/tests/test_nodes.py::test_a_reinstalled
 recover_quorum.yml: {test: "molecule/disaster/tests/test_disaster.py::test_two_of_three_managers_are_lost"}
 restart.yml:
   test: "molecule/rollout/tests/test_rollouts.py::test_restart"
-  where: [README.md, docs/rollouts.md]
+  where: [README.md, docs/command-line.md, docs/rollouts.md]
 restore.yml: {test: "molecule/disaster/tests/test_disaster.py::test_restore_onto_empty_machines"}
 rollback.yml: {test: "molecule/rollout/tests/test_rollouts.py::test_roll_back"}
 rolling_update.yml: {test: "molecule/rollout/tests/test_rollouts.py::test_a_good_release"}
@@ -98,7 +98,7 @@ site.yml: {test: "molecule/default/tests/test_site.py::test_a_second_run_changes
 -e allow: {test: "molecule/edge/tests/test_edge.py::test_a_maintenance_page"}
 -e confirm:
   test: "molecule/rollout/tests/test_rollouts.py::test_teardown"
-  where: [README.md, docs/rollouts.md, docs/stacks.md, plugins/module_utils/checks/refusals.py]
+  where: [docs/command-line.md, docs/rollouts.md, docs/stacks.md, plugins/module_utils/checks/refusals.py]
 -e aside:
   test: "tests/unit/plugins/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
   where: [docs/disaster.md, plugins/module_utils/cluster/backup.py, plugins/modules/node_archive.py]
@@ -108,7 +108,6 @@ site.yml: {test: "molecule/default/tests/test_site.py::test_a_second_run_changes
 -e dead:
   test: "tests/unit/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"
   where:
-    - README.md
     - docs/command-line.md
     - docs/disaster.md
     - docs/nodes.md
@@ -177,7 +176,7 @@ rotate_ca.yml: {test: "molecule/disaster/tests/test_disaster.py::test_a_new_ca"}
 rotate_secrets.yml: {test: "molecule/rollout/tests/test_rollouts.py::test_a_secret_is_renewed"}
 stop.yml:
   test: "molecule/rollout/tests/test_rollouts.py::test_stop_and_start"
-  where: [README.md, docs/rollouts.md]
+  where: [README.md, docs/command-line.md, docs/rollouts.md]
 start.yml: {test: "molecule/rollout/tests/test_rollouts.py::test_stop_and_start"}
 status.yml: {reads: true}
 survey.yml: {reads: true}
