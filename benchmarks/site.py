@@ -4,7 +4,8 @@ Prints a Markdown table with a column for each number of nodes, and where the ti
 nothing to do goes. Beside it runs pyinfra with the same checks (benchmarks/peer.py), in turn. Ends
 with 1 if a further machine costs such a run more than it may.
 Needs what `bin/test` needs (a warm cache, root), and 21 GB of memory for 48 machines; takes about
-15 minutes for three. Times are wall seconds on the machine it runs on, with nothing else running.
+15 minutes for three, and says on stderr what has run. Times are wall seconds on the machine it
+runs on, with nothing else running.
 """
 
 from __future__ import annotations
@@ -20,7 +21,9 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
@@ -146,7 +149,9 @@ def timed(
     )
     if done.returncode != code:
         sys.exit(f"{' '.join(command)}\n{done.stdout}")
-    return time.monotonic() - started, Run(done.returncode, done.stdout)
+    seconds = time.monotonic() - started
+    print(f"{seconds:6.1f} s  {' '.join(command)}", file=sys.stderr)
+    return seconds, Run(done.returncode, done.stdout)
 
 
 def asked(inventory: Path) -> dict[str, str]:
@@ -196,6 +201,36 @@ def diagnosed(inventory: Path) -> str:
     return f"{seconds:.0f} s, {pairs * (pairs - 1)} pairs"
 
 
+def counted(run: Run) -> dict[str, str]:
+    """What a run with -vvv asked of each kind of host. With pipelining a module is one command."""
+    rows = {}
+    for host, kind, address in (("m1", "first manager", 11), ("w1", "a worker", 21)):
+        calls = run.output.count(f"<{NET}.{address}> SSH: EXEC ")
+        tasks = run.recap[host]
+        rows[f"in it, {kind}: calls over SSH; tasks; skipped"] = (
+            f"{calls}; {tasks['ok']}; {tasks['skipped']}"
+        )
+    return rows
+
+
+def modules_in(parts: list[dict[str, Any]]) -> list[str]:
+    """The module of each task of plays, blocks or tasks."""
+    found = []
+    for part in parts:
+        found += [key for key in part if "." in key and not key.endswith(".import_playbook")]
+        for key in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
+            found += modules_in(part.get(key, []))
+    return found
+
+
+def tasks_in_playbooks() -> str:
+    """How many tasks stand in playbooks/, and how many of them call a role."""
+    files = [*PROJECT.glob("playbooks/*.yml"), *PROJECT.glob("playbooks/tasks/*.yml")]
+    modules = [one for file in files for one in modules_in(yaml.safe_load(file.read_bytes()))]
+    calls = sum(one.endswith("_role") for one in modules)
+    return f"{len(modules)} tasks stand in playbooks/, {calls} of them are calls of roles."
+
+
 class Measured(NamedTuple):
     """Rows of the table by name; a run with nothing to do: the median of its seconds (0 where none
     ran) and its longest tasks."""
@@ -228,15 +263,12 @@ def measure(count: int, boot_only: bool) -> Measured:
                     assert run.changed == 0, run.output
                 quiet = statistics.median(times)
                 rows["`site.yml`, nothing to do (median)"] = f"{quiet:.1f} s"
-                tasks = {host: counters["ok"] for host, counters in run.recap.items()}
-                rows["tasks in it, first manager"] = str(tasks["m1"])
-                if "m2" in tasks:
-                    rows["tasks in it, another manager"] = str(tasks["m2"])
-                rows["tasks in it, a worker"] = str(tasks["w1"])
-                rows |= asked(inventory)
+                _seconds, run = timed([*site, "-vvv"])
+                rows |= counted(run)
                 rows["`doctor.yml`"] = diagnosed(inventory)
                 longest = all_tasks(timed(site, env=PROFILE)[1].output)[:LONGEST]
-                if count < MANY:
+                if count < SEVERAL:
+                    rows |= asked(inventory)
                     peer = write_peer(Path(scratch), inventory, lab)
                     rows |= in_turn({"`site.yml`": site, "pyinfra": peer})
                     rows |= released(inventory)
@@ -244,6 +276,7 @@ def measure(count: int, boot_only: bool) -> Measured:
                 _seconds, free = timed([*lab, "ssh", node, "--", "free", "-m"])
                 rows[f"memory in use on {node}"] = f"{free.output.split('Mem:')[1].split()[1]} MB"
         finally:
+            print(json.dumps(rows, indent=2), file=sys.stderr)  # more machines may fail
             subprocess.run([*lab, "down"], cwd=PROJECT, check=True, stdout=subprocess.DEVNULL)
     return Measured(rows, quiet, longest)
 
@@ -262,6 +295,7 @@ def main() -> None:
     print("|---|" + "---|" * len(columns))
     for name in dict.fromkeys(name for one in columns.values() for name in one.rows):
         print(f"| {name} | {' | '.join(one.rows.get(name, '') for one in columns.values())} |")
+    print(f"\n{tasks_in_playbooks()}")
     for count, one in columns.items():
         if one.longest:
             print(f"\nWhere the time goes with nothing to do, {count} nodes:")
