@@ -49,9 +49,8 @@ __data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(__nodes) }}"
 __node_ports: "{{ [registry_port | default(5443) | int] if registry_mode | default('managed') == 'managed' else [] }}"
 
 # The stack: a folder with a stack file as Docker knows it, or with a template of one.
-# No lookup where none is needed: this is asked for two hundred times in a quiet run.
-__stack: "{{ stack | string if stack is defined else lookup('monsterstack.swarm.stack_name', __stack_default) if stacks | default([], true)
-  else __stack_default }}"
+# As short as it can be: Ansible compiles this more than a hundred times in a quiet run.
+__stack: "{{ lookup('monsterstack.swarm.stack_name', __stack_default) }}"
 __stack_default: monsterstack
 # What the inventory's variables for it begin with.
 __stack_prefix: "{{ __stack | replace('-', '_') }}_"

@@ -10,9 +10,8 @@ author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
 short_description: The name of the stack that was asked for
 description:
-  - Takes the variable C(stack) as it is, or the first of the list C(stacks) that is not C(edge). A
-    name that Ansible would evaluate, or that leads to a place outside the folder of the stacks, is
-    refused; no task could do that early enough.
+  - Takes the variable C(stack), or the first of the list C(stacks) that is not C(edge).
+  - M(monsterstack.swarm.command_line) refuses a C(stack) that is no name.
 options:
   _terms:
     description: The name where neither is set.
@@ -48,4 +47,6 @@ class LookupModule(LookupBase):
     def run(
         self, terms: list[Any], variables: Mapping[str, Any] | None = None, **_kwargs: Any
     ) -> list[str]:
+        if variables and "stack" in variables:  # then the list is not evaluated
+            return [str(self._templar.template(variables["stack"]))]
         return [asked_stack(variables or {}, terms[0], self._templar).name]

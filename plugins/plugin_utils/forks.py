@@ -7,14 +7,23 @@ Its loader of collections uses no bytecode, and whoever asks for one filter gets
 
 from __future__ import annotations
 
+import gc
+import inspect
 from contextlib import suppress
 
 from ansible.plugins.loader import filter_loader, lookup_loader
 
 
 def load_once() -> None:
-    """Loads what most tasks use: filters, the lookup of credentials, and what these import."""
-    lookup_loader.get("monsterstack.swarm.credential")
+    """Loads what most tasks use: filters, lookups, and what these import."""
+    for name in ("credential", "stack_file", "stack_name"):
+        lookup_loader.get(f"monsterstack.swarm.{name}")
+    lookup_loader.get("ansible.builtin.vars")
     filter_loader.get("monsterstack.swarm.node_set")
     with suppress(KeyError):  # a collection that is missing is named where it is used
         filter_loader.get("community.crypto.x509_certificate_info")
+    # Seen with ansible-core 2.21: each skipped task inspects its stack, and the first inspection of
+    # a process resolves the path of every loaded module.
+    inspect.stack()
+    # A fork's garbage collector would walk through all of this, and so copy its memory.
+    gc.freeze()

@@ -32,8 +32,10 @@ __docker_engine_in_cluster: "{{ docker_engine_host.engine.running and docker_eng
 
 # Whether somebody else set up this engine, which has containers or is in a cluster, and it has other settings than it would
 # get here. By the file of kernel settings: this role writes it on every host, on a new one before that joins a cluster.
-__docker_engine_kept: "{{ not docker_engine_take_over | bool and (__docker_engine_in_cluster or docker_engine_host.engine.containers > 0)
-  and __docker_engine_sysctl_path not in docker_engine_host.files and __docker_engine_settings_differ }}"
+# The rest is looked up, because a variable would be computed also where the file is there.
+__docker_engine_kept: "{{ __docker_engine_sysctl_path not in docker_engine_host.files and lookup('ansible.builtin.vars', '__docker_engine_foreign') }}"
+__docker_engine_foreign: "{{ not docker_engine_take_over | bool and (__docker_engine_in_cluster or docker_engine_host.engine.containers > 0)
+  and __docker_engine_settings_differ }}"
 
 # Whether the engine of a running cluster would be restarted. A dry run shows the change in its usual place, unless it is about
 # restarts alone.

@@ -4,8 +4,10 @@ __survey_asleep: "{{ (survey_start and __survey_seen | selectattr('engine.instal
   or (survey_unlock and __survey_seen | selectattr('swarm.state', 'equalto', 'locked') | length > 0) }}"
 __survey_seen: "{{ ansible_play_hosts | map('extract', hostvars, '__host_info') | select('defined') }}"
 
-# Whether this run works under the cluster's lock from here on.
-__survey_locks: "{{ survey_lock | length > 0 and __cluster_plan.exists and (survey_lock != 'changes' or __cluster_changes) }}"
+# Whether this run works under the cluster's lock from here on. The changes are looked up only where there is work: each host
+# would compare all nodes for them.
+__survey_locks: "{{ survey_lock | length > 0 and __cluster_plan.exists
+  and (survey_lock != 'changes' or ('has_work' in groups and lookup('ansible.builtin.vars', '__cluster_changes'))) }}"
 
 # Stacks of which the look at the hosts also says what is released: site.yml judges them before it locks anything.
 __survey_releases: "{{ __inputs_all | list if survey_lock == 'changes' else [] }}"
