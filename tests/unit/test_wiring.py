@@ -146,10 +146,9 @@ def test_nodes_hear_each_other_with_one_fork(tmp_path: Path) -> None:
         assert said in done.output, done.output
 
 
-# Docker's client, whose first word is lost.
+# Docker's client, which notes what it is to build from.
 CLIENT = """#!/bin/sh
 echo $(ls image0) "$(cat bake.json)" >>{seen}
-[ $(wc -l <{seen}) != 1 ]
 """
 
 
@@ -163,7 +162,6 @@ def test_what_was_deleted_from_the_sources_is_in_no_later_image(tmp_path: Path) 
         (context / name).write_text("x")
     left.mkdir(parents=True)  # by an earlier version, or by an interrupted build
     (left / "deleted.txt").write_text("x")
-    # Seen of modules that run this client: what it printed was lost. No build has failed then.
     client = tmp_path / "bin/docker"
     client.parent.mkdir()
     client.write_text(CLIENT.format(seen=tmp_path / "seen"))
@@ -188,7 +186,7 @@ def test_what_was_deleted_from_the_sources_is_in_no_later_image(tmp_path: Path) 
         {"group": {"default": {"targets": ["image0"]}}, "target": {"image0": {"context": "image0"}}}
     )
     assert (tmp_path / "seen").read_text().splitlines() == [
-        *[f"Dockerfile secret.txt {target}"] * 2,
+        f"Dockerfile secret.txt {target}",
         f"Dockerfile {target}",
     ]
     assert list((tmp_path / "builds").iterdir()) == [left]

@@ -10,8 +10,10 @@ from collections.abc import Sequence
 NOT_STARTED = 127  # as a shell says it
 
 
-def run(command: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
-    """(return code, stdout, stderr) of a program that gets `text` on its stdin.
+def run(
+    command: Sequence[str], text: str | None = None, folder: str | None = None
+) -> tuple[int, str, str]:
+    """(return code, stdout, stderr) of a program in `folder` that gets `text` on its stdin.
 
     A program that cannot be started has the code 127 and the reason as its stderr.
 
@@ -24,6 +26,7 @@ def run(command: Sequence[str], text: str | None = None) -> tuple[int, str, str]
         done = subprocess.run(  # pylint: disable=ansible-bad-function
             command,
             input=text or "",
+            cwd=folder,
             capture_output=True,
             check=False,
             encoding="utf-8",

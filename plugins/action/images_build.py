@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""images_build: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+import tempfile
+from typing import Any
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import SPEC, pack
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
+    ALWAYS_IGNORED,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+
+
+class ActionModule(ActionBase):
+    """Packs the sources, and sends them to the module."""
+
+    TRANSFERS_FILES = True
+    _supports_check_mode = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        shell = self._connection._shell
+        remote = shell.join_path(shell.tmpdir, "sources.tar.gz")
+        try:
+            with tempfile.NamedTemporaryFile(dir=constants.DEFAULT_LOCAL_TMP) as local:
+                try:
+                    pack(args["builds"], local.name, ALWAYS_IGNORED)
+                except OSError as problem:
+                    return printing.refuse(self, f"The sources cannot be packed: {problem}.")
+                self._transfer_file(local.name, remote)
+            self._fixup_perms2((shell.tmpdir, remote), execute=False)
+            # Without the builds: a module's arguments get into the host's journal.
+            given = {"folder": args["folder"], "archive": remote}
+            result = self._execute_module(module_args=given, task_vars=task_vars)
+        finally:
+            self._remove_tmp_path(shell.tmpdir)
+        return printing.told(self, result, task_vars)

@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The archive from which `docker buildx bake` builds: for the action and module images_build."""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import tarfile
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+FILE = "bake.json"
+
+SPEC: dict[str, Any] = {
+    "builds": {"type": "list", "elements": "dict", "default": []},
+    "folder": {"type": "path", "required": True},
+    "archive": {"type": "path"},
+}
+
+
+def pack(builds: Sequence[Mapping[str, Any]], path: str, without: Collection[str]) -> None:
+    """Write a .tar.gz with FILE and a folder for each of [{context, bake{name, target}}].
+
+    Files and folders with the names `without` are left out. Links stay links, and everything
+    belongs to root. Raises OSError.
+    """
+
+    def kept(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+        member.uid = member.gid = 0
+        member.uname = member.gname = "root"
+        return None if os.path.basename(member.name) in without else member
+
+    targets = {one["bake"]["name"]: one["bake"]["target"] for one in builds}
+    text = json.dumps({"group": {"default": {"targets": list(targets)}}, "target": targets})
+    file = tarfile.TarInfo(FILE)
+    file.size, file.mode = len(text), 0o600
+    # The level of gzip itself: Python's own, 9, is several times slower.
+    with tarfile.open(path, "w:gz", compresslevel=6) as archive:
+        archive.addfile(file, io.BytesIO(text.encode("ascii")))
+        for one in builds:
+            archive.add(os.path.realpath(one["context"]), one["bake"]["name"], filter=kept)

@@ -1,0 +1,103 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: images_build
+short_description: Build images from sources of the controller, and push them
+version_added: 0.1.0
+description:
+  - Sends all sources in one archive and builds all images at the same time, with
+    C(docker buildx bake). An image is pushed when it is whole.
+  - Each call has an empty folder of its own and removes it. Folders that interrupted calls left
+    are removed after a day.
+  - Build arguments travel in the archive, so they stand in no command line and in no journal.
+  - It always builds. M(monsterstack.swarm.image_info) says whether the registry has an image.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+options:
+  builds:
+    description: The builds, as P(monsterstack.swarm.identified_builds#filter) returns them.
+    type: list
+    elements: dict
+    default: []
+  folder:
+    description: The folder on the host below which the sources are unpacked.
+    type: path
+    required: true
+  archive:
+    description: Set by the action. Where the packed sources are on the host.
+    type: path
+attributes:
+  check_mode:
+    support: none
+  diff_mode:
+    support: none
+seealso:
+  - module: community.docker.docker_image_build
+    description: Builds one image from sources that are on the host.
+"""
+
+EXAMPLES = r"""
+- name: Build and push
+  monsterstack.swarm.images_build:
+    builds: "{{ my_plans | monsterstack.swarm.identified_builds(my_bases.images, []) }}"
+    folder: /var/lib/monsterstack-swarm/build
+"""
+
+RETURN = r"""
+log:
+  description: What BuildKit printed. After a failure it is part of the message.
+  returned: success
+  type: str
+"""
+
+import shutil
+import tempfile
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import FILE, SPEC
+
+DAY = 86400  # seconds
+
+
+def remove_left(folder: Path, before: float) -> None:
+    """Remove the folders in it that were last changed before a moment, in seconds since 1970."""
+    for one in folder.iterdir():
+        with suppress(FileNotFoundError):  # another build has ended meanwhile
+            if one.is_dir() and not one.is_symlink() and one.stat().st_ctime < before:
+                shutil.rmtree(one)
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=SPEC)
+    folder, archive = Path(module.params["folder"]), module.params["archive"]
+    try:
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        remove_left(folder, time.time() - DAY)
+        with tempfile.TemporaryDirectory(dir=folder) as own:
+            code, _out, log = commands.run(["tar", "-xzpf", archive, "-C", own])
+            if code:
+                module.fail_json(msg=f"the sources cannot be unpacked in {folder}.\n{log}")
+            # Now: a controller that is interrupted during the build does not remove it.
+            with suppress(PermissionError):
+                Path(archive).unlink()
+            bake = ["docker", "buildx", "bake", f"--file={FILE}", "--push", "--progress=plain"]
+            code, _out, log = commands.run(bake, folder=own)
+    except OSError as problem:
+        module.fail_json(msg=f"{folder} cannot be used for builds: {problem}.")
+    if code:
+        module.fail_json(msg=f"the build failed with the exit code {code}.\n{log}")
+    module.exit_json(changed=True, log=log)
+
+
+if __name__ == "__main__":
+    main()

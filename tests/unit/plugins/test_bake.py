@@ -1,0 +1,63 @@
+"""What a builder gets, what it keeps, and what it says of a build that fails."""
+
+from __future__ import annotations
+
+import os
+import tarfile
+import time
+from pathlib import Path
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import pack
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
+    ALWAYS_IGNORED,
+)
+from ansible_collections.monsterstack.swarm.plugins.modules.images_build import DAY, remove_left
+from tests.unit.stand_ins import OURS, Stage
+
+
+def test_sources_arrive_as_they_are(tmp_path: Path) -> None:
+    """Two images of one folder, which is reached by a link."""
+    app = tmp_path / "app"
+    for folder in (".git", "lib/__pycache__"):
+        (app / folder).mkdir(parents=True)
+        (app / folder / "x").touch()
+    (app / "start me").touch(mode=0o700)
+    (app / "outside").symlink_to("/etc/passwd")
+    (tmp_path / "link").symlink_to(app)
+    builds = [{"context": tmp_path / "link", "bake": {"name": one, "target": {}}} for one in "ab"]
+    pack(builds, str(tmp_path / "packed"), ALWAYS_IGNORED)
+    with tarfile.open(tmp_path / "packed") as archive:
+        members = {one.name: one for one in archive}
+    inside = ("", "/lib", "/outside", "/start me")
+    assert list(members) == ["bake.json", *(one + name for one in "ab" for name in inside)]
+    assert members["b/outside"].issym()
+    assert (members["b/start me"].mode, members["bake.json"].mode) == (0o700, 0o600)
+
+
+def test_only_old_folders_are_removed(tmp_path: Path) -> None:
+    (tmp_path / "build/image0").mkdir(parents=True)
+    (tmp_path / "loaded.tar").touch()
+    remove_left(tmp_path, time.time() - DAY)
+    assert sorted(os.listdir(tmp_path)) == ["build", "loaded.tar"]
+    remove_left(tmp_path, time.time() + DAY)
+    assert os.listdir(tmp_path) == ["loaded.tar"]
+
+
+def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
+    client = tmp_path / "bin/docker"
+    client.parent.mkdir()
+    client.write_text("#!/bin/sh\necho 'ERROR: failed to solve' >&2\nexit 1\n")
+    client.chmod(0o755)
+    bake = {"name": "image0", "target": {"args": {"TOKEN": "hush"}}}
+    task = {f"{OURS}.images_build": {"builds": "{{ mine }}", "folder": str(tmp_path / "builds")}}
+    path = {"PATH": f"{client.parent}:{os.environ['PATH']}"}
+    done = Stage(tmp_path / "stage", {}).play(
+        [{"hosts": "managers", "gather_facts": False, "environment": path, "tasks": [task]}],
+        mine=[{"context": str(client.parent), "bake": bake}],
+        ansible_remote_tmp=str(tmp_path / "sent"),
+    )
+    assert done.code == 2, done.output
+    assert "m1: the build failed with the exit code 1." in done.output
+    assert done.output.count("ERROR: failed to solve") == 1, done.output
+    assert "hush" not in done.output
+    assert os.listdir(tmp_path / "builds") == os.listdir(tmp_path / "sent") == []
