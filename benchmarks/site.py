@@ -43,6 +43,8 @@ EXPECTED = {
     "compose.yml": "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml",
 }
 LONGEST = 8
+# Seen: of 12 machines that share two cores, one needed more than Ansible's 12 s for sudo.
+PATIENT = {"ANSIBLE_TIMEOUT": "120"}
 # Lets a run end with the time of each task.
 PROFILE = {
     "ANSIBLE_CALLBACKS_ENABLED": "ansible.posix.profile_tasks",
@@ -141,7 +143,7 @@ def timed(
     done = subprocess.run(
         command,
         cwd=PROJECT,
-        env={**environment(), **(env or {})},
+        env={**environment(), **PATIENT, **(env or {})},
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
