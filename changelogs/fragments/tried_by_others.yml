@@ -9,7 +9,7 @@ bugfixes:
   - restore.yml - a volume that an archive replaces is let go by the containers of ended tasks, which Swarm keeps.
   - restore.yml - archives are unpacked on the controller only when they are put back, and removed after a failure too.
   - restore.yml - the registry does not have to stop when its volume is empty.
-  - rolling_update.yml - ``services`` takes services whose images have the tag by its variable.
+  - rolling_update.yml - ``services`` takes services whose images have the tag by its variable, if all of them are named.
   - rolling_update.yml - a release that is put back names the jobs of the stack file that ran again.
   - a dry run after an interrupted release no longer says that the last good one runs, or that a lock was recovered.
   - teardown.yml - says how to have the last release again.

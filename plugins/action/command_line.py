@@ -167,7 +167,7 @@ class ActionModule(ActionBase):
             known = {**task_vars, "stack_definition": definition}
             settings = self._templar.copy_with_new_env(available_variables=known).template(settings)
         settings = settings if isinstance(settings, Mapping) else {}
-        return Stack(name, folder, definition, settings, described.tagged)
+        return Stack(name, folder, definition, settings, described.tagged, bool(described.findings))
 
     def _stack_file(self) -> Any:
         """The lookup of that name."""

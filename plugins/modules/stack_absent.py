@@ -70,7 +70,9 @@ removed:
   type: list
   elements: str
 tag:
-  description: The tag of its last good release, which the swarm forgets. Null without one.
+  description:
+    - The tag of its last good release, which the swarm forgets.
+    - Null without such a release, and for a stack file that was given no tag.
   returned: when O(scope=swarm)
   type: str
 left:
@@ -185,9 +187,10 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     for kind, objects in rest.items():
         removed += [f"{kind} {item.get('Name') or item['Spec']['Name']}" for item in objects]
     good = history.current_record(history.read_records(rest["config"])) or {}
+    tag = good["tag_from"]["value"] if good.get("tag_from") else good.get("tag")
     # The lock goes, too, but whoever removes the stack has just made it.
     removed = [name for name in removed if name != f"config {config_name(stack)}"]
-    result = {"changed": bool(removed), "removed": removed, "tag": good.get("tag")}
+    result = {"changed": bool(removed), "removed": removed, "tag": tag}
     if module.check_mode:
         return result
     for service in services:

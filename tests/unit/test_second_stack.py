@@ -223,6 +223,18 @@ def test_services_get_a_tag_by_its_variable(tmp_path: Path) -> None:
     assert "Look at each host once" in done.stdout, done.stdout
 
 
+def test_no_service_gets_a_tag_without_being_named(tmp_path: Path) -> None:
+    folder = tmp_path / "stacks/shop"
+    folder.mkdir(parents=True)
+    services = "{web: {image: 'shop/web:${TAG}'}, worker: {image: 'shop/worker:${TAG}'}}"
+    (folder / "docker-stack.yml").write_text(f"services: {services}\n")
+    words = ["-e", "stack=shop", "-e", f"stacks_dir={folder.parent}", "-e", "tag=2.0"]
+    refused_first(
+        run(tmp_path, "rolling_update.yml", *words, "-e", "services=web"),
+        ["services=web: worker would get the tag too"],
+    )
+
+
 def test_a_key_that_docker_does_not_know_is_refused_in_a_template_too(tmp_path: Path) -> None:
     words = second_stack(tmp_path)
     (tmp_path / "stacks/shop/compose.yml.j2").write_text(

@@ -141,6 +141,20 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
     assert [call["host"] for call in done.of("docker_swarm")] == ["m1"], done.output
 
 
+@pytest.mark.fault("point2")
+def test_the_way_back_names_the_stack_and_the_inventory(tmp_path: Path) -> None:
+    """Without them the command released another stack with this one's tag."""
+    *_others, play = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
+    done = Stage(tmp_path, {}).play(
+        [{**play, "hosts": "m1"}],
+        stack="shop",
+        __stack_removed={"removed": [], "tag": "2.0"},
+        __volumes_removed={"removed": [], "left": []},
+    )
+    command = "site -i inventory/mine/hosts.json -e stack=shop -e tag=2.0\n"
+    assert command in done.output, done.output
+
+
 def test_the_module_refuses_that() -> None:
     params = {"stack": "mine", "gone": False, "keep": False, "timeout": 1}
     module: Any = SimpleNamespace(check_mode=False, params=params)

@@ -213,3 +213,10 @@ def test_nobody_types_what_the_playbooks_say_themselves() -> None:
     done = ansible_playbook("playbooks/teardown.yml", *typed)
     assert done.returncode == 2, done.stdout
     assert "survey_operation: the playbooks say this themselves. Leave it out." in done.stdout
+
+
+def test_services_are_judged_where_nothing_is_built() -> None:
+    stack = Stack("shop", "/stacks/shop", {"images": {"web": "nginx:1.27"}})
+    asked = Asked({"tag": "2.0", "services": "wbe"}, stack, ["m1"], {"all"}, [], PLAYBOOKS)
+    (said,) = refusals("rolling_update", asked)
+    assert said.endswith("not to wbe.")

@@ -28,7 +28,8 @@ class Stack:
 
     `definition` is what the files in its `folder` say, `settings` what the inventory lays over the
     settings there. `tagged` are services whose images have the typed tag by a variable. All are
-    empty for a playbook whose rule needs the name alone.
+    empty for a playbook whose rule needs the name alone. `faulty`: its stack file has a mistake,
+    which the check of the inventory names.
     """
 
     name: str
@@ -36,6 +37,7 @@ class Stack:
     definition: Mapping[str, Any] = field(default_factory=dict)
     settings: Mapping[str, Any] = field(default_factory=dict)
     tagged: Sequence[str] = ()
+    faulty: bool = False
 
     @property
     def scalable(self) -> list[str]:
@@ -190,10 +192,16 @@ def _rolling_update(asked: Asked) -> list[str]:
     images = list(dict.fromkeys([*(definition.get("build") or ()), *more]))
     services = _parted(asked.typed.get("services"))
     others = [name for name in services if name not in images]
-    # Where nothing has a tag, the check of the stack's files says what to write there.
-    if others and images:
+    # What is built here can stay at its tag; a variable has one value for the whole file.
+    named = {*services, *(definition.get("build") or ())}
+    if services and not others and (too := [n for n in asked.stack.tagged if n not in named]):
+        said.append(
+            f"services={','.join(services)}: {_listed(too)} would get the tag too, by the variable "
+            "of the stack file. Leave services out, or give each image a variable of its own."
+        )
+    if others and not asked.stack.faulty:
         what = "a tag can be given to" if "tag" in asked.typed else "there are images of"
-        text = f"services={','.join(services)}: {what} {_listed(images)}"
+        text = f"services={','.join(services)}: {what} {_listed(images) or 'no service'}"
         said.append(f"{text}, not {'to' if 'tag' in asked.typed else 'of'} {_listed(others)}.")
     return said
 

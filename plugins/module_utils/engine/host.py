@@ -342,6 +342,7 @@ def put_there(images: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
 
 # Flags of dockerd whose keys in daemon.json have another name.
 _KEYS = {
+    "graph": "data-root",  # until Docker 20.10
     "log-opt": "log-opts",
     "registry-mirror": "registry-mirrors",
     "insecure-registry": "insecure-registries",
@@ -351,6 +352,7 @@ _KEYS = {
 def flags_of(command_line: str) -> list[str]:
     """The keys of daemon.json that an engine has as flags, of its /proc/PID/cmdline."""
     words = [word.partition("=")[0] for word in command_line.split("\0")]
+    words = ["--graph" if word == "-g" else word for word in words]
     names = [word.removeprefix("--") for word in words if word.startswith("--")]
     return sorted({_KEYS.get(name, name) for name in names})
 

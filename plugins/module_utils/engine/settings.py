@@ -80,7 +80,9 @@ def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: 
     root = _NAMESPACE.sub("", current)
     wished = settings.get("data-root") or DATA_ROOT
     if wished == (written.get("data-root") or DATA_ROOT):
-        wished = engine["next_root"]  # the same folder behind a link
+        # The same folder behind a link. An engine that stands still has no flags to read: where
+        # the file names no folder, its unit has named this one.
+        wished = engine["next_root"] if engine["running"] or "data-root" in written else root
     moves = wished.rstrip("/") != root and "data-root" not in engine["flags"]
     if holds and moves:
         found.append(

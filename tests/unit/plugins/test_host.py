@@ -346,3 +346,5 @@ def test_hosts() -> None:
 def test_flags_of_an_engine() -> None:
     words = ["/usr/sbin/dockerd", "-H", "fd://", "--log-opt", "tag=x", "--log-driver=journald", ""]
     assert host.flags_of("\0".join(words)) == ["log-driver", "log-opts"]
+    for old in ("-g\0/srv", "--graph=/srv"):
+        assert host.flags_of(f"dockerd\0{old}") == ["data-root"]

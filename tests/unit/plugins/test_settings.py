@@ -131,3 +131,11 @@ def test_a_file_that_nobody_has_read_yet_moves_no_data() -> None:
     member = machine("w1", "A", daemon_json='{"data-root": "/srv/docker"}')
     (said,) = engine_refusals({"data-root": "/srv/docker"}, member, "w1")
     assert f"Set data-root to {DOCKER} in docker_engine_config" in said
+
+
+def test_a_stopped_engine_keeps_the_folder_of_its_unit() -> None:
+    """With the folder in daemon.json too, as the refusal advised, dockerd does not start."""
+    member = machine("w1", "A", engine="stopped", daemon_json="{}", volumes=["shop_data"])
+    member["engine"]["data_root"] = "/srv/docker"
+    assert engine_refusals({"debug": True}, member, "w1") == []
+    assert engine_refusals({"data-root": "/mnt"}, member, "w1")
