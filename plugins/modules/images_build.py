@@ -50,11 +50,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 log:
-  description: What BuildKit printed. After a failure it is part of the message.
+  description: What BuildKit printed.
   returned: success
   type: str
+findings:
+  description: What failed, then the lines that tar or BuildKit printed.
+  returned: when one of them fails
+  type: list
+  elements: str
 """
 
+import platform
 import shutil
 import tempfile
 import time
@@ -77,6 +83,11 @@ def remove_left(folder: Path, before: float) -> None:
                 shutil.rmtree(one)
 
 
+def fail(module: AnsibleModule, problem: str, log: str) -> None:
+    """End the module with a sentence, and the lines that a program printed."""
+    module.fail_json(msg=problem, findings=[f"{platform.node()}: {problem}", *log.splitlines()])
+
+
 def main() -> None:
     module = AnsibleModule(argument_spec=SPEC)
     folder, archive = Path(module.params["folder"]), module.params["archive"]
@@ -86,7 +97,7 @@ def main() -> None:
         with tempfile.TemporaryDirectory(dir=folder) as own:
             code, _out, log = commands.run(["tar", "-xzpf", archive, "-C", own])
             if code:
-                module.fail_json(msg=f"the sources cannot be unpacked in {folder}.\n{log}")
+                fail(module, f"the sources cannot be unpacked in {folder}.", log)
             # Now: a controller that is interrupted during the build does not remove it.
             with suppress(PermissionError):
                 Path(archive).unlink()
@@ -95,7 +106,7 @@ def main() -> None:
     except OSError as problem:
         module.fail_json(msg=f"{folder} cannot be used for builds: {problem}.")
     if code:
-        module.fail_json(msg=f"the build failed with the exit code {code}.\n{log}")
+        fail(module, f"the build failed with the exit code {code}.", log)
     module.exit_json(changed=True, log=log)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import platform
 import tarfile
 import time
 from pathlib import Path
@@ -57,7 +58,7 @@ def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
         ansible_remote_tmp=str(tmp_path / "sent"),
     )
     assert done.code == 2, done.output
-    assert "m1: the build failed with the exit code 1." in done.output
+    assert f"{platform.node()}: the build failed with the exit code 1." in done.output
     assert done.output.count("ERROR: failed to solve") == 1, done.output
     assert "hush" not in done.output
     assert os.listdir(tmp_path / "builds") == os.listdir(tmp_path / "sent") == []
