@@ -3,9 +3,9 @@
 Prints a Markdown table with a column for each number of nodes, and where the time of a run with
 nothing to do goes. Beside it runs pyinfra with the same checks (benchmarks/peer.py), in turn. Ends
 with 1 if a further machine costs such a run more than it may.
-Needs what `bin/test` needs (a warm cache, root), and 21 GB of memory for 48 machines; takes about
-15 minutes for three, and says on stderr what has run. Times are wall seconds on the machine it
-runs on, with nothing else running.
+Needs what `bin/test` needs (a warm cache, root); 48 machines need 21 GB and more than two cores.
+Takes about 15 minutes for three, and says on stderr what has run. Times are wall seconds on the
+machine it runs on, with nothing else running.
 """
 
 from __future__ import annotations
@@ -43,8 +43,10 @@ EXPECTED = {
     "compose.yml": "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml",
 }
 LONGEST = 8
-# Seen: of 12 machines that share two cores, one needed more than Ansible's 12 s for sudo.
-PATIENT = {"ANSIBLE_TIMEOUT": "120"}
+# Seen with 12 machines that share two cores and work at once: one needed more than Ansible's 12 s
+# for sudo, and nodes forgot each other's tasks.
+PATIENT = {"ANSIBLE_TIMEOUT": "120", "ANSIBLE_FORKS": str((os.cpu_count() or 2) + 1)}
+IDLE = 10  # seconds
 # Lets a run end with the time of each task.
 PROFILE = {
     "ANSIBLE_CALLBACKS_ENABLED": "ansible.posix.profile_tasks",
@@ -133,6 +135,15 @@ def processor_seconds() -> float:
     """Of all children that have ended: what this computer spent, not the machines."""
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
+
+
+def busy_cores() -> float:
+    """How many cores the machines use while nobody asks them anything (proc_uptime(5))."""
+    uptime = Path("/proc/uptime")
+    began, idle_before = map(float, uptime.read_text().split())
+    time.sleep(IDLE)
+    ended, idle = map(float, uptime.read_text().split())
+    return (os.cpu_count() or 1) - (idle - idle_before) / (ended - began)
 
 
 def timed(
@@ -258,13 +269,16 @@ def measure(count: int, boot_only: bool) -> Measured:
             if not boot_only:
                 seconds, run = timed(site)
                 rows["`site.yml`, first run"] = f"{seconds:.0f} s"
-                times = []
+                rows["cores that the idle cluster uses"] = f"{busy_cores():.1f}"
+                times, before = [], processor_seconds()
                 for _ in range(NO_OPS):
                     seconds, run = timed(site)
                     times.append(seconds)
                     assert run.changed == 0, run.output
                 quiet = statistics.median(times)
                 rows["`site.yml`, nothing to do (median)"] = f"{quiet:.1f} s"
+                used = (processor_seconds() - before) / NO_OPS
+                rows["in it, the controller's processor (mean)"] = f"{used:.1f} s"
                 _seconds, run = timed([*site, "-vvv"])
                 rows |= counted(run)
                 rows["`doctor.yml`"] = diagnosed(inventory)
