@@ -43,9 +43,8 @@ EXPECTED = {
     "compose.yml": "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml",
 }
 LONGEST = 8
-# Seen with 12 machines that share two cores and work at once: one needed more than Ansible's 12 s
-# for sudo, and nodes forgot each other's tasks.
-PATIENT = {"ANSIBLE_TIMEOUT": "120", "ANSIBLE_FORKS": str((os.cpu_count() or 2) + 1)}
+# Seen: of 12 machines that share two cores, one needed more than Ansible's 12 s for sudo.
+PATIENT = {"ANSIBLE_TIMEOUT": "120"}
 IDLE = 10  # seconds
 # Lets a run end with the time of each task.
 PROFILE = {
