@@ -35,9 +35,6 @@ build_ignore:
   - benchmarks
   - bin
   - collections
-  - credentials
-  - inventory/credentials
-  - inventory/backups
   - docker-compose.yml
   - imagebackend/tests
   - inventory/lab
@@ -48,3 +45,9 @@ build_ignore:
   - "*.retry"
   - "*.tar.gz"
   - tests
+  # Private files, where the documentation tells people to keep them.
+  - backups
+  - "*/backups"
+  - credentials
+  - "*/credentials"
+  - inventory/mine

@@ -3,14 +3,14 @@
 # words of the command line (-e). The checks, playbooks/help.yml and docs/command-line.md read it.
 #
 # kind       text, phrase (may have spaces and braces; read by the lookup typed_phrase), name, names (parted by
-#            commas), path, bool, number or whole (a number without fraction)
+#            commas), path, file, bool, number or whole (a number without fraction)
 # least      the smallest number, most the largest, and one_of the texts that are right
 # default    what counts where the word is not typed, if that is always the same
 # help       what the word does
 # playbooks  the playbooks that read the word; others refuse it, and it counts only where it is typed
 # inventory  true instead of playbooks: a setting that an inventory may have too, so every playbook takes it
 #
-# No braces here: this is read before anything is evaluated.
+# No templates here: this is read before anything is evaluated.
 playbooks:
   site.yml: applies the inventory, from the engines to the stack
   rolling_update.yml: releases a new version, without a tag what registries have newer

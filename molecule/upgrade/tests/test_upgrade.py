@@ -253,7 +253,7 @@ class TestSecondStack:
         run = cluster().playbook("playbooks/teardown.yml", *words, "-e", "confirm=shop")
         assert run.code == 0, run.output
         services = cluster().managers[0].run("docker service ls --format '{{.Name}}'").split()
-        assert sorted(services) == [*(f"monsterstack_{name}" for name in SERVICES), "registry"]
+        assert set(services) == {*(f"monsterstack_{name}" for name in SERVICES), "registry"}
         assert cluster().managers[0].get("/")[0] == 200
         again = cluster().playbook("site.yml")
         assert (again.code, again.changed) == (0, 0), again.output
