@@ -23,6 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals
     Asked,
     Stack,
     refusals,
+    tags_services,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import check_asked
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
@@ -120,7 +121,7 @@ class ActionModule(ActionBase):
             inherited = "stack" in task_vars and "stack" not in typed
             if findings := check_asked(listed, typed, run or (), inherited, bool(limit)):
                 return printing.refuse(self, [str(finding) for finding in findings])
-            reading = bool(unknown) or operation in READING_THE_STACK
+            reading = bool(unknown) or operation in READING_THE_STACK or tags_services(typed)
             asked = asked_stack(task_vars, words["stack"].default, self._templar)
             tag = typed.get("tag")
             stack = self._stack(asked.name, task_vars, args["reads_stack"], reading, tag)

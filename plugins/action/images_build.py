@@ -10,7 +10,11 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import SPEC, pack
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import (
+    SPEC,
+    pack,
+    release_tags,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
     ALWAYS_IGNORED,
 )
@@ -41,6 +45,10 @@ class ActionModule(ActionBase):
             # Without the builds: a module's arguments get into the host's journal.
             given = {"folder": args["folder"], "archive": remote}
             result = self._execute_module(module_args=given, task_vars=task_vars)
+            # A call of its own, which an interrupted run does not make.
+            if not result.get("failed") and (tags := release_tags(args["builds"])):
+                given = {"folder": args["folder"], "tags": tags}
+                result |= self._execute_module(module_args=given, task_vars=task_vars)
         finally:
             self._remove_tmp_path(shell.tmpdir)
         return printing.told(self, result, task_vars)

@@ -137,6 +137,8 @@ class LookupModule(LookupBase):
         """The one of both that is there, where a stack file of Docker's may lie beside it."""
         if _state(file) and not _state(former):
             return file
+        if not _state(file) and (other := file.with_suffix(".yaml")).is_file():
+            raise AnsibleOptionsError(f"{other} would not be read. Rename it to {FILE}.")
         stacks = file.parent.parent
         if not _state(former):
             if self._without_host or stack_names([str(stacks)], file.parent.name):
@@ -150,6 +152,8 @@ class LookupModule(LookupBase):
             docker = is_stack_file(self._read(former))
         except AnsibleOptionsError:
             # Docker's files may have more than YAML that Ansible can read.
+            if os.access(former, os.R_OK) and b"\nstack_definition:" in b"\n" + former.read_bytes():
+                raise
             docker = True
         if docker:
             return file if _state(file) else NO_DEFINITION

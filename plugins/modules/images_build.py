@@ -10,7 +10,8 @@ short_description: Build images from sources of the controller, and push them
 version_added: 0.1.0
 description:
   - Sends all sources in one archive and builds all images at the same time, with
-    C(docker buildx bake). An image is pushed when it is whole.
+    C(docker buildx bake). An image is pushed as C(src-<source_hash>) when it is whole. The images
+    get the release's tag only when all are built and the controller is still there.
   - Each call has an empty folder of its own and removes it. Folders that interrupted calls left
     are removed after a day.
   - Build arguments travel in the archive, so they stand in no command line and in no journal.
@@ -31,6 +32,10 @@ options:
   archive:
     description: Set by the action. Where the packed sources are on the host.
     type: path
+  tags:
+    description: Set by the action, in its second call. For each name to push, the built image.
+    type: dict
+    default: {}
 attributes:
   check_mode:
     support: none
@@ -73,11 +78,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import c
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import FILE, SPEC
 
 DAY = 86400  # seconds
+PREFIX = "monsterstack-build-"  # the folder may hold other people's too
 
 
 def remove_left(folder: Path, before: float) -> None:
-    """Remove the folders in it that were last changed before a moment, in seconds since 1970."""
-    for one in folder.iterdir():
+    """Remove builds' folders in it, last changed before a moment, in seconds since 1970."""
+    for one in folder.glob(f"{PREFIX}*"):
         with suppress(FileNotFoundError):  # another build has ended meanwhile
             if one.is_dir() and not one.is_symlink() and one.stat().st_ctime < before:
                 shutil.rmtree(one)
@@ -88,13 +94,29 @@ def fail(module: AnsibleModule, problem: str, log: str) -> None:
     module.fail_json(msg=problem, findings=[f"{platform.node()}: {problem}", *log.splitlines()])
 
 
+def push_tags(module: AnsibleModule) -> None:
+    """Give each built image its further name in the registry, or end the module."""
+    for name, built in module.params["tags"].items():
+        steps = [["push", name]]
+        # A builder in a container leaves no copy in the engine.
+        if commands.run(["docker", "tag", built, name])[0]:
+            steps = [["pull", built], ["tag", built, name], *steps]
+        for step in steps:
+            code, _out, log = commands.run(["docker", *step])
+            if code:
+                fail(module, f"the image is built, but cannot be pushed as {name}.", log)
+
+
 def main() -> None:
     module = AnsibleModule(argument_spec=SPEC)
+    if module.params["tags"]:
+        push_tags(module)
+        module.exit_json(changed=True)
     folder, archive = Path(module.params["folder"]), module.params["archive"]
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         remove_left(folder, time.time() - DAY)
-        with tempfile.TemporaryDirectory(dir=folder) as own:
+        with tempfile.TemporaryDirectory(dir=folder, prefix=PREFIX) as own:
             code, _out, log = commands.run(["tar", "-xzpf", archive, "-C", own])
             if code:
                 fail(module, f"the sources cannot be unpacked in {folder}.", log)

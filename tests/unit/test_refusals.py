@@ -400,6 +400,7 @@ UNNAMED: dict[str, tuple[str, list[str], str]] = {
         ["tag=2.0", "services=redis"],
         "a tag can be given to frontend, imagebackend, not to redis",
     ),
+    "a tag for nobody": ("site.yml", ["tag=2.0", "services=wbe"], ", not to wbe"),
     "a misspelt service": ("scale.yml", ["frontned=6"], "frontend, imagebackend, not frontned"),
     "a folder for a report": ("doctor.yml", ["report=/"], "report: / is a folder. Name a file in"),
     "no work": ("maintenance.yml", ["do=rebot"], "do=rebot: there is no such work"),

@@ -105,6 +105,14 @@ NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
         {"stack.yml": "stack_definition: {tag: '1'}"},
         ["/shop/stack.yml is called definition.yml from now on: rename it."],
     ),
+    "the earlier name, with a mistake": (
+        {"stack.yml": "stack_definition:\n  before: [x\n  tag: '1'"},
+        ["/shop/stack.yml, ", "Correct it."],
+    ),
+    "another ending": (
+        {"definition.yaml": "stack_definition: {tag: '1'}"},
+        ["/shop/definition.yaml would not be read. Rename it to definition.yml."],
+    ),
     "both names": (
         dict.fromkeys(("definition.yml", "stack.yml"), "stack_definition: {tag: '1'}"),
         ["/shop has definition.yml and stack.yml", "delete stack.yml"],

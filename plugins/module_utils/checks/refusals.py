@@ -79,7 +79,8 @@ class Asked:
 def refusals(operation: str, asked: Asked) -> list[str]:
     """Why a playbook (its name without .yml) cannot do what was asked; empty where it can."""
     rule = RULES.get(operation)
-    return (rule(asked) if rule else []) or _of_names(asked)
+    said = _services(asked) if tags_services(asked.typed) else []
+    return said or (rule(asked) if rule else []) or _of_names(asked)
 
 
 def _of_names(asked: Asked) -> list[str]:
@@ -187,6 +188,16 @@ def _rolling_update(asked: Asked) -> list[str]:
         versions = [str(asked.typed.get(name)) for name in asked.unknown]
         meant = [f" Did you mean tag={one}?" for one in versions if re.match(r"v?\d", one)]
         said.append(f"{text} playbook here.{(meant or [''])[0]}")
+    return said if "tag" in asked.typed else said + _services(asked)
+
+
+def tags_services(typed: Mapping[str, Any]) -> bool:
+    """Whether a tag is typed for some services alone: every playbook checks their names then."""
+    return "tag" in typed and "services" in typed
+
+
+def _services(asked: Asked) -> list[str]:
+    said: list[str] = []
     definition = asked.stack.definition
     more = asked.stack.tagged if "tag" in asked.typed else definition.get("images") or ()
     images = list(dict.fromkeys([*(definition.get("build") or ()), *more]))

@@ -17,7 +17,21 @@ SPEC: dict[str, Any] = {
     "builds": {"type": "list", "elements": "dict", "default": []},
     "folder": {"type": "path", "required": True},
     "archive": {"type": "path"},
+    "tags": {"type": "dict", "default": {}},
 }
+
+
+def release_tags(builds: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+    """{name with the release's tag: name that bake pushes} of identified_builds' entries.
+
+    Bake does not push the release's tag itself. Seen: it goes on after Ctrl-C and then moves the
+    tag of a later run, and one image keeps the tag when the other fails.
+    """
+    return {
+        f"{image['name']}:{image['tag']}": one["bake"]["target"]["tags"][0]
+        for one in builds
+        if "source_hash" in (image := one.get("image", {}))
+    }
 
 
 def pack(builds: Sequence[Mapping[str, Any]], path: str, without: Collection[str]) -> None:

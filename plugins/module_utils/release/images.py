@@ -62,7 +62,7 @@ def _expression(pattern: str) -> re.Pattern[str]:
     """A pattern of a .dockerignore as a regular expression, as moby's patternmatcher makes it: a
     star stays within one name, two go through folders."""
     expression = ""
-    rest = pattern.removeprefix("./")
+    rest = posixpath.normpath(pattern)
     while rest:
         if rest.startswith("**"):
             rest = rest[2:]
@@ -88,8 +88,10 @@ def _expression(pattern: str) -> re.Pattern[str]:
 
 
 def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
-    """12 hex digits of SHA-256 over a build context: paths, contents, links, who is executable.
+    """12 hex digits of SHA-256 over a build context: paths, contents, links, empty folders, modes.
 
+    Of a mode it counts whether the owner may execute and whether others may read: the rest differs
+    between two clones of the same sources.
     The Dockerfile (`file`) counts always: Docker reads it even where .dockerignore leaves it out.
     A list of its own, Dockerfile.dockerignore, comes before that.
     Raises ValueError when there is none in the folder.
@@ -98,8 +100,11 @@ def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
     file = posixpath.normpath(file)  # as the paths below are written
     own = folder / f"{file}.dockerignore"
     dockerignore = own if own.is_file() else folder / ".dockerignore"
-    patterns = ignore_patterns(dockerignore.read_text() if dockerignore.is_file() else "")
-    digest = hashlib.sha256()
+    patterns = ignore_patterns(
+        dockerignore.read_text("utf-8", "replace") if dockerignore.is_file() else ""
+    )
+    # Without the usual name, so that images of earlier versions are found again.
+    digest = hashlib.sha256(b"" if file == "Dockerfile" else f"{file}\0\n".encode())
     for path in sorted(folder.rglob("*")):
         relative = path.relative_to(folder).as_posix()
         if any(part in ALWAYS_IGNORED for part in relative.split("/")):
@@ -111,6 +116,10 @@ def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
         elif path.is_file():
             content = hashlib.sha256(path.read_bytes()).hexdigest()
             digest.update(f"{relative}\0{path.stat().st_mode & 0o100:o}\0{content}\n".encode())
+        elif path.is_dir() and all(one.name in ALWAYS_IGNORED for one in path.iterdir()):
+            digest.update(f"{relative}\0folder\n".encode())
+        if not path.lstat().st_mode & 0o004:
+            digest.update(f"{relative}\0private\n".encode())
     return digest.hexdigest()[:12]
 
 
@@ -201,7 +210,7 @@ def _bake_target(build: Mapping[str, Any], context: str, pull: bool) -> dict[str
         "labels": {
             f"org.opencontainers.image.{key}": value for key, value in labels.items() if value
         },
-        "tags": [f"{image['name']}:{tag}" for tag in (image["tag"], source) if tag],
+        "tags": [f"{image['name']}:{source or image['tag']}"],  # see bake.release_tags
         "pull": pull,  # an older copy on the builder must not take the base image's place
         **{key: build[key] for key in ("dockerfile", "target") if build.get(key)},
     }

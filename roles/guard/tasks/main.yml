@@ -17,7 +17,7 @@
         wait: "{{ guard_lock_wait }}"
       delegate_to: "{{ guard_through | default(omit, true) }}"
       run_once: true  # it is one lock, however many hosts the work is for
-      when: guard_cluster
+      when: guard_cluster | bool
       tags: [always]
 
     - name: With the stack's lock
@@ -64,7 +64,7 @@
               monsterstack.swarm.say:
                 lines: "{{ guard_probed.lines }}"
               when:
-                - guard_report
+                - guard_report | bool
                 - (guard_probed | default({})).lines is defined
               tags: [always]
 
@@ -73,7 +73,7 @@
           monsterstack.swarm.stack_lock:
             stack: "{{ guard_stack }}"
             state: released
-          when: guard_stack | length > 0 and not guard_keep
+          when: guard_stack | length > 0 and not guard_keep | bool
           tags: [always]
 
   always:
@@ -83,7 +83,7 @@
         state: released
       delegate_to: "{{ guard_through | default(omit, true) }}"
       run_once: true
-      when: guard_cluster and not guard_keep
+      when: guard_cluster | bool and not guard_keep | bool
       tags: [always]
 
 - name: Refuse to call it good when requests were lost

@@ -8,11 +8,17 @@ import tarfile
 import time
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import pack
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
     ALWAYS_IGNORED,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules.images_build import DAY, remove_left
+from ansible_collections.monsterstack.swarm.plugins.modules.images_build import (
+    DAY,
+    PREFIX,
+    remove_left,
+)
 from tests.unit.stand_ins import OURS, Stage
 
 
@@ -35,13 +41,14 @@ def test_sources_arrive_as_they_are(tmp_path: Path) -> None:
     assert (members["b/start me"].mode, members["bake.json"].mode) == (0o700, 0o600)
 
 
-def test_only_old_folders_are_removed(tmp_path: Path) -> None:
-    (tmp_path / "build/image0").mkdir(parents=True)
+def test_only_old_folders_of_builds_are_removed(tmp_path: Path) -> None:
+    (tmp_path / f"{PREFIX}1/image0").mkdir(parents=True)
+    (tmp_path / "theirs").mkdir()
     (tmp_path / "loaded.tar").touch()
     remove_left(tmp_path, time.time() - DAY)
-    assert sorted(os.listdir(tmp_path)) == ["build", "loaded.tar"]
+    assert sorted(os.listdir(tmp_path)) == ["loaded.tar", f"{PREFIX}1", "theirs"]
     remove_left(tmp_path, time.time() + DAY)
-    assert os.listdir(tmp_path) == ["loaded.tar"]
+    assert sorted(os.listdir(tmp_path)) == ["loaded.tar", "theirs"]
 
 
 def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
@@ -62,3 +69,27 @@ def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
     assert done.output.count("ERROR: failed to solve") == 1, done.output
     assert "hush" not in done.output
     assert os.listdir(tmp_path / "builds") == os.listdir(tmp_path / "sent") == []
+
+
+@pytest.mark.parametrize(
+    ("code", "after"), [(0, ["tag r/web:src-1 r/web:2", "push r/web:2"]), (1, [])]
+)
+def test_the_tag_is_given_only_when_all_is_built(
+    tmp_path: Path, code: int, after: list[str]
+) -> None:
+    client = tmp_path / "bin/docker"
+    client.parent.mkdir()
+    client.write_text(f'#!/bin/sh\necho "$@" >>{tmp_path}/calls\nexit {code}\n')
+    client.chmod(0o755)
+    build = {
+        "context": str(client.parent),
+        "image": {"name": "r/web", "tag": "2", "source_hash": "1"},
+        "bake": {"name": "image0", "target": {"tags": ["r/web:src-1"]}},
+    }
+    task = {f"{OURS}.images_build": {"builds": [build], "folder": str(tmp_path / "builds")}}
+    path = {"PATH": f"{client.parent}:{os.environ['PATH']}"}
+    done = Stage(tmp_path / "stage", {}).play(
+        [{"hosts": "managers", "gather_facts": False, "environment": path, "tasks": [task]}]
+    )
+    assert done.code == 2 * code, done.output
+    assert (tmp_path / "calls").read_text().splitlines()[1:] == after

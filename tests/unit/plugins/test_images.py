@@ -119,11 +119,18 @@ def _compile(folder: Path) -> None:
     (folder / "__pycache__" / "a.pyc").write_text("x")
 
 
+def _flip(file: Path, bit: int) -> None:
+    file.chmod(file.stat().st_mode ^ bit)
+
+
 EDITS = {
     "content": (_edit, True),
     "name": (_rename, True),
     "mode": (_make_executable, True),
     "the Dockerfile": (_edit_dockerfile, True),
+    "who may read": (lambda folder: _flip(folder / "a.py", 0o004), True),
+    "another umask": (lambda folder: _flip(folder / "a.py", 0o020), False),
+    "an empty folder": (lambda folder: (folder / "uploads").mkdir(), True),
     "deleted": (_delete, True),
     "a link": (_link, True),
     "history": (_commit, False),
@@ -171,6 +178,16 @@ def test_sources_are_those_that_docker_takes(context: Path) -> None:
     own = tree_hash(context)
     (context / "a.py").write_text("2")
     assert tree_hash(context) != own
+
+
+def test_another_dockerfile_of_the_context_is_another_image(context: Path) -> None:
+    (context / ".dockerignore").write_bytes(b"# caf\xe9\n")
+    (context / "Dockerfile.prod").write_text("FROM scratch\n")
+    assert tree_hash(context, "Dockerfile.prod") != tree_hash(context)
+
+
+def test_patterns_are_cleaned_as_docker_cleans_them() -> None:
+    assert not is_ignored("src/a.py", ["*", "!src/."])
 
 
 def test_tree_hash_without_a_dockerfile(tmp_path: Path) -> None:
@@ -291,7 +308,7 @@ def test_a_build_as_bake_reads_it(python: Path) -> None:
             "org.opencontainers.image.version": "2.0",
             "org.opencontainers.image.revision": source,
         },
-        "tags": ["reg:5443/shop/page:2.0", f"reg:5443/shop/page:{source}"],
+        "tags": [f"reg:5443/shop/page:{source}"],
         "pull": True,
         "target": "small",
     }
