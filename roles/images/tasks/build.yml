@@ -26,6 +26,13 @@
   changed_when: true
   when: ansible_check_mode
 
+# First: if a build fails, no image of the release has its tag yet.
+- name: Build | Build and push
+  monsterstack.swarm.images_build:
+    builds: "{{ __images_fresh }}"
+    folder: "{{ images_build_dir }}"
+  when: __images_fresh | length > 0 and not ansible_check_mode
+
 # The same sources, arguments and base images were built before: the image gets one more name.
 - name: Build | One more name for what the same gave before
   when: __images_again | length > 0 and not ansible_check_mode
@@ -46,12 +53,6 @@
         name: "{{ item.name }}"
         tag: "{{ item.tag }}"
       loop: "{{ __images_again }}"
-
-- name: Build | Build and push
-  monsterstack.swarm.images_build:
-    builds: "{{ __images_fresh }}"
-    folder: "{{ images_build_dir }}"
-  when: __images_fresh | length > 0 and not ansible_check_mode
 
 - name: Build | Ask for the digests of what was pushed
   monsterstack.swarm.image_info:
