@@ -253,7 +253,8 @@ class TestSecondStack:
         run = cluster().playbook("playbooks/teardown.yml", *words, "-e", "confirm=shop")
         assert run.code == 0, run.output
         services = cluster().managers[0].run("docker service ls --format '{{.Name}}'").split()
-        assert set(services) == {*(f"monsterstack_{name}" for name in SERVICES), "registry"}
+        wanted = [*(f"monsterstack_{name}" for name in SERVICES), "registry"]
+        assert sorted(services) == sorted(wanted)
         assert cluster().managers[0].get("/")[0] == 200
         again = cluster().playbook("site.yml")
         assert (again.code, again.changed) == (0, 0), again.output
