@@ -14,13 +14,13 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    docker_engine_host: "{{ __host_info }}"
+    docker_engine_host: "{{ survey_host }}"
   tasks:
     - name: Install what reads stack files, and what deploys them
       ansible.builtin.import_role:
         name: monsterstack.swarm.docker_engine
         tasks_from: install.yml
-      when: not __host_info.python_libraries.values() | min
+      when: not survey_host.python_libraries.values() | min
 
     - name: Find those that get other settings
       ansible.builtin.import_role:
@@ -53,7 +53,7 @@
     stack_secrets: "{{ __stack_secrets }}"
     stack_secrets_kept: "{{ __stack_kept }}"
     stack_secret_key: "{{ __secret_key }}"
-    stack_host_info: "{{ __host_info }}"
+    stack_host_info: "{{ survey_host }}"
     stack_running: "{{ __stack_running }}"
     stack_force: "{{ __force }}"
   roles:

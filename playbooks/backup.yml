@@ -20,7 +20,7 @@
         state: looked
         volumes: "{{ __backup_volumes }}"
       register: __looked
-      when: __cluster_plan.exists
+      when: survey_plan.exists
 
     - name: Decide what is copied from where, and say it
       monsterstack.swarm.backup_plan:
@@ -33,5 +33,5 @@
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_through: "{{ __cluster_plan.leader }}"  # its engine goes on, so the lock is renewed meanwhile
+      guard_through: "{{ survey_plan.leader }}"  # its engine goes on, so the lock is renewed meanwhile
       guard_work: "{{ playbook_dir }}/tasks/backup.yml"

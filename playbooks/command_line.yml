@@ -10,6 +10,6 @@
         tags: "{{ survey_parts | default([]) }}"
         operation: "{{ survey_operation | default('') }}"
         reads_stack: "{{ survey_reads_stack | default(false) }}"
-      register: __command_line
+      register: survey_command_line
       run_once: true
       tags: [always]

@@ -16,19 +16,19 @@
   tasks:
     - name: Look at each host once
       monsterstack.swarm.host_info:
-      register: __host_info
+      register: survey_host
 
     - name: Ask every manager for the Swarm
       monsterstack.swarm.swarm_info:
       register: __swarm_status
       # Whom host_info found silent would only be waited for again.
-      when: inventory_hostname in __managers and __host_info.engine.running
+      when: inventory_hostname in __managers and survey_host.engine.running
 
     - name: Try the inventory's logins at registries
       monsterstack.swarm.registry_login_info:
         logins: "{{ __registries_tried }}"
       register: __registry_logins
-      when: inventory_hostname in __managers and __host_info.engine.running and __registries_tried | length > 0
+      when: inventory_hostname in __managers and survey_host.engine.running and __registries_tried | length > 0
 
     - name: Send packets between all nodes, ask for services, look at disks and certificates
       monsterstack.swarm.node_checkup:
@@ -36,8 +36,8 @@
         peers: "{{ __addresses | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
         managers: "{{ __managers }}"
         data_port: "{{ __data_port }}"
-        data_root: "{{ __host_info.engine.data_root }}"
-        containerd_root: "{{ __host_info.engine.containerd_root }}"
+        data_root: "{{ survey_host.engine.data_root }}"
+        containerd_root: "{{ survey_host.engine.containerd_root }}"
         # The last node of many begins seconds after the first.
         seconds: "{{ __seconds }}"
       register: __node_checkup

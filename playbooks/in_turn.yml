@@ -24,16 +24,16 @@
         apply:
           any_errors_fatal: true  # without the key none of the others has its turn
       vars:
-        swarm_plan: "{{ __cluster_plan }}"
+        swarm_plan: "{{ survey_plan }}"
         swarm_credentials_dir: "{{ credentials_folder }}"
-      when: __cluster_plan.autolock and not ansible_check_mode
+      when: survey_plan.autolock and not ansible_check_mode
 
     # The leader as the last manager, so that it changes once; without the hosts that the look left out.
     - name: Managers first, the leader as the last of them
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: [in_turn]
-      loop: "{{ (__managers | reject('equalto', __cluster_plan.leader) + [__cluster_plan.leader] + __workers)
+      loop: "{{ (__managers | reject('equalto', survey_plan.leader) + [survey_plan.leader] + __workers)
         | select('in', groups['wants_turn']) | select('in', ansible_play_hosts) }}"
       changed_when: false
 
@@ -45,15 +45,15 @@
   any_errors_fatal: true
   vars_files: [vars/common.yml]
   vars:
-    __through: "{{ ([__cluster_plan.primary] + (__managers | select('in', __cluster_plan.already)))
+    __through: "{{ ([survey_plan.primary] + (__managers | select('in', survey_plan.already)))
       | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
     __own_addresses: "{{ (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to=__asked_by)).values() | list }}"
-    __has_page: "{{ hostvars[__through].__host_info.stacks[__stack] is defined and not __stack_stopped }}"
+    __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and not __stack_stopped }}"
   roles:
     - role: monsterstack.swarm.node_turn
       # maintenance.yml alone takes the word `do`; site.yml comes here with engines that get new settings.
       node_turn_do: "{{ [__here, do | expanduser] | path_join if do | default('') is search('[.]ya?ml$') else do | default('engine') }}"
-      node_turn_id: "{{ __cluster_plan.node_ids[inventory_hostname] }}"
+      node_turn_id: "{{ survey_plan.node_ids[inventory_hostname] }}"
       node_turn_through: "{{ __through }}"
       node_turn_force: "{{ __force }}"
       node_turn_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part(inventory_hostname, without=__own_addresses) }}"

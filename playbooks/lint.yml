@@ -54,7 +54,7 @@
         stack_cluster: "{{ __stack_cluster }}"
         stack_secrets: "{{ __stack_secrets }}"
         stack_secrets_kept: "{{ __stack_kept }}"
-        stack_host_info: "{{ __host_info }}"
+        stack_host_info: "{{ survey_host }}"
         stack_running: "{{ __stack_running }}"
         stack_secret_key: "{{ __secret_key }}"
         stack_before: "{{ __inputs.before }}"

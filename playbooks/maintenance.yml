@@ -16,8 +16,8 @@
   vars:
     __wanted: "{{ inventory_hostname in (__named_nodes or __present) }}"
     # Work on it was begun and never ended: packages may be new already, and the programs that run old.
-    __begun: "{{ hostvars[__cluster_plan.primary].__host_info.swarm.nodes | selectattr('id', 'equalto',
-      __cluster_plan.node_ids[inventory_hostname] | default('')) | map(attribute='labels')
+    __begun: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | selectattr('id', 'equalto',
+      survey_plan.node_ids[inventory_hostname] | default('')) | map(attribute='labels')
       | select('contains', 'monsterstack.swarm.maintenance') | length > 0 }}"
   tasks:
     - name: Those whose engine gets new settings, or newer packages
@@ -25,7 +25,7 @@
         name: monsterstack.swarm.docker_engine
         tasks_from: "{{ 'upgrades' if do == 'upgrade' else 'changes' }}.yml"
       vars:
-        docker_engine_host: "{{ __host_info }}"
+        docker_engine_host: "{{ survey_host }}"
         docker_engine_changes_group: wants_turn
         docker_engine_take_over: true
       when: do in ['engine', 'upgrade'] and __wanted

@@ -16,9 +16,9 @@
   vars:
     __leaving: "{{ (hostvars | monsterstack.swarm.node_addresses(__present | select('in', __named_nodes), known_to=__asked_by)).values() }}"
     # As the swarm has them, so that everybody sees which machines these are.
-    __removed: "{% for one in __cluster_plan.remove %}{{ one.name }} ({{ one.called }}, node {{ one.id }}){{ '' if loop.last else ', ' }}{% else
+    __removed: "{% for one in survey_plan.remove %}{{ one.name }} ({{ one.called }}, node {{ one.id }}){{ '' if loop.last else ', ' }}{% else
       %}{{ __named_nodes | join(', ') }}{% endfor %}"
-    __alive: "{{ __cluster_plan.remove | selectattr('alive') }}"
+    __alive: "{{ survey_plan.remove | selectattr('alive') }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true

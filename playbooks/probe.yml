@@ -24,8 +24,8 @@
   vars_files: [vars/common.yml]
   vars:
     # This computer, or the first manager in a running swarm where managers ask. Without one the probe refuses.
-    __asking: "{{ __managers | map('extract', hostvars) | selectattr('__host_info.swarm.state', 'defined')
-      | selectattr('__host_info.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost')
+    __asking: "{{ __managers | map('extract', hostvars) | selectattr('survey_host.swarm.state', 'defined')
+      | selectattr('survey_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost')
       if __asked_from == 'host' else 'localhost' }}"
   tasks:
     - name: Ask until the time is over

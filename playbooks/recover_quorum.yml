@@ -49,7 +49,7 @@
   post_tasks:
     - name: What is there now
       monsterstack.swarm.say:
-        lines: "{{ ['The swarm ' ~ __cluster_plan.cluster_id ~ ' has a quorum again: ' ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
+        lines: "{{ ['The swarm ' ~ recovery_plan.cluster_id ~ ' has a quorum again: ' ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
           + (recovery_twins.removed | map(attribute='id') | map('regex_replace', '^', 'removed the dead entry '))
           + hostvars.localhost.__recovery.notices }}"
       run_once: true
@@ -58,5 +58,5 @@
       monsterstack.swarm.stack_lock:
         scope: cluster
         state: released
-      delegate_to: "{{ __cluster_plan.primary }}"
+      delegate_to: "{{ recovery_plan.primary }}"
       run_once: true

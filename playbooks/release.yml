@@ -33,8 +33,8 @@
     stack_cluster: "{{ __stack_cluster }}"
     stack_secrets: "{{ __stack_secrets }}"
     stack_secrets_kept: "{{ __stack_kept }}"
-    stack_host_info: "{{ __host_info }}"
-    stack_running: "{{ __stack_running | default({}) }}"
+    stack_host_info: "{{ survey_host }}"
+    stack_running: "{{ __stack_running }}"
     stack_secret_key: "{{ __secret_key }}"
     stack_before: "{{ __inputs.before }}"
     stack_hooks: "{{ __hooks }}"
@@ -47,7 +47,7 @@
     stack_lint_rules: "{{ __inputs.lint }}"
     stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own]) | map('regex_replace', '/.*', '') | list }}"
     stack_smoke: "{{ __stack_smoke }}"
-    stack_nodes: "{{ dict(__present | map('extract', hostvars, ['__host_info', 'hostname']) | map('default', '') | zip(__present)) }}"
+    stack_nodes: "{{ dict(__present | map('extract', hostvars, ['survey_host', 'hostname']) | map('default', '') | zip(__present)) }}"
   roles:
     # What a playbook means with it are inputs of the role, given where it imports this one.
     - role: monsterstack.swarm.release
@@ -61,5 +61,5 @@
   tasks:
     - name: Remove them
       monsterstack.swarm.images_absent:
-        images: "{{ __host_info.images | select('in', __retired_images) | list }}"
+        images: "{{ survey_host.images | select('in', __retired_images) | list }}"
       tags: [stack]

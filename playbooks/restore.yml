@@ -46,7 +46,7 @@
         volumes: "{{ hostvars[__managers[0]].__opened.volumes }}"
       register: __found
       become: true
-      when: __host_info.engine.running
+      when: survey_host.engine.running
 
     - name: Refuse what would overwrite something, and say what is going to happen
       monsterstack.swarm.backup_plan:
@@ -77,11 +77,11 @@
   roles:
     # Those of a node that is in a swarm already are site.yml's, one after the other and without work.
     - role: monsterstack.swarm.docker_engine
-      docker_engine_host: "{{ __host_info }}"
+      docker_engine_host: "{{ survey_host }}"
       docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
       docker_engine_firewall_data_port: "{{ __data_port }}"
       docker_engine_firewall_node_ports: "{{ __node_ports }}"
-      when: not __host_info.engine.running or __host_info.swarm.state == 'inactive'
+      when: not survey_host.engine.running or survey_host.swarm.state == 'inactive'
   post_tasks:
     # Before anything can use the volumes: a node without its state starts no service.
     - name: Volumes, and the state of one manager

@@ -39,7 +39,7 @@
         name: monsterstack.swarm.docker_engine
         tasks_from: changes.yml
       vars:
-        docker_engine_host: "{{ __host_info }}"
+        docker_engine_host: "{{ survey_host }}"
         docker_engine_changes_group: has_work
         docker_engine_work_group: has_work
         docker_engine_kept_group: other_settings
@@ -56,10 +56,10 @@
         registry_work_group: has_work
         registry_credentials_dir: "{{ credentials_folder }}"
         registry_secret_key: "{{ __secret_key }}"
-        registry_host_info: "{{ __host_info }}"
-        registry_manager: "{{ __cluster_plan.primary }}"
+        registry_host_info: "{{ survey_host }}"
+        registry_manager: "{{ survey_plan.primary }}"
         registry_nodes: "{{ __managers }}"
-      when: __cluster_plan.exists  # else there is work anyway
+      when: survey_plan.exists  # else there is work anyway
       tags: [registry]
 
     - name: For the address that moves
@@ -68,7 +68,7 @@
         tasks_from: changes.yml
       vars:
         virtual_address_addresses: "{{ virtual_address | default([]) }}"
-        virtual_address_host_info: "{{ __host_info }}"
+        virtual_address_host_info: "{{ survey_host }}"
         virtual_address_nodes: "{{ __edge_addresses }}"
       tags: [virtual_address]
 
@@ -94,8 +94,8 @@
       vars:
         registry_credentials_dir: "{{ credentials_folder }}"
         registry_secret_key: "{{ __secret_key }}"
-        registry_host_info: "{{ __host_info }}"
-        registry_manager: "{{ __cluster_plan.primary }}"
+        registry_host_info: "{{ survey_host }}"
+        registry_manager: "{{ survey_plan.primary }}"
         registry_nodes: "{{ __managers }}"
         registry_lock_wait: "{{ __lock_wait }}"
       # Here and not at the play: without the lock nobody goes on, but a host that is left out by the
@@ -113,7 +113,7 @@
       vars:
         survey_unlock: true
         survey_join: true
-      when: (hostvars[__cluster_plan.primary].registry_locked | default({})).others_worked | default(false)
+      when: (hostvars[survey_plan.primary].registry_locked | default({})).others_worked | default(false)
       tags: [registry]
 
     # After the look above: what others have done meanwhile takes no node out of work.
@@ -122,7 +122,7 @@
         name: monsterstack.swarm.docker_engine
         tasks_from: changes.yml
       vars:
-        docker_engine_host: "{{ __host_info }}"
+        docker_engine_host: "{{ survey_host }}"
         docker_engine_changes_group: wants_turn
       tags: [docker_engine]
 
@@ -145,29 +145,29 @@
       delegate_to: localhost
       become: false
       run_once: true
-      when: not __cluster_plan.exists and not ansible_check_mode
+      when: not survey_plan.exists and not ansible_check_mode
       tags: [swarm]
   roles:
     - role: monsterstack.swarm.docker_engine
       tags: [docker_engine]
-      docker_engine_host: "{{ __host_info }}"
+      docker_engine_host: "{{ survey_host }}"
       docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
       docker_engine_firewall_data_port: "{{ __data_port }}"
       docker_engine_firewall_node_ports: "{{ __node_ports }}"
     - role: monsterstack.swarm.swarm
       tags: [swarm]
       swarm_credentials_dir: "{{ credentials_folder }}"
-      swarm_plan: "{{ __cluster_plan }}"
+      swarm_plan: "{{ survey_plan }}"
       swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
-      swarm_listed: "{{ hostvars[__cluster_plan.primary].__host_info.swarm.nodes | default([]) }}"
-      swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present, __pins, __cluster_plan.replace) }}"
+      swarm_listed: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | default([]) }}"
+      swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present, __pins, survey_plan.replace) }}"
       swarm_force: "{{ __force }}"
     - role: monsterstack.swarm.registry
       tags: [registry]
       registry_credentials_dir: "{{ credentials_folder }}"
       registry_secret_key: "{{ __secret_key }}"
-      registry_host_info: "{{ __host_info }}"
-      registry_manager: "{{ __cluster_plan.primary }}"
+      registry_host_info: "{{ survey_host }}"
+      registry_manager: "{{ survey_plan.primary }}"
       registry_nodes: "{{ __managers }}"
   post_tasks:
     - name: Note beside the credentials whose they are
@@ -176,8 +176,8 @@
         apply:
           tags: [swarm]
       when:
-        - not __cluster_plan.exists
-        - inventory_hostname == __cluster_plan.primary
+        - not survey_plan.exists
+        - inventory_hostname == survey_plan.primary
         - not ansible_check_mode
       tags: [swarm]
 
@@ -185,7 +185,7 @@
       monsterstack.swarm.stack_lock:
         scope: cluster
         state: released
-      delegate_to: "{{ __cluster_plan.primary | default(inventory_hostname, true) }}"
+      delegate_to: "{{ survey_plan.primary | default(inventory_hostname, true) }}"
       run_once: true
       tags: [always]
 
@@ -198,7 +198,7 @@
     - role: monsterstack.swarm.virtual_address
       tags: [virtual_address]
       virtual_address_addresses: "{{ virtual_address | default([]) }}"
-      virtual_address_host_info: "{{ __host_info }}"
+      virtual_address_host_info: "{{ survey_host }}"
       virtual_address_nodes: "{{ __edge_addresses }}"
 
 - name: Images, stack, smoke test, summary

@@ -33,7 +33,7 @@
   tasks:
     - name: Look whether it answers
       monsterstack.swarm.host_info:
-      register: __host_info
+      register: survey_host
       when: inventory_hostname in (node | default('') | split(',') | map('trim'))
       tags: [always]
 

@@ -28,8 +28,8 @@
   vars_files: [vars/common.yml]
   vars:
     # One without an engine, or with a stopped one, keeps nobody from the rest: the last play names it.
-    __answers: "{{ (__host_info | default({})).engine.state | default('running') == 'running' }}"
-    __has_address: "{{ (__host_info | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
+    __answers: "{{ (survey_host | default({})).engine.state | default('running') == 'running' }}"
+    __has_address: "{{ (survey_host | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
   tasks:
     - name: Volumes of the stack on this node
       monsterstack.swarm.stack_absent:

@@ -411,17 +411,24 @@ def set_in(part: Any) -> set[str]:
 
 @pytest.mark.fault("P4")
 def test_no_playbook_reads_what_another_sets() -> None:
-    """Beside the results of roles, which their argument specs describe."""
-    results = {name for _path, task in tasks_of("roles") for name in set_in(task)}
-    plays = {name: load(f"playbooks/{name}") for name in PLAYBOOKS}
-    read = {name: variables(play) - set_in(play) for name, play in plays.items()}
-    read["vars/common.yml"] = variables(load("playbooks/vars/common.yml"))
+    """Two underscores mean private, in a role too: a result for others has the role's name."""
+    parts = {name: [load(f"playbooks/{name}")] for name in PLAYBOOKS}
+    for name, (plays,) in parts.items():
+        own = re.findall(r"\btasks/\w+[.]yml", str(plays))
+        parts[name] += [load(f"playbooks/{file}") for file in own]
+    private = {name: set_in(part) for name, part in parts.items()}
+    for role in ROLES:
+        files = {str(one): load(str(one)) for one in YAML_FILES if one.parts[:2] == ("roles", role)}
+        parts[role] = list(files.values())
+        listed = files.get(f"roles/{role}/vars/main.yml", ())
+        private[role] = set_in(parts[role]) | {name for name in listed if name.startswith("__")}
+    parts["vars/common.yml"] = [load("playbooks/vars/common.yml")]
+    read = {name: variables(part) - private.get(name, set()) for name, part in parts.items()}
     crossing = [
-        f"{reader} reads {name} of {playbook}"
-        for playbook, play in plays.items()
-        for name in set_in(play) - results
-        for reader, names in read.items()
-        if name in names
+        f"{reader} reads {name} of {owner}"
+        for owner, names in private.items()
+        for reader, wanted in read.items()
+        for name in names & wanted
     ]
     assert not crossing
 

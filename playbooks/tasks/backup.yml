@@ -18,8 +18,8 @@
         tasks_from: autolock.yml
       vars:
         swarm_autolock: false
-        swarm_plan: "{{ __cluster_plan }}"
-      when: __cluster_plan.autolock
+        swarm_plan: "{{ survey_plan }}"
+      when: survey_plan.autolock
 
     - name: Copy the state of one manager
       monsterstack.swarm.node_archive:
@@ -38,12 +38,12 @@
           any_errors_fatal: false  # the run fails, but the copies do not stay where they are
       vars:
         swarm_autolock: true
-        swarm_plan: "{{ __cluster_plan }}"
+        swarm_plan: "{{ survey_plan }}"
         swarm_credentials_dir: "{{ credentials_folder }}"
       loop: [autolock, unlock_key]
       # An earlier run may have been killed in between, and left them unlocked. The inventory's own word: `swarm_autolock`
       # alone would be this task's.
-      when: __cluster_plan.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool
+      when: survey_plan.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool
 
     # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
     - name: Seal what was collected, and remove the copies

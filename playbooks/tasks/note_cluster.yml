@@ -12,7 +12,7 @@
     mode: "0600"
   loop:
     - {file: cluster_id, lines: ["{{ __cluster_made.swarm_facts.ID }}"]}
-    - {file: cluster_hosts, lines: "{{ __credentials.hosts }}"}
+    - {file: cluster_hosts, lines: "{{ survey_credentials_plan.hosts }}"}
   loop_control:
     label: "{{ item.file }}"
   # There is no folder where the inventory gives every value.

@@ -9,7 +9,7 @@
 
 - name: Make a worker of a manager
   monsterstack.swarm.swarm_members:
-    demote: "{{ __cluster_plan.remove | map(attribute='id') }}"
+    demote: "{{ survey_plan.remove | map(attribute='id') }}"
 
 # What it thinks of itself, where it is there to be asked.
 - name: Let it leave
@@ -25,18 +25,18 @@
     tasks_from: leave.yml
     apply:
       delegate_to: "{{ __named_nodes[0] }}"
-  when: __alive | length > 0 and hostvars[__named_nodes[0]].__host_info.files['/etc/monsterstack-swarm-address'] is defined
+  when: __alive | length > 0 and hostvars[__named_nodes[0]].survey_host.files['/etc/monsterstack-swarm-address'] is defined
 
 - name: Remove it from the list
   monsterstack.swarm.swarm_members:
-    remove: "{{ __cluster_plan.remove | map(attribute='id') }}"
+    remove: "{{ survey_plan.remove | map(attribute='id') }}"
 
 # What only the removed node had goes to another one.
 - name: Labels of the others
   monsterstack.swarm.swarm_nodes:
     nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __named_nodes) | list
-      | select('in', __cluster_plan.already) | list, __pins) }}"
-    given_up: "{{ __cluster_plan.given_up }}"
+      | select('in', survey_plan.already) | list, __pins) }}"
+    given_up: "{{ survey_plan.given_up }}"
 
 - name: Say what is left to do
   monsterstack.swarm.say:

@@ -7,7 +7,7 @@ __here: "{{ '.' | realpath }}"
 # Passwords, keys and the private CA, made on the controller: beside the inventory's folder, since
 # Ansible would read whatever lies in it. An inventory may name another place.
 # A lookup, because a variable would be computed even where the folder is known: a third of all templates of a run.
-credentials_folder: "{{ __credentials.folder if (__credentials | default({})).folder is defined
+credentials_folder: "{{ survey_credentials_plan.folder if (survey_credentials_plan | default({})).folder is defined
   else lookup('ansible.builtin.vars', '__credentials_folder') }}"
 __credentials_folder: "{{ [__here, credentials_dir | default(__inventory_dir | dirname ~ '/credentials/' ~ __inventory_name) | expanduser] | path_join }}"
 # Where a version before this one kept them, if that is another place.
@@ -31,7 +31,7 @@ __managers: "{{ groups['managers'] | default([]) }}"
 __workers: "{{ groups['workers'] | default([]) }}"
 __nodes: "{{ __managers + __workers }}"
 # Without those that do not answer or are in no swarm: the survey has said which.
-__present: "{{ __nodes | reject('in', (__cluster_plan | default({})).silent | default([]) + (__cluster_plan | default({})).outside | default([])) | list }}"
+__present: "{{ __nodes | reject('in', (survey_plan | default({})).silent | default([]) + (survey_plan | default({})).outside | default([])) | list }}"
 # `-e node=w1` or `-e node=w1,w2`.
 __named_nodes: "{{ node | default('') | string | split(',') | map('trim') | reject('equalto', '') }}"
 
@@ -68,7 +68,7 @@ __stack_template: "{{ __stack_folder }}/compose.yml.j2"
 # what runs, in one plain answer of `stack_inputs`. The survey registers it, and whoever takes the stack's lock
 # asks again (roles/survey/tasks/inputs.yml). Plays before the survey get it from the lookup, which works each time.
 __inputs: "{{ __inputs_all[__stack] }}"
-__inputs_all: "{{ __stack_inputs.stacks if __stack_inputs is defined else lookup('ansible.builtin.vars', '__inputs_now') }}"
+__inputs_all: "{{ survey_inputs.stacks if survey_inputs is defined else lookup('ansible.builtin.vars', '__inputs_now') }}"
 __inputs_now: "{{ lookup('monsterstack.swarm.stack_inputs', *__inputs_stacks, asked=__inputs_asked, running=__inputs_running) }}"
 __inputs_stacks: "{{ query('monsterstack.swarm.stack_file', __stack_default, all=true) if __several_stacks
   else [{'name': __stack, 'file': __stack_file, 'folder': __stack_folder}] }}"
@@ -82,7 +82,10 @@ __inputs_asked:
   pull: "{{ pull | default(release_pull | default(false)) | bool }}"
   recorded: "{{ release_recorded | default(false) | bool }}"
   release: "{{ release | default(none) }}"
-__inputs_running: "{{ {__stack: __stack_running | default({})} }}"
+__inputs_running: "{{ {__stack: __stack_running} }}"
+# What the cluster remembers of the stack: as its lock has read it, else as the survey of site.yml saw it.
+__stack_running: "{{ guard_running if guard_running is defined and guard_running is not skipped
+  else ((survey_host | default({})).releases | default({})).get(__stack, {}) }}"
 # What `scale.yml -e frontend=6` may ask for; other playbooks refuse it. No variable of the inventory.
 __scalable: "{{ __inputs.scalable }}"
 # Values that `rotate_secrets.yml` is replacing: they hold beside the new ones until it is done. An
@@ -97,7 +100,7 @@ __stack_derived: "{{ lookup('monsterstack.swarm.stack_definition', 'derived_secr
 # Without those that stay in Swarm as they are: their values are not here.
 __stack_secrets: "{{ __plain_stack.secrets | default({}) | combine(secret, __stack_derived) | dict2items
   | rejectattr('key', 'in', __stack_kept) | items2dict }}"
-__stack_kept: "{{ (__credentials | default({})).kept | default({}) }}"
+__stack_kept: "{{ (survey_credentials_plan | default({})).kept | default({}) }}"
 __secret_key: "{{ secret_key if secret_key is defined
   else lookup('monsterstack.swarm.credential', 'secret_key', folder=credentials_folder, length=64, chars=['hexdigits']) }}"
 # What is compared with the names that services use, by credentials_plan, which knows the defaults of the role registry.
@@ -148,7 +151,7 @@ __edge_way: {addresses: "{{ __edge_asked }}", host: "{{ __inputs.open_host }}", 
 __edge_open: "{{ __inputs.routes | default({}, true) | length > 0 and __inputs.open_host != ''
   and __maintenance_page not in __edge_services.get('', {}).services | default({}) }}"
 __edge_runs: "{{ groups['swarm_primary'] is not defined or 'edge' in __edge_services }}"
-__edge_services: "{{ (hostvars[groups['swarm_primary'] | default(['localhost']) | first].__host_info | default({})).stacks | default({}) }}"
+__edge_services: "{{ (hostvars[groups['swarm_primary'] | default(['localhost']) | first].survey_host | default({})).stacks | default({}) }}"
 # The service whose labels lead the stack's visitors to the edge's own page instead.
 __maintenance_page: "{{ __stack }}-maintenance"
 __edge_asked: "{{ [virtual_address] | flatten | map('regex_replace', '/.*', '') if virtual_address | default('', true)
@@ -169,7 +172,7 @@ __edge_ordered: "{{ lookup('monsterstack.swarm.certificates', *__edge_names, fol
 # Those that other certificates than ACME's have to be for: with ACME visitors alone who name no host.
 __edge_signed: "{{ ['edge.invalid'] if __edge_acme else lookup('ansible.builtin.vars', '__edge_names') }}"
 # The secrets of a running edge: browsers know its CA, so no other one is made, unless that is meant.
-__edge_running: "{{ [] if new_credentials | default(false) | bool else (hostvars[groups['swarm_primary'] | default(['localhost']) | first].__host_info
+__edge_running: "{{ [] if new_credentials | default(false) | bool else (hostvars[groups['swarm_primary'] | default(['localhost']) | first].survey_host
   | default({})).secrets | default([]) | select('match', 'edge_certificates_') | list }}"
 
 # `-e services=frontend`: what alone gets the tag.
@@ -184,7 +187,7 @@ __retired_images: "{{ groups['several_stacks'] | default(groups['swarm_primary']
   | select('defined') | map(attribute='retired') | flatten }}"
 
 # Compose files that others than root can read, by host.
-__exposed_files: "{{ dict(__present | zip(__present | map('extract', hostvars, ['__host_info', 'exposed'])
+__exposed_files: "{{ dict(__present | zip(__present | map('extract', hostvars, ['survey_host', 'exposed'])
   | map('default', []))) | dict2items | selectattr('value') | list }}"
 
 # Where a visitor finds the stack on every node; 0 for one without a page.
@@ -194,16 +197,16 @@ __stack_port: "{{ __inputs.port }}"
 __lock_wait: "{{ lock_wait | default(0) | int }}"
 # Whether site.yml changes the cluster itself, or somebody else does now: then it needs the lock. A
 # run with nothing to do takes none.
-__cluster_changes: "{{ (__cluster_plan.join_managers + __cluster_plan.join_workers + __cluster_plan.promote + __cluster_plan.demote
-  + __cluster_plan.replace + __cluster_plan.zeros | default([])) | length > 0
-  or __cluster_plan.autolock != swarm_autolock | default(false) | bool
-  or not hostvars | monsterstack.swarm.node_specs(__present, __pins, __cluster_plan.replace)
-    | monsterstack.swarm.nodes_as_wanted(hostvars[__cluster_plan.primary].__host_info.swarm.nodes, swarm_purge_labels | default(false) | bool,
-      __cluster_plan.data_labels | default([]))
-  or 'monsterstack.swarm.lock' in hostvars[__cluster_plan.primary].__host_info.locks }}"
+__cluster_changes: "{{ (survey_plan.join_managers + survey_plan.join_workers + survey_plan.promote + survey_plan.demote
+  + survey_plan.replace + survey_plan.zeros | default([])) | length > 0
+  or survey_plan.autolock != swarm_autolock | default(false) | bool
+  or not hostvars | monsterstack.swarm.node_specs(__present, __pins, survey_plan.replace)
+    | monsterstack.swarm.nodes_as_wanted(hostvars[survey_plan.primary].survey_host.swarm.nodes, swarm_purge_labels | default(false) | bool,
+      survey_plan.data_labels | default([]))
+  or 'monsterstack.swarm.lock' in hostvars[survey_plan.primary].survey_host.locks }}"
 
 # The same with what needs no lock: the first cluster, and the key of one whose managers are locked.
-__cluster_work: "{{ not __cluster_plan.exists or __cluster_changes or swarm_autolock | default(false) | bool }}"
+__cluster_work: "{{ not survey_plan.exists or __cluster_changes or swarm_autolock | default(false) | bool }}"
 
 # What is refused for good reasons can be forced: refusals become warnings.
 __force: "{{ force | default(false) | bool }}"
@@ -239,7 +242,7 @@ __probe:
 __probe_possible: "{{ __inputs.probe is not none and not ansible_check_mode and not __stack_stopped
   and (__stack_port | int > 0 and __probe.addresses or (__edge or {}).addresses | default([])) | length > 0 }}"
 # Whether stop.yml has stopped the stack, so that nobody has a page to miss. The survey saw it.
-__stack_stopped: "{{ groups['swarm_primary'] is defined and ((hostvars[groups['swarm_primary'][0]].__host_info.stacks | default({}))[__stack]
+__stack_stopped: "{{ groups['swarm_primary'] is defined and ((hostvars[groups['swarm_primary'][0]].survey_host.stacks | default({}))[__stack]
   | default({'services': {}})).services.values() | selectattr('stopped', 'defined') | selectattr('stopped') | length > 0 }}"
 # Of what moves tasks; a release has a word of its own about it.
 __probe_wanted: "{{ probe | default(true) | bool and __probe_possible }}"

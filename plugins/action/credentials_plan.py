@@ -204,7 +204,7 @@ class ActionModule(ActionBase):
         defaults = self._loader.load_from_file(str(REGISTRY_DEFAULTS))
         login = {name: defaults[name] for name in ("registry_user", "registry_host")}
         apart = self._templar.copy_with_new_env(
-            available_variables={**login, **task_vars, "__credentials": state}
+            available_variables={**login, **task_vars, "survey_credentials_plan": state}
         )
         value: dict[str, Any] = apart.template(task_vars[variable])
         return dict(value)

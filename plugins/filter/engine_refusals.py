@@ -31,7 +31,7 @@ options:
 EXAMPLES = r"""
 - name: Refuse what would part the engine from its data
   monsterstack.swarm.say:
-    lines: "{{ __settings | monsterstack.swarm.engine_refusals(info=__host_info, host='m1') }}"
+    lines: "{{ __settings | monsterstack.swarm.engine_refusals(info=survey_host, host='m1') }}"
     refuse: true
   vars:
     __settings: {data-root: /srv/docker}

@@ -51,7 +51,7 @@ options:
 EXAMPLES = r"""
 - name: Settings
   ansible.builtin.debug:
-    msg: "{{ __host_info.engine.daemon_json | monsterstack.swarm.engine_settings({}) }}"
+    msg: "{{ survey_host.engine.daemon_json | monsterstack.swarm.engine_settings({}) }}"
 """
 
 RETURN = r"""

@@ -28,7 +28,7 @@ options:
 EXAMPLES = r"""
 - name: An address of this host
   ansible.builtin.debug:
-    msg: "{{ __host_info | monsterstack.swarm.local_address(ansible_host) }}"
+    msg: "{{ survey_host | monsterstack.swarm.local_address(ansible_host) }}"
 """
 
 RETURN = r"""

@@ -12,7 +12,7 @@ short_description: A secret value that is made once, in a folder of the controll
 description:
   - Reads the value from a file of the folder, and makes file and folder where they are missing.
   - In check mode a missing value is made up and not stored, so a dry run leaves no trace.
-  - The playbooks' variable C(__credentials), registered by
+  - The playbooks' variable C(survey_credentials_plan), registered by
     M(monsterstack.swarm.credentials_plan), says what a running cluster has and this controller does
     not. Nothing is made for that. What the inventory gives and what stays as it is in Swarm gets a
     text in its place, which nobody uses. What is missing is an error.
@@ -92,7 +92,7 @@ class LookupModule(LookupBase):
                 for name, file in earlier.items()
                 if os.path.exists(file)
             ]
-        state = (variables or {}).get("__credentials") or {}
+        state = (variables or {}).get("survey_credentials_plan") or {}
         withheld = state.get("withheld") or []
         if missing := [name for name in terms if name in (state.get("missing") or [])]:
             raise AnsibleError(

@@ -51,6 +51,8 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 from ansible.template import trust_as_template
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import is_result
+
 # What Ansible itself says of a host or a run; the new host has its own.
 MAGIC = frozenset(
     (
@@ -76,7 +78,7 @@ class LookupModule(LookupBase):
             given.pop(name, None)
         for name in given:
             # What the run has registered there, as it will be when somebody asks for it.
-            if name.startswith("__"):
+            if is_result(name):
                 given[name] = trust_as_template(f"{{{{ hostvars[{manager!r}][{name!r}] }}}}")
         given.setdefault("ansible_host", manager)
         return [

@@ -10,7 +10,7 @@ short_description: Decide what a backup copies from where, or where its parts go
 version_added: 0.1.0
 description:
   - Without O(archives) it plans a backup from what M(monsterstack.swarm.host_info) and
-    M(monsterstack.swarm.node_archive) registered on every host, the former as C(__host_info).
+    M(monsterstack.swarm.node_archive) registered on every host, the former as C(survey_host).
   - With O(archives) it plans how those are restored onto the hosts of the inventory.
   - Refuses, with one sentence each, what would lose a quorum, overwrite data or leave a part out.
     Otherwise says what is going to happen.

@@ -10,7 +10,7 @@ short_description: Decide who starts the swarm, who joins it and through whom
 version_added: 0.1.0
 description:
   - Compares what M(monsterstack.swarm.host_info) registered on every host, as
-    C(__host_info), with the inventory.
+    C(survey_host), with the inventory.
   - Refuses, with one sentence each, whatever would join a host to the wrong swarm.
   - With O(survivor), decides instead how a swarm without quorum is recovered.
   - Runs on the controller and contacts no host.
@@ -102,7 +102,7 @@ EXAMPLES = r"""
 - name: Plan the cluster
   monsterstack.swarm.cluster_plan:
   run_once: true
-  register: __cluster_plan
+  register: survey_plan
 """
 
 RETURN = r"""

@@ -77,7 +77,7 @@ options:
     description: ID of the cluster. Empty where there is none yet.
     type: str
   primary:
-    description: The manager whose C(__host_info) says what the services use.
+    description: The manager whose C(survey_host) says what the services use.
     type: str
   fail:
     description: Fail when there are errors. Without it they are only returned.
@@ -99,9 +99,9 @@ EXAMPLES = r"""
     folder: credentials/shop
     stack: shop
     secrets: [db_password]
-    cluster_id: "{{ __cluster_plan.cluster_id }}"
+    cluster_id: "{{ survey_plan.cluster_id }}"
     primary: m1
-  register: __credentials
+  register: survey_credentials_plan
   run_once: true
 """
 

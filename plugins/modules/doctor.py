@@ -10,7 +10,7 @@ short_description: What is wrong with the cluster, and what to do
 version_added: 0.1.0
 description:
   - Weighs what M(monsterstack.swarm.host_info), M(monsterstack.swarm.node_checkup) and
-    M(monsterstack.swarm.swarm_info) registered on the nodes, as C(__host_info),
+    M(monsterstack.swarm.swarm_info) registered on the nodes, as C(survey_host),
     C(__node_checkup) and C(__swarm_status).
   - What follows from another finding is left out.
   - Runs on the controller and contacts no host. Prints the findings, and fails if one is an error.

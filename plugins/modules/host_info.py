@@ -46,7 +46,7 @@ EXAMPLES = r"""
   monsterstack.swarm.host_info:
     services: true
   become: true
-  register: __host_info
+  register: survey_host
 """
 
 RETURN = r"""

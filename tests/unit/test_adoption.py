@@ -166,7 +166,7 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
         "tasks": [{"name": "The next site.yml", "ansible.builtin.import_tasks": release}],
         "vars": {
             **yaml.safe_load((PROJECT / "playbooks/release.yml").read_text())[0]["vars"],
-            "__host_info": {"files": {str(file): seen}},
+            "survey_host": {"files": {str(file): seen}},
             "images_resolved": "{{ __inputs.known }}",
             "release_recorded": False,
             "release_keeps_images": False,
@@ -188,8 +188,8 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
         *(word for one in given for word in ("-e", one)),
         stack_dir=str(tmp_path / "managers"),
         secret_key="k",
-        __host_info={"files": {}},
-        __cluster_plan={"primary": "m1"},
+        survey_host={"files": {}},
+        survey_plan={"primary": "m1"},
     )
 
 

@@ -242,7 +242,7 @@ def test_a_restore_goes_on_in_a_cluster_that_is_there(tmp_path: Path) -> None:
         "volumes": {"w1": [volume]},
     }
     opened = {"archives": [{"path": "/srv/shop.cluster"}]}
-    known = {"__host_info": INFO, "__restore": plan, "__opened": opened}
+    known = {"survey_host": INFO, "__restore": plan, "__opened": opened}
     hosts = {name: {**one, **known} for name, one in HOSTS.items()}
     unpacked = tmp_path / "inventory/backups/mine/.restored"
     unpacked.mkdir(parents=True)
@@ -276,7 +276,7 @@ def test_only_the_one_manager_becomes_a_cluster_of_one(tmp_path: Path) -> None:
         "recovery_credentials_dir": str(tmp_path),
     }
     play = {"hosts": "managers:workers", "gather_facts": False, "roles": [role]}
-    hosts = {name: {**one, "__host_info": INFO} for name, one in HOSTS.items()}
+    hosts = {name: {**one, "survey_host": INFO} for name, one in HOSTS.items()}
     done = Stage(tmp_path, JOINING).play([play], "--check", hosts=hosts)
     assert done.code == 0, done.output
     # In the order in which the hosts answered.

@@ -123,11 +123,11 @@ class Controller:
     ) -> subprocess.CompletedProcess[str]:
         variables = {
             "ansible_connection": "local",
-            "__host_info": {
+            "survey_host": {
                 "stacks": STACKS if stacks is None else stacks,
                 "secrets": list(secrets),
             },
-            "__cluster_plan": {
+            "survey_plan": {
                 "exists": exists,
                 "cluster_id": CLUSTER if exists else None,
                 "primary": "m1",

@@ -20,7 +20,7 @@ def look(folder: Path, machine: dict[str, Any], *words: str) -> str:
     """What the survey's own play finds of w1, as cluster_plan reads it afterwards."""
     plays = yaml.safe_load((PROJECT / "playbooks/survey.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Look at the machine that is said to be dead"]
-    seen = "w1 said {{ 'swarm' in hostvars['w1'].__host_info | default({}) }}"
+    seen = "w1 said {{ 'swarm' in hostvars['w1'].survey_host | default({}) }}"
     after = {
         "hosts": "managers",
         "gather_facts": False,
@@ -61,7 +61,7 @@ def test_who_is_in_no_swarm_is_asked_for_nothing(tmp_path: Path) -> None:
         "connection": "local",
         "gather_facts": False,
         "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
-        "vars": {"__cluster_plan": {"silent": ["w1"], "outside": ["w2"]}},
+        "vars": {"survey_plan": {"silent": ["w1"], "outside": ["w2"]}},
         "tasks": [{"ansible.builtin.debug": {"msg": "present={{ __present }}"}}],
     }
     (tmp_path / "play.yml").write_text(json.dumps([play]))

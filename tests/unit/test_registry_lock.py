@@ -59,8 +59,8 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
             "registry_credentials_dir": str(tmp_path / "credentials"),
             "registry_secret_key": LOGIN["secret_key"],
             "registry_mode": "external",
-            "__cluster_plan": {"primary": "m1"},
-            "__host_info": info,
+            "survey_plan": {"primary": "m1"},
+            "survey_host": info,
         },
         "tasks": [lock_task()],
     }
@@ -210,8 +210,8 @@ def test_what_was_seen_before_a_wait_does_not_count(
         [queue, play],
         *options,
         hosts={"m1": {}, "w1": {}},
-        __cluster_plan=PLAN,
-        __host_info=INFO,
+        survey_plan=PLAN,
+        survey_host=INFO,
         stack_definition={},
         stacks_dir=str(PROJECT / "stacks"),
         credentials_dir=str(tmp_path / "credentials"),
@@ -241,7 +241,7 @@ GIVEN = {
     "stack_definition": {},
     "stacks_dir": str(PROJECT / "stacks"),
     "registry_mode": "external",
-    "__host_info": INFO,
+    "survey_host": INFO,
     **LOGIN,
 }
 
@@ -284,7 +284,7 @@ def test_an_engine_that_does_not_start_ends_the_second_look_for_its_host_alone(
         [queue, play, after],
         "--forks=1",  # m1 is looked at first
         hosts={"m1": {}, "w1": {}},
-        __cluster_plan=PLAN,
+        survey_plan=PLAN,
         credentials_dir=str(tmp_path / "credentials"),
         **GIVEN,
     )
@@ -311,7 +311,7 @@ def test_without_the_lock_nobody_goes_on(tmp_path: Path, playbook: str) -> None:
     done = stage.play(
         [queue, play, after],
         hosts={"m1": {}, "w1": {}},
-        __cluster_plan=PLAN,
+        survey_plan=PLAN,
         credentials_dir=str(tmp_path / "credentials"),
         **GIVEN,
     )

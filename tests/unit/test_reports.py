@@ -161,7 +161,7 @@ def test_the_doctor_says_what_is_wrong_once(tmp_path: Path, works: bool) -> None
     hosts = {
         name: {
             "ansible_host": ADDRESSES[name],
-            "__host_info": info,
+            "survey_host": info,
             # Two of them worked in the background.
             "__node_checkup" if name == "m1" else "__node_checkup_late": seen.checkups[name],
         }

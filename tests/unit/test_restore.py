@@ -63,8 +63,8 @@ class Controller:
         self.inventory.write_text(
             json.dumps(
                 {
-                    "managers": {"hosts": {"m1": {"__host_info": machine("m1", engine="absent")}}},
-                    "workers": {"hosts": {"w1": {"__host_info": machine("w1", engine="absent")}}},
+                    "managers": {"hosts": {"m1": {"survey_host": machine("m1", engine="absent")}}},
+                    "workers": {"hosts": {"w1": {"survey_host": machine("w1", engine="absent")}}},
                 }
             )
         )
@@ -106,7 +106,7 @@ class Controller:
             ]
         }
         given = {
-            name: {"__host_info": facts, "__restore": {"volumes": {}, **plan}}
+            name: {"survey_host": facts, "__restore": {"volumes": {}, **plan}}
             for name, facts in hosts.items()
         }
         self.inventory.write_text(json.dumps({"managers": {"hosts": given}}))

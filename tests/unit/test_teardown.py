@@ -135,7 +135,7 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
     assert done.code == 2, done.output
     assert not done.of("docker_swarm"), done.output
     # Seen: the stack was gone, and the swarm stayed for the sake of an engine that was stopped.
-    hosts["w1"]["__host_info"] = {"engine": {"state": "stopped"}}
+    hosts["w1"]["survey_host"] = {"engine": {"state": "stopped"}}
     done = stage.play([shown], *options, hosts=hosts)
     assert done.code == 0, done.output
     assert [call["host"] for call in done.of("docker_swarm")] == ["m1"], done.output

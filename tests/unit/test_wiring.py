@@ -65,7 +65,7 @@ def test_the_firewall_and_the_visitor_know_every_address(tmp_path: Path) -> None
             "m1": {
                 "ansible_host": "203.0.113.7",
                 "ansible_port": 2200,
-                "__host_info": {
+                "survey_host": {
                     "ssh": {"ports": [2222], "connection": None},
                     "addresses": [interface("192.0.2.11"), interface("10.66.0.11", "eth1")],
                     "swarm": {**swarm, "node_addr": "10.66.0.11"},
@@ -73,7 +73,7 @@ def test_the_firewall_and_the_visitor_know_every_address(tmp_path: Path) -> None
             },
             # Its name is its address.
             "192.0.2.21": {
-                "__host_info": {
+                "survey_host": {
                     "ssh": {"ports": [22], "connection": None},
                     "addresses": [interface("192.0.2.21")],
                     "swarm": {**swarm, "node_addr": ""},
@@ -287,7 +287,7 @@ def test_old_images_are_removed_where_there_are_some(tmp_path: Path) -> None:
     find["tasks"].insert(0, {"ansible.builtin.add_host": manager})
     find["vars_files"] = [str(PROJECT / "playbooks/vars/common.yml")]
     remove = play("release.yml", "Remove images that no release names any more")
-    hosts = {name: {"__host_info": {"images": images}} for name, images in nodes.items()}
+    hosts = {name: {"survey_host": {"images": images}} for name, images in nodes.items()}
     done = Stage(tmp_path, answers).play([find, remove], hosts=hosts, stack_record=record)
     assert done.code == 0, done.output
     (call,) = done.of("images_absent")
@@ -430,8 +430,8 @@ def test_an_upgrade_that_was_interrupted_is_taken_up(label: bool, tmp_path: Path
     labels = {"monsterstack.swarm.maintenance": "active"} if label else {"zone": "a"}
     listed = [{"id": "1", "labels": {}}, {"id": "2", "labels": labels}]
     known = {
-        "__cluster_plan": {"primary": "m1", "node_ids": {"m1": "1", "w1": "2"}},
-        "__host_info": {"swarm": {"nodes": listed}},
+        "survey_plan": {"primary": "m1", "node_ids": {"m1": "1", "w1": "2"}},
+        "survey_host": {"swarm": {"nodes": listed}},
     }
     hosts = dict.fromkeys(("m1", "w1", "w2"), known)  # w2 is in no swarm
     done = Stage(tmp_path, {}).play([which], "-e", "do=upgrade", hosts=hosts)

@@ -44,6 +44,19 @@ INVENTORY_VARIABLES = (
 )
 # What it lays over a stack's own values: NAME_settings and so on.
 STACK_VARIABLES = ("settings", "images", "build_args", "secrets", "env")
+# What the roles leave on a host before its variables are judged; their READMEs explain them.
+RESULTS = (
+    "archive_opened",
+    "archive_plan",
+    "guard_running",
+    "recovery_plan",
+    "recovery_twins",
+    "survey_credentials_plan",
+    "survey_host",
+    "survey_inputs",
+    "survey_plan",
+    "survey_work",
+)
 
 # Settings whose 0 means something else than people expect, and what.
 NOT_ZERO = {
@@ -126,6 +139,11 @@ def check_own(typed: Iterable[str], inputs: Iterable[str]) -> list[Finding]:
     return [error(name, text, "Leave it out.") for name in sorted(set(typed) & set(inputs))]
 
 
+def is_result(name: str) -> bool:
+    """Whether a host has this variable from an earlier play, and not from the inventory."""
+    return name.startswith("__") or name in RESULTS
+
+
 def check_variables(
     hosts: Sequence[InventoryHost], known: Iterable[str], prefixes: Sequence[str]
 ) -> list[Finding]:
@@ -137,8 +155,7 @@ def check_variables(
     users: dict[str, list[str]] = {}
     for host in hosts:
         for variable in host.variables - known:
-            # What a play before this one registered.
-            if variable.startswith("__"):
+            if is_result(variable):
                 continue
             if host.name not in users.setdefault(variable, []):
                 users[variable].append(host.name)

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 # The variable in which the playbooks register each host's host_info.
-HOST_INFO = "__host_info"
+HOST_INFO = "survey_host"
 # Interfaces that Docker makes on every node, with addresses that are the same on all.
 DOCKERS = re.compile(r"docker\d*|docker_gwbridge|br-[0-9a-f]{12}|veth.*")
 

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Locks and a probe around any work
     description:
       - Takes the locks, begins to ask for the page, does the work, and ends all of it after success and failure.
-      - Registers C(__stack_running), the answer of P(monsterstack.swarm.stack_lock#module) for O(guard_stack), and C(guard_probed), that
+      - Registers C(guard_running), the answer of P(monsterstack.swarm.stack_lock#module) for O(guard_stack), and C(guard_probed), that
         of P(monsterstack.swarm.availability_probe#module) when the probe has ended.
     options:
       guard_work:

@@ -28,7 +28,7 @@
             stack: "{{ guard_stack }}"
             state: taken
             wait: "{{ guard_lock_wait }}"
-          register: __stack_running
+          register: guard_running
           when: guard_stack | length > 0
           tags: [always]
 

@@ -13,16 +13,14 @@
     - name: Do it
       ansible.builtin.include_tasks: "{{ node_turn_do is search('/') | ternary(node_turn_do, __node_turn_tasks ~ '/do/' ~ node_turn_do ~ '.yml') }}"
 
-    # What the swarm lists may be some seconds old: first the node itself is asked.
-    - name: Wait for its engine
-      monsterstack.swarm.host_info:
-        services: true
-        member_within: 180
-      register: __host_info
+    - name: Wait until it is a node again
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.survey
+        tasks_from: member.yml
 
     - name: Unlock a manager that waits for its key
       ansible.builtin.include_tasks: "{{ __node_turn_tasks }}/unlock.yml"
-      when: __host_info.swarm.state == 'locked'
+      when: survey_host.swarm.state == 'locked'
 
     - name: Give the work back
       monsterstack.swarm.node_drain:

@@ -7,6 +7,6 @@
     swarm_credentials_dir: "{{ node_turn_credentials_dir }}"
 
 - name: Look at it again
-  monsterstack.swarm.host_info:
-    services: true
-  register: __host_info
+  ansible.builtin.import_role:
+    name: monsterstack.swarm.survey
+    tasks_from: look.yml

@@ -1,13 +1,16 @@
 ---
 - name: Join | Look at each host again
-  monsterstack.swarm.host_info:
-  register: __host_info
+  ansible.builtin.import_role:
+    name: monsterstack.swarm.survey
+    tasks_from: look.yml
+  vars:
+    survey_services: false  # the plan would keep the labels of their data from the machines that were restored
 
 - name: Join | Decide who joins
   monsterstack.swarm.cluster_plan:
     managers: "{{ recovery_managers }}"
     workers: "{{ recovery_workers }}"
-  register: __cluster_plan
+  register: recovery_plan
   run_once: true
 
 - name: Join | Lock the cluster
@@ -15,7 +18,7 @@
     scope: cluster
     state: taken
     wait: "{{ recovery_lock_wait }}"
-  delegate_to: "{{ __cluster_plan.primary }}"
+  delegate_to: "{{ recovery_plan.primary }}"
   run_once: true
 
 - name: Join | Everybody who is not in it
@@ -25,13 +28,13 @@
     swarm_credentials_dir: "{{ recovery_credentials_dir }}"
     swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(recovery_managers + recovery_workers) }}"
     # What they were is no member of this quorum: it is removed below, without being demoted.
-    swarm_plan: "{{ __cluster_plan | combine({'replace': []}) }}"
+    swarm_plan: "{{ recovery_plan | combine({'replace': []}) }}"
     # Their labels come back below; what they have is not weighed here.
     swarm_purge_labels: false
     swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(ansible_play_hosts, recovery_pins) }}"
 
 - name: Join | Give them the labels that they had, and remove what they were
   monsterstack.swarm.swarm_twins:
-  delegate_to: "{{ __cluster_plan.primary }}"
+  delegate_to: "{{ recovery_plan.primary }}"
   run_once: true
   register: recovery_twins

@@ -6,9 +6,7 @@
     apply:
       tags: [images, stack]
   # Who waits for others, or is refused for them, does that with the lock.
-  when: release_judges_first and not __stack_stopped and __stack in __host_info.releases and __stack ~ '_lock' not in __host_info.locks
-  vars:
-    __stack_running: "{{ __host_info.releases[__stack] }}"
+  when: release_judges_first and not __stack_stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
   tags: [images, stack]
 
 - name: Do what else there is to do

@@ -2,7 +2,7 @@
 # What a release needs, and what earlier versions left open.
 - name: Stop a dry run here where there is no cluster yet
   ansible.builtin.meta: end_host
-  when: ansible_check_mode and not __cluster_plan.exists
+  when: ansible_check_mode and not survey_plan.exists
   tags: [always]
 
 # What asks for a release by name was refused by the survey.
@@ -25,7 +25,7 @@
     name: edge
   register: __release_network
   run_once: true
-  when: __inputs.routes is not none and 'edge' not in __host_info.stacks | default({}) and not ansible_check_mode
+  when: __inputs.routes is not none and 'edge' not in survey_host.stacks | default({}) and not ansible_check_mode
   tags: [stack]
 
 # One that is there stays as it is: to change it, the module would cut its containers off.
@@ -67,6 +67,6 @@
     guard_lock_wait: "{{ __lock_wait }}"
     guard_prepare: "{{ role_path }}/../release/tasks/supply.yml"  # role_path is the guard's there
     # Before the first release nobody has a page to miss.
-    guard_probe: "{{ __probe if __release_probed and (__stack_running | default({})).running | default({}, true) | length > 0 else {} }}"
+    guard_probe: "{{ __probe if __release_probed and __stack_running.running | default({}, true) | length > 0 else {} }}"
     guard_work: "{{ role_path }}/../release/tasks/release.yml"
     guard_refusal: "{{ 'The release converged, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"

@@ -7,4 +7,4 @@
   loop: "{{ __present | zip(__there) | selectattr(1) | map('first') }}"
   changed_when: false
   vars:
-    __there: "{{ __present | map('extract', hostvars, ['__host_info', 'images']) | map('default', []) | map('intersect', __retired_images) }}"
+    __there: "{{ __present | map('extract', hostvars, ['survey_host', 'images']) | map('default', []) | map('intersect', __retired_images) }}"

@@ -11,6 +11,9 @@ survey_start: false
 # Give managers that wait for their key the key.
 survey_unlock: false
 
+# Ask the managers for their services too.
+survey_services: true
+
 # What the plan is for. Hosts that are not in the cluster join it, and all get their roles and labels:
 survey_join: false
 # the nodes of -e node= leave it:

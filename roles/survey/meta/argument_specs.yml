@@ -4,8 +4,8 @@ argument_specs:
     short_description: Looks at every host once and refuses what cannot work
     description:
       - The part of C(playbooks/survey.yml) that works on the hosts; reads C(playbooks/vars/common.yml) of the play.
-      - Registers C(__host_info), C(__cluster_plan) and C(__credentials), and puts the manager that the run works through into
-        the group C(swarm_primary).
+      - Registers C(survey_host), C(survey_inputs), C(survey_plan), C(survey_credentials_plan) and C(survey_work), and puts the manager
+        that the run works through into the group C(swarm_primary).
     options:
       survey_operation:
         type: str
@@ -28,6 +28,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether managers that wait for their key get it.
+      survey_services:
+        type: bool
+        default: true
+        description: Whether the managers are asked for their services too.
       survey_join:
         type: bool
         default: false

@@ -11,9 +11,9 @@
     managed: "{{ registry_mode | default('managed') == 'managed' }}"
     new_credentials: "{{ new_credentials | default(false) | bool }}"
     ending: "{{ survey_ending }}"
-    cluster_id: "{{ __cluster_plan.cluster_id if __cluster_plan.exists else '' }}"
-    primary: "{{ __cluster_plan.primary }}"
+    cluster_id: "{{ survey_plan.cluster_id if survey_plan.exists else '' }}"
+    primary: "{{ survey_plan.primary }}"
     remarks: "{{ __survey_credential_remarks }}"
     # Who only looks, or moves nodes, needs none of them.
     fail: "{{ survey_credentials or survey_ending }}"
-  register: __credentials
+  register: survey_credentials_plan

@@ -15,5 +15,5 @@
     needs_cluster: "{{ survey_cluster }}"
     works_on: "{{ __named_nodes if survey_turns else omit }}"
     unlocks: "{{ survey_unlock and ansible_check_mode }}"
-  register: __cluster_plan
+  register: survey_plan
   run_once: true

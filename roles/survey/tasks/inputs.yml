@@ -5,4 +5,4 @@
     stacks: "{{ __inputs_stacks }}"
     asked: "{{ __inputs_asked }}"
     running: "{{ __inputs_running }}"
-  register: __stack_inputs
+  register: survey_inputs

@@ -6,10 +6,10 @@
     scope: cluster
     state: taken
     wait: "{{ __lock_wait }}"
-  delegate_to: "{{ __cluster_plan.primary | default(inventory_hostname, true) }}"
+  delegate_to: "{{ survey_plan.primary | default(inventory_hostname, true) }}"
   run_once: true  # so it ends the run for all where it fails: without the lock nobody goes on
   register: __cluster_locked
-  when: __cluster_plan.exists
+  when: survey_plan.exists
   tags: [always]
 
 # Included, because a skipped task would overwrite what was registered by the survey.

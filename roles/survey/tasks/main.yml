@@ -10,10 +10,7 @@
   tags: [always]
 
 - name: Look at each host once
-  monsterstack.swarm.host_info:
-    services: true
-    releases: "{{ __survey_releases }}"
-  register: __host_info
+  ansible.builtin.import_tasks: look.yml
   tags: [always]
 
 # Included, because a skipped task would overwrite what was registered above.
@@ -43,14 +40,14 @@
   tags: [always]
 
 # The first that answers: what a run leaves on it is found there by the next one.
-- name: Work through the manager {{ (__cluster_plan | default({})).primary | default('', true) }}
+- name: Work through the manager {{ (survey_plan | default({})).primary | default('', true) }}
   ansible.builtin.add_host:
-    name: "{{ __cluster_plan.primary }}"
+    name: "{{ survey_plan.primary }}"
     # A cluster that changes is work for site.yml, whose plays pass over hosts without any.
     groups: "{{ ['swarm_primary'] + (['has_work'] if survey_lock == 'changes' and __cluster_work else []) }}"
   changed_when: false
   # A lint works through nobody where there is no cluster: it takes the inventory then.
-  when: not survey_restore and (__cluster_plan.exists or not survey_lint)
+  when: not survey_restore and (survey_plan.exists or not survey_lint)
   tags: [always]
 
 # Included, because a quiet run of site.yml needs none of it.

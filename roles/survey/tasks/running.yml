@@ -1,10 +1,11 @@
 ---
 # Called by name, by whoever only looks: what runs now, and what this run means by the stack beside it.
 - name: Read what runs now
-  monsterstack.swarm.stack_release:
-    stack: "{{ __stack }}"
-    state: read
-  register: __stack_running
+  ansible.builtin.import_role:
+    name: monsterstack.swarm.guard
+    tasks_from: read.yml
+  vars:
+    guard_stack: "{{ __stack }}"
 
 - name: Take together what this run means by the stack
   ansible.builtin.import_tasks: inputs.yml

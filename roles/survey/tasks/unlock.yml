@@ -9,6 +9,4 @@
       else credentials_folder }}"
 
 - name: Look at it again
-  monsterstack.swarm.host_info:
-    services: true
-  register: __host_info
+  ansible.builtin.import_tasks: look.yml

@@ -6,7 +6,7 @@
     file: start_engine.yml
     apply:
       tags: [always]
-  when: survey_start and __host_info.engine.installed and not __host_info.engine.running
+  when: survey_start and survey_host.engine.installed and not survey_host.engine.running
   tags: [always]
 
 - name: Look again where one was silent
@@ -22,5 +22,5 @@
     file: unlock.yml
     apply:
       tags: [always]
-  when: survey_unlock and __host_info.swarm.state == 'locked'
+  when: survey_unlock and survey_host.swarm.state == 'locked'
   tags: [always]

@@ -2,15 +2,15 @@
 # Whether an engine is to be started, or a manager to be unlocked, on any host of the play.
 __survey_asleep: "{{ (survey_start and __survey_seen | selectattr('engine.installed') | rejectattr('engine.running') | length > 0)
   or (survey_unlock and __survey_seen | selectattr('swarm.state', 'equalto', 'locked') | length > 0) }}"
-__survey_seen: "{{ ansible_play_hosts | map('extract', hostvars, '__host_info') | select('defined') }}"
+__survey_seen: "{{ ansible_play_hosts | map('extract', hostvars, 'survey_host') | select('defined') }}"
 
 # Whether this run works under the cluster's lock from here on. The changes are looked up only where there is work: each host
 # would compare all nodes for them.
-__survey_locks: "{{ survey_lock | length > 0 and __cluster_plan.exists
+__survey_locks: "{{ survey_lock | length > 0 and survey_plan.exists
   and (survey_lock != 'changes' or ('has_work' in groups and lookup('ansible.builtin.vars', '__cluster_changes'))) }}"
 
 # Stacks of which the look at the hosts also says what is released: site.yml judges them before it locks anything.
-__survey_releases: "{{ __inputs_all | list if survey_lock == 'changes' else [] }}"
+__survey_releases: "{{ lookup('ansible.builtin.vars', '__inputs_all') | list if survey_lock == 'changes' else [] }}"
 
 # Inputs that only make sense together.
 __survey_conditions:
@@ -109,7 +109,7 @@ __survey_conditions:
       or not (__inputs.probe is not none or __inputs.smoke) }}"
     problem: "the stack {{ __stack }} has a probe or a smoke test, but neither settings.port nor a route of the edge to ask at."
     remedy: Write the published port to settings.port, give the stack a route and list edge under `stacks`, or leave out probe and smoke.
-__survey_scale_typed: "{{ __scalable | select('in', ((hostvars.localhost | default({})).__command_line | default({})).typed | default([])) | list }}"
+__survey_scale_typed: "{{ __scalable | select('in', ((hostvars.localhost | default({})).survey_command_line | default({})).typed | default([])) | list }}"
 # Services that definition.yml names, by the places there.
 __survey_services_named: "{{ {__stack_folder ~ '/definition.yml: before': __inputs.before,
   __stack_folder ~ '/definition.yml: routes': __inputs.routes | default({}, true) | list,

@@ -20,7 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.summary
 )
 
 HOSTS: dict[str, dict[str, Any]] = {
-    "m1": {"zone": "a", "ansible_host": "192.0.2.1", "__host_info": {"hostname": "alpha"}},
+    "m1": {"zone": "a", "ansible_host": "192.0.2.1", "survey_host": {"hostname": "alpha"}},
     "w1": {"zone": "b", "node_labels": {"disk": "ssd"}, "node_availability": "drain"},
 }
 
@@ -175,7 +175,7 @@ def test_addresses_of_nodes(host: dict[str, Any], expected: dict[str, str]) -> N
             {"family": "ipv4", "address": "10.0.0.7"},
         ],
     }
-    hostvars = {"n": {**host, "__host_info": {} if host.pop("gone", False) else info}}
+    hostvars = {"n": {**host, "survey_host": {} if host.pop("gone", False) else info}}
     assert node_addresses(hostvars, ["n"]) == expected
 
 
@@ -185,7 +185,7 @@ def test_a_silent_node_is_known_by_the_others() -> None:
     listed = [{"hostname": "m3", "addr": "10.0.0.3"}, {"hostname": "m5", "addr": "0.0.0.0"}]
     seen = {"swarm": {"node_addr": "10.0.0.1", "nodes": listed}}
     hostvars: dict[str, dict[str, Any]] = {
-        "m1": {"__host_info": seen},
+        "m1": {"survey_host": seen},
         "m3.example.org": {},
         "m4": {"ansible_host": "m4.example.org"},
         "m5": {"ansible_host": "10.0.0.5"},  # it led, without an advertise address

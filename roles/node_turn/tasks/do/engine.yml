@@ -4,4 +4,4 @@
     name: monsterstack.swarm.docker_engine
     tasks_from: configure.yml
   vars:
-    docker_engine_host: "{{ __host_info }}"
+    docker_engine_host: "{{ survey_host }}"
