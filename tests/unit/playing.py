@@ -19,10 +19,12 @@ def ansible_playbook(
     *words: str | Path, timeout: float = 60, cwd: Path = PROJECT
 ) -> subprocess.CompletedProcess[str]:
     """Its end and all that it printed (`stdout`), without colours."""
+    # The inventories name hosts that do not exist: no packet is to leave for them.
+    alone = {"ANSIBLE_SSH_EXTRA_ARGS": "-o ProxyCommand=false", "NO_COLOR": "1"}
     return subprocess.run(
         ["ansible-playbook", *map(str, words)],
         cwd=cwd,
-        env={**os.environ, "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), "NO_COLOR": "1"},
+        env={**os.environ, "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), **alone},
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
