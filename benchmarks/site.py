@@ -146,9 +146,11 @@ def busy_cores() -> float:
 
 
 def timed(
-    command: list[str], /, code: int = 0, env: dict[str, str] | None = None
+    command: list[str], /, code: int | None = 0, env: dict[str, str] | None = None
 ) -> tuple[float, Run]:
-    """Wall seconds and the run; ends the benchmark when the command ends with another code."""
+    """Wall seconds and the run; ends the benchmark when the command ends with another code.
+
+    With None every code will do."""
     started = time.monotonic()
     done = subprocess.run(
         command,
@@ -159,7 +161,7 @@ def timed(
         text=True,
         check=False,
     )
-    if done.returncode != code:
+    if code is not None and done.returncode != code:
         sys.exit(f"{' '.join(command)}\n{done.stdout}")
     seconds = time.monotonic() - started
     print(f"{seconds:6.1f} s  {' '.join(command)}", file=sys.stderr)
@@ -208,9 +210,23 @@ def all_tasks(output: str) -> list[tuple[str, float]]:
 def diagnosed(inventory: Path) -> str:
     """How long doctor.yml takes, in which every node sends packets to all others."""
     command = ["ansible-playbook", "-i", str(inventory), "playbooks/doctor.yml"]
-    seconds, run = timed(command)
+    # Machines that overload their computer lose packets, and their other figures still count.
+    seconds, run = timed(command, code=None)
     pairs = len(run.recap) - 1  # without localhost
-    return f"{seconds:.0f} s, {pairs * (pairs - 1)} pairs"
+    found = ", and it reported errors" if run.code else ""
+    return f"{seconds:.0f} s, {pairs * (pairs - 1)} pairs{found}"
+
+
+def pinged(inventory: Path, hosts: str) -> float:
+    """Seconds that Ansible's own smallest module takes on these hosts: no playbook is faster.
+
+    The median, without the start of Ansible."""
+    ansible = ["ansible", "-i", str(inventory), hosts, "--become", "-m"]
+    return statistics.median(
+        timed([*ansible, "ansible.builtin.ping"])[0]
+        - timed([*ansible, "ansible.builtin.meta", "-a", "noop"])[0]
+        for _ in range(NO_OPS)
+    )
 
 
 def counted(run: Run) -> dict[str, str]:
@@ -280,6 +296,8 @@ def measure(count: int, boot_only: bool) -> Measured:
                 rows["in it, the controller's processor (mean)"] = f"{used:.1f} s"
                 _seconds, run = timed([*site, "-vvv"])
                 rows |= counted(run)
+                floors = [pinged(inventory, hosts) for hosts in ("m1", "all")]
+                rows["Ansible's `ping`: on m1; on all"] = "{:.1f}; {:.1f} s".format(*floors)
                 rows["`doctor.yml`"] = diagnosed(inventory)
                 longest = all_tasks(timed(site, env=PROFILE)[1].output)[:LONGEST]
                 if count < SEVERAL:
