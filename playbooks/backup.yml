@@ -14,24 +14,13 @@
   gather_facts: false
   any_errors_fatal: true  # half a backup is none
   vars_files: [vars/common.yml]
-  pre_tasks:
-    - name: Look for what is to be kept
-      monsterstack.swarm.node_archive:
-        state: looked
-        volumes: "{{ __backup_volumes }}"
-      register: __looked
-      when: survey_plan.exists
-
-    - name: Decide what is copied from where, and say it
-      monsterstack.swarm.backup_plan:
-        volumes: "{{ __backup_volumes }}"
-        stack: "{{ __stack }}"
-        keys: "{{ __backup_keys }}"
-        force: "{{ __force }}"
-      register: __backup
-      run_once: true
   roles:
-    - role: monsterstack.swarm.guard
-      guard_cluster: true
-      guard_through: "{{ survey_plan.leader }}"  # its engine goes on, so the lock is renewed meanwhile
-      guard_work: "{{ playbook_dir }}/tasks/backup.yml"
+    - role: monsterstack.swarm.archive
+      archive_stack: "{{ __stack }}"
+      archive_folder: "{{ __backup_folder }}"
+      archive_credentials_dir: "{{ credentials_folder }}"
+      archive_keys: "{{ __backup_keys }}"
+      archive_cluster: "{{ survey_plan }}"
+      archive_volumes: "{{ __backup_volumes }}"
+      archive_keep: "{{ __backup_keep }}"
+      archive_force: "{{ __force }}"

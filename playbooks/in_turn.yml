@@ -1,41 +1,17 @@
 ---
 # One node after the other of those in the group wants_turn: its work moved off, something done, its
 # work given back. The first failure ends it, with the node put back where that is possible.
+# The survey has locked the cluster.
 - name: Whose turn it is
   hosts: "{{ 'managers:workers' if 'wants_turn' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    # For the engines of site.yml; maintenance.yml has it already, so there is nothing to look at again.
-    - name: Lock the cluster, and look again at what others changed meanwhile
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
-        tasks_from: lock.yml
-      vars:
-        survey_unlock: true
-        survey_join: true
-
-    # A manager that restarts waits for it, and the only one would be lost without it.
-    - name: Have the key of locked managers before one restarts
+    - name: Put them in order
       ansible.builtin.include_role:
-        name: monsterstack.swarm.swarm
-        tasks_from: unlock_key.yml
-        apply:
-          any_errors_fatal: true  # without the key none of the others has its turn
-      vars:
-        swarm_plan: "{{ survey_plan }}"
-        swarm_credentials_dir: "{{ credentials_folder }}"
-      when: survey_plan.autolock and not ansible_check_mode
-
-    # The leader as the last manager, so that it changes once; without the hosts that the look left out.
-    - name: Managers first, the leader as the last of them
-      ansible.builtin.add_host:
-        name: "{{ item }}"
-        groups: [in_turn]
-      loop: "{{ (__managers | reject('equalto', survey_plan.leader) + [survey_plan.leader] + __workers)
-        | select('in', groups['wants_turn']) | select('in', ansible_play_hosts) }}"
-      changed_when: false
+        name: monsterstack.swarm.survey
+        tasks_from: turns.yml
 
 - name: One node after the other
   hosts: "{{ 'in_turn' if 'in_turn' in groups else 'all:!all' }}"

@@ -48,8 +48,11 @@
     - role: monsterstack.swarm.guard
       guard_cluster: true
       guard_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part('rebalance') }}"
-      guard_work: "{{ playbook_dir }}/tasks/rebalance.yml"
+      guard_work: {name: monsterstack.swarm.stack, tasks_from: spread.yml}
       guard_refusal: "{{ 'The tasks are spread, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+      vars:
+        stack_name: "{{ __stack }}"
+        stack_services: "{{ __services }}"
 
 - name: Give the cluster's lock back where nothing was spread
   hosts: "{{ 'all:!all' if 'in_turn' in groups and rebalance | default(true) | bool else 'swarm_primary' }}"

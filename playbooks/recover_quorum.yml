@@ -53,10 +53,3 @@
           + (recovery_twins.removed | map(attribute='id') | map('regex_replace', '^', 'removed the dead entry '))
           + hostvars.localhost.__recovery.notices }}"
       run_once: true
-
-    - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
-        scope: cluster
-        state: released
-      delegate_to: "{{ recovery_plan.primary }}"
-      run_once: true

@@ -2,7 +2,7 @@
 # One release of one stack, through the manager that the survey chose, by one deployer at a time.
 - name: Release the stack
   # Where site.yml releases several, a host stands for each.
-  hosts: "{{ 'several_stacks' if 'several_stacks' in groups else 'swarm_primary' }}"
+  hosts: "{{ ['several_stacks', 'swarm_primary'] | select('in', groups) | first | default('all:!all') }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -16,5 +16,8 @@
       guard_stack: "{{ __stack }}"
       guard_lock_wait: "{{ __lock_wait }}"
       guard_probe: "{{ __probe if __probe_wanted else {} }}"
-      guard_work: "{{ playbook_dir }}/tasks/restart.yml"
+      guard_work: {name: monsterstack.swarm.stack, tasks_from: restart.yml}
       guard_refusal: "{{ 'The services are restarted, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+      vars:
+        stack_name: "{{ __stack }}"
+        stack_services: "{{ [service] if service is defined else [] }}"

@@ -8,25 +8,24 @@
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
 
+# Before anything asks for a password, which would make a new one.
 - name: Open the archive
-  # On this computer, in the name of a host of the inventory: only those know where it lies.
-  hosts: managers[0]
+  # On this computer, in the name of the inventory's hosts: only those know where it lies.
+  hosts: managers:workers
   gather_facts: false
+  run_once: true
   vars_files: [vars/common.yml]
   vars:
     ansible_connection: local
-  tasks:
-    # Before anything asks for a password, which would make a new one.
-    - name: Open it, and put the credentials back where there are none
-      monsterstack.swarm.sealed_archive:
-        state: opened
-        archives: "{{ archive | default('') }}"
-        stack: "{{ __stack }}"
-        folder: "{{ __backup_folder }}"
-        local_dir: "{{ __backup_folder }}/.restored"
-        credentials_dir: "{{ credentials_folder }}"
-        keys: "{{ __backup_keys }}"
-      register: __opened
+  roles:
+    - <<: &archive
+        role: monsterstack.swarm.archive
+        archive_stack: "{{ __stack }}"
+        archive_folder: "{{ __backup_folder }}"
+        archive_credentials_dir: "{{ credentials_folder }}"
+        archive_keys: "{{ __backup_keys }}"
+      archive_step: open
+      archive_files: "{{ archive | default('') }}"
 
 - name: Check and look before any host is touched
   ansible.builtin.import_playbook: survey.yml
@@ -39,25 +38,12 @@
   gather_facts: false
   any_errors_fatal: true
   vars_files: [vars/common.yml]
-  tasks:
-    - name: Look for what an archive's volume would meet
-      monsterstack.swarm.node_archive:
-        state: found
-        volumes: "{{ hostvars[__managers[0]].__opened.volumes }}"
-      register: __found
-      become: true
-      when: survey_host.engine.running
-
-    - name: Refuse what would overwrite something, and say what is going to happen
-      monsterstack.swarm.backup_plan:
-        managers: "{{ __managers }}"
-        workers: "{{ __workers }}"
-        archives: "{{ hostvars[__managers[0]].__opened.archives }}"
-        looked_variable: __found
-        without: "{{ without | default('') | string | split(',') | map('trim') | reject('equalto', '') }}"
-        aside: "{{ aside | default(false) | bool }}"
-      register: __restore
-      run_once: true
+  roles:
+    - <<: *archive
+      archive_step: plan
+      archive_host_info: "{{ survey_host }}"
+      archive_without: "{{ without | default('') | string | split(',') | map('trim') | reject('equalto', '') }}"
+      archive_aside: "{{ aside | default(false) | bool }}"
 
 - name: Engines, volumes, and the state of one manager
   hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:workers' }}"  # a dry run touches nothing
@@ -65,16 +51,14 @@
   gather_facts: false
   any_errors_fatal: true
   vars_files: [vars/common.yml]
-  pre_tasks:
-    - name: Lock the cluster that is there already
-      monsterstack.swarm.stack_lock:
-        scope: cluster
-        state: taken
-        wait: "{{ __lock_wait }}"
-      delegate_to: "{{ __restore.target }}"
-      run_once: true
-      when: __restore.resumed and not __restore.force
   roles:
+    # The lock of a cluster that is there already.
+    - role: monsterstack.swarm.guard
+      guard_cluster: "{{ archive_plan.resumed and not archive_plan.force }}"
+      guard_through: "{{ archive_plan.target }}"
+      guard_lock_wait: "{{ __lock_wait }}"
+      guard_keep: true
+      guard_work: nothing.yml
     # Those of a node that is in a swarm already are site.yml's, one after the other and without work.
     - role: monsterstack.swarm.docker_engine
       docker_engine_host: "{{ survey_host }}"
@@ -82,38 +66,8 @@
       docker_engine_firewall_data_port: "{{ __data_port }}"
       docker_engine_firewall_node_ports: "{{ __node_ports }}"
       when: not survey_host.engine.running or survey_host.swarm.state == 'inactive'
-  post_tasks:
-    # Before anything can use the volumes: a node without its state starts no service.
-    - name: Volumes, and the state of one manager
-      block:
-        - name: Unpack the archives on this computer
-          monsterstack.swarm.sealed_archive:
-            state: unpacked
-            archives: "{{ hostvars[__managers[0]].__opened.archives | map(attribute='path') }}"
-            stack: "{{ __stack }}"
-            folder: "{{ __backup_folder }}"
-            local_dir: "{{ __backup_folder }}/.restored"
-            credentials_dir: "{{ credentials_folder }}"
-            keys: "{{ __backup_keys }}"
-          become: false
-          run_once: true
-
-        - name: Put them where they belong
-          monsterstack.swarm.node_archive:
-            state: unpacked
-            volumes: "{{ __restore.volumes[inventory_hostname] | default([]) }}"
-            swarm: "{{ inventory_hostname == __restore.target and not __restore.resumed }}"
-            swarm_file: "{{ __restore.state_file }}"
-            local_dir: "{{ __backup_folder }}/.restored"
-      # They hold the cluster's keys.
-      always:
-        - name: Remove what was unpacked on this computer
-          ansible.builtin.file:
-            path: "{{ __backup_folder }}/.restored"
-            state: absent
-          delegate_to: localhost
-          become: false
-          run_once: true
+    - <<: *archive
+      archive_step: restore
 
 - name: One manager becomes the quorum, the others join
   hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:workers' }}"
@@ -123,14 +77,15 @@
   vars_files: [vars/common.yml]
   roles:
     - role: monsterstack.swarm.recovery
-      recovery_manager: "{{ __restore.target }}"
-      recovery_force: "{{ __restore.force }}"
+      recovery_manager: "{{ archive_plan.target }}"
+      recovery_force: "{{ archive_plan.force }}"
       recovery_managers: "{{ __managers }}"
       recovery_workers: "{{ __workers }}"
       # A label that nobody carries goes where its volume was put; site.yml looks after the others.
-      recovery_pins: "{{ __restore.pins }}"
+      recovery_pins: "{{ archive_plan.pins }}"
       recovery_credentials_dir: "{{ credentials_folder }}"
       recovery_lock_wait: "{{ __lock_wait }}"
+      recovery_keep_lock: true
 
 - name: Apply everything
   ansible.builtin.import_playbook: site.yml

@@ -14,4 +14,4 @@
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_work: "{{ playbook_dir }}/tasks/ca.yml"
+      guard_work: {name: monsterstack.swarm.swarm, tasks_from: rotate_ca.yml}

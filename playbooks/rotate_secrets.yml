@@ -21,6 +21,7 @@
       guard_stack: "{{ __stack }}"
       guard_lock_wait: "{{ __lock_wait }}"
       guard_keep: true
+      guard_prepare: {name: monsterstack.swarm.survey, tasks_from: inputs.yml}
       guard_work: "{{ playbook_dir }}/tasks/new_values.yml"
 
 - name: Both values are right, the services take the new one

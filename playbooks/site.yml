@@ -10,6 +10,7 @@
     survey_release: true
     survey_unlock: true  # managers that restarted and wait for their key get it
     survey_join: true
+    survey_roles: [docker_engine, registry, virtual_address]
     survey_lock: changes
 
 - name: Check each of several stacks
@@ -19,114 +20,18 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Refuse what cannot work
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: each_stack.yml
+        apply:
+          tags: [always]
       vars:
         survey_credentials: true
         survey_release: true
       tags: [always]
 
-# All that a run without changes costs the hosts: the plays after it are for those who have work.
-- name: On which hosts something is to be done
-  hosts: managers:workers
-  become: true
-  gather_facts: false
-  vars_files: [vars/common.yml]
-  tasks:
-    - name: For the engine
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.docker_engine
-        tasks_from: changes.yml
-      vars:
-        docker_engine_host: "{{ survey_host }}"
-        docker_engine_changes_group: has_work
-        docker_engine_work_group: has_work
-        docker_engine_kept_group: other_settings
-        docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
-        docker_engine_firewall_data_port: "{{ __data_port }}"
-        docker_engine_firewall_node_ports: "{{ __node_ports }}"
-      tags: [docker_engine]
-
-    - name: For the registry
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.registry
-        tasks_from: changes.yml
-      vars:
-        registry_work_group: has_work
-        registry_credentials_dir: "{{ credentials_folder }}"
-        registry_secret_key: "{{ __secret_key }}"
-        registry_host_info: "{{ survey_host }}"
-        registry_manager: "{{ survey_plan.primary }}"
-        registry_nodes: "{{ __managers }}"
-      when: survey_plan.exists  # else there is work anyway
-      tags: [registry]
-
-    - name: For the address that moves
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.virtual_address
-        tasks_from: changes.yml
-      vars:
-        virtual_address_addresses: "{{ virtual_address | default([]) }}"
-        virtual_address_host_info: "{{ survey_host }}"
-        virtual_address_nodes: "{{ __edge_addresses }}"
-      tags: [virtual_address]
-
-# Before the work: an image may not come without the mirrors that they do not get.
-- name: Engines that somebody else set up
-  hosts: "{{ 'other_settings[0]' if 'other_settings' in groups else 'all:!all' }}"
-  gather_facts: false
-  tasks:
-    - name: Name them
-      ansible.builtin.import_tasks: tasks/other_settings.yml
-      tags: [docker_engine]
-
-- name: What else changes in the running cluster
-  hosts: "{{ 'managers:workers' if 'has_work' in groups else 'all:!all' }}"
-  become: true
-  gather_facts: false
-  vars_files: [vars/common.yml]
-  tasks:
-    - name: Lock the cluster where the registry changes
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.registry
-        tasks_from: lock.yml
-      vars:
-        registry_credentials_dir: "{{ credentials_folder }}"
-        registry_secret_key: "{{ __secret_key }}"
-        registry_host_info: "{{ survey_host }}"
-        registry_manager: "{{ survey_plan.primary }}"
-        registry_nodes: "{{ __managers }}"
-        registry_lock_wait: "{{ __lock_wait }}"
-      # Here and not at the play: without the lock nobody goes on, but a host that is left out by the
-      # look below ends nothing for the others.
-      any_errors_fatal: true
-      tags: [registry]
-
-    # Included, because a skipped task would overwrite what was registered by the survey.
-    - name: Look again at what others changed meanwhile
-      ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
-        tasks_from: again.yml
-        apply:
-          tags: [registry]
-      vars:
-        survey_unlock: true
-        survey_join: true
-      when: (hostvars[survey_plan.primary].registry_locked | default({})).others_worked | default(false)
-      tags: [registry]
-
-    # After the look above: what others have done meanwhile takes no node out of work.
-    - name: Find the engines that get new settings
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.docker_engine
-        tasks_from: changes.yml
-      vars:
-        docker_engine_host: "{{ survey_host }}"
-        docker_engine_changes_group: wants_turn
-      tags: [docker_engine]
-
-- name: One of them after the other, without work
+# The survey has filled the groups of the plays below: without work they have no hosts.
+- name: Engines that get new settings, one after the other and without work
   ansible.builtin.import_playbook: in_turn.yml
   tags: [docker_engine]
 
@@ -171,8 +76,9 @@
       registry_nodes: "{{ __managers }}"
   post_tasks:
     - name: Note beside the credentials whose they are
-      ansible.builtin.include_tasks:
-        file: tasks/note_cluster.yml
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.survey
+        tasks_from: note.yml
         apply:
           tags: [swarm]
       when:

@@ -14,4 +14,6 @@
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"
       guard_lock_wait: "{{ __lock_wait }}"
-      guard_work: "{{ playbook_dir }}/tasks/start.yml"
+      guard_work: {name: monsterstack.swarm.stack, tasks_from: start.yml}
+      vars:
+        stack_name: "{{ __stack }}"

@@ -13,16 +13,10 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: Take together what this run means by the stack
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
-        tasks_from: inputs.yml
-      tags: [always]
-
     - name: Refuse what cannot work, before any host is touched
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
-        tasks_from: inventory.yml
+        tasks_from: controller.yml
       tags: [always]
 
 # One that answers is not dead: what is on its disk is there.
@@ -30,23 +24,40 @@
   hosts: "{{ 'managers:workers' if dead | default(false) | bool else 'all:!all' }}"
   become: true
   gather_facts: false
+  vars_files: [vars/common.yml]
   tasks:
     - name: Look whether it answers
-      monsterstack.swarm.host_info:
-      register: survey_host
-      when: inventory_hostname in (node | default('') | split(',') | map('trim'))
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.survey
+        tasks_from: dead.yml
+        apply:
+          tags: [always]
       tags: [always]
 
-    # It is expected not to answer: the plays that follow leave it out.
-    - name: Go on without it
-      ansible.builtin.meta: clear_host_errors
-      tags: [always]
-
+# What a playbook wishes of these plays are inputs of the role, given where it imports this one.
 - name: Look at the hosts
   hosts: "managers:workers{{ ':!' ~ node | split(',') | map('trim') | join(':!') if dead | default(false) | bool and node is defined else '' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
-  roles:
-    # What a playbook wishes of it are inputs of the role, given where it imports this one.
-    - role: monsterstack.swarm.survey
+  tasks:
+    - name: Look at each host once, refuse what cannot work, and plan the rest
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.survey
+        rolespec_validate: false  # it would be a task of each host; command_line.yml has judged the inputs
+      tags: [always]
+
+- name: The same where engines are stopped, or managers wait for their key
+  hosts: "{{ lookup('ansible.builtin.vars', '__seen') | map(attribute='inventory_hostname')
+    if 'swarm_primary' not in groups and lookup('ansible.builtin.vars', '__asleep') else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: Wake them first
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.survey
+        tasks_from: wake.yml
+        apply:
+          tags: [always]
+      tags: [always]

@@ -17,7 +17,10 @@
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"
       guard_lock_wait: "{{ __lock_wait }}"
-      guard_work: "{{ playbook_dir }}/tasks/teardown.yml"
+      guard_work: {name: monsterstack.swarm.stack, tasks_from: remove.yml}
+      vars:
+        stack_name: "{{ __stack }}"
+        stack_alone: "{{ swarm | default(false) | bool }}"  # the swarm would take the stacks of others with it
 
 - name: Remove its volumes
   hosts: managers:workers
@@ -28,37 +31,32 @@
   vars_files: [vars/common.yml]
   vars:
     # One without an engine, or with a stopped one, keeps nobody from the rest: the last play names it.
-    __answers: "{{ (survey_host | default({})).engine.state | default('running') == 'running' }}"
+    __leaves: "{{ swarm | default(false) | bool and stack_volumes_removed is not skipped }}"
     __has_address: "{{ (survey_host | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
   tasks:
-    - name: Volumes of the stack on this node
-      monsterstack.swarm.stack_absent:
-        stack: "{{ __stack }}"
-        scope: volumes
+    - name: What the stack has left on this node
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.stack
+        tasks_from: remove_data.yml
+      vars:
+        stack_name: "{{ __stack }}"
+        stack_host_info: "{{ survey_host | default({}) }}"
         # The play before is passed over where no manager was found, and every refusal stands in it.
-        gone: "{{ groups['swarm_primary'] | default([]) | map('extract', hostvars) | selectattr('__stack_removed.removed', 'defined') | length == 1 }}"
-        keep: "{{ not volumes | default(false) | bool }}"
-      register: __volumes_removed
-      when: __answers
-
-    # An environment may have passwords.
-    - name: Compose files that were left for people
-      ansible.builtin.file:
-        path: "{{ stack_dir | default('/var/lib/monsterstack-swarm/stacks') }}/{{ __stack }}"
-        state: absent
+        stack_gone: "{{ groups['swarm_primary'] | default([]) | map('extract', hostvars) | selectattr('stack_removed.removed', 'defined') | length == 1 }}"
+        stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
 
     # Else keepalived would go on with it, and find a later web server healthy.
     - name: Give the shared address up
       ansible.builtin.include_role:
         name: monsterstack.swarm.virtual_address
         tasks_from: leave.yml
-      when: __answers and swarm | default(false) | bool and __has_address
+      when: __leaves and __has_address
 
     - name: Leave the swarm
       community.docker.docker_swarm:
         state: absent
         force: true
-      when: __answers and swarm | default(false) | bool
+      when: __leaves
 
 - name: Say what is left
   hosts: swarm_primary
@@ -68,18 +66,18 @@
     - name: Say what is left
       monsterstack.swarm.say:
         lines:
-          - "{{ 'would be removed' if ansible_check_mode else 'removed' }}: {{ (__stack_removed.removed + __gone) | join(', ')
+          - "{{ 'would be removed' if ansible_check_mode else 'removed' }}: {{ (stack_removed.removed + __gone) | join(', ')
             or 'nothing, there was no such stack' }}"
           - "volumes left, of whatever stack: {{ __left | join(', ') or 'none' }}{{ ', on the nodes that were asked. Not asked: '
             ~ __unasked | join(', ') if __unasked else '' }}"
           - "{{ ('The swarm would go' if ansible_check_mode else 'The swarm is gone') ~ '; the engines stay.' ~ __unleft if swarm | default(false) | bool
             else 'The swarm, its registry with its images, and the engines stay.' }}"
           - "Passwords and the private CA stay in {{ credentials_folder }}.{{ ' To have the last release again: ansible-playbook site.yml -e stack='
-            ~ __stack ~ ' -e tag=' ~ __stack_removed.tag if __stack_removed.tag else '' }}"
+            ~ __stack ~ ' -e tag=' ~ stack_removed.tag if stack_removed.tag else '' }}"
       vars:
-        __unasked: "{{ __nodes | reject('in', __nodes | map('extract', hostvars) | selectattr('__volumes_removed.left', 'defined')
+        __unasked: "{{ __nodes | reject('in', __nodes | map('extract', hostvars) | selectattr('stack_volumes_removed.left', 'defined')
           | map(attribute='inventory_hostname')) }}"
         __unleft: "{{ ' ' ~ __unasked | join(', ') ~ ' did not hear of it: before they join another one, docker swarm leave --force there.'
           if __unasked else '' }}"
-        __gone: "{{ __nodes | map('extract', hostvars, ['__volumes_removed', 'removed']) | select | flatten }}"
-        __left: "{{ __nodes | map('extract', hostvars, ['__volumes_removed', 'left']) | select | flatten }}"
+        __gone: "{{ __nodes | map('extract', hostvars, ['stack_volumes_removed', 'removed']) | select | flatten }}"
+        __left: "{{ __nodes | map('extract', hostvars, ['stack_volumes_removed', 'left']) | select | flatten }}"

@@ -349,7 +349,7 @@ def test_what_is_included_has_the_tags_of_its_include() -> None:
             if isinstance(given, str) and task.get("tags") == ["always"]:
                 bare += [
                     f"{given}: {one['name']}"
-                    for one in load(str(path.parent / given))
+                    for one in load(str(Path(*path.parts[:3], given)))
                     if "tags" not in one
                 ]
                 continue

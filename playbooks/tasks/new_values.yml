@@ -1,9 +1,4 @@
 ---
-- name: Take together what this run means by the stack
-  ansible.builtin.import_role:
-    name: monsterstack.swarm.survey
-    tasks_from: inputs.yml
-
 # Before the first new value: the release that hands them over refuses it too.
 - name: Refuse what would be about images too
   monsterstack.swarm.say:

@@ -1,22 +1,11 @@
 ---
-- name: Move its work off
-  monsterstack.swarm.node_drain:
-    node: "{{ __alive[0].id }}"
-    state: drained
-    demoted: true
-    force: "{{ __force }}"
-  when: __alive | length > 0
-
-- name: Make a worker of a manager
-  monsterstack.swarm.swarm_members:
-    demote: "{{ survey_plan.remove | map(attribute='id') }}"
-
-# What it thinks of itself, where it is there to be asked.
-- name: Let it leave
-  community.docker.docker_swarm:
-    state: absent
-  delegate_to: "{{ __named_nodes[0] }}"
-  when: __alive | length > 0
+- name: Let it leave, without work on it
+  ansible.builtin.import_role:
+    name: monsterstack.swarm.swarm
+    tasks_from: leave.yml
+  vars:
+    swarm_plan: "{{ survey_plan }}"
+    swarm_force: "{{ __force }}"
 
 # Else keepalived there would go on with it, and find a later web server healthy.
 - name: Leave the shared address to others
@@ -28,15 +17,13 @@
   when: __alive | length > 0 and hostvars[__named_nodes[0]].survey_host.files['/etc/monsterstack-swarm-address'] is defined
 
 - name: Remove it from the list
-  monsterstack.swarm.swarm_members:
-    remove: "{{ survey_plan.remove | map(attribute='id') }}"
-
-# What only the removed node had goes to another one.
-- name: Labels of the others
-  monsterstack.swarm.swarm_nodes:
-    nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __named_nodes) | list
+  ansible.builtin.import_role:
+    name: monsterstack.swarm.swarm
+    tasks_from: forget.yml
+  vars:
+    swarm_plan: "{{ survey_plan }}"
+    swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __named_nodes) | list
       | select('in', survey_plan.already) | list, __pins) }}"
-    given_up: "{{ survey_plan.given_up }}"
 
 - name: Say what is left to do
   monsterstack.swarm.say:

@@ -32,6 +32,12 @@ __workers: "{{ groups['workers'] | default([]) }}"
 __nodes: "{{ __managers + __workers }}"
 # Without those that do not answer or are in no swarm: the survey has said which.
 __present: "{{ __nodes | reject('in', (survey_plan | default({})).silent | default([]) + (survey_plan | default({})).outside | default([])) | list }}"
+# Whether the survey has to start an engine or to unlock a manager. Looked up, because few playbooks do.
+__asleep: "{{ (survey_start | default(false) or survey_unlock | default(false)) and lookup('ansible.builtin.vars', '__sleeping') }}"
+__sleeping: "{{ (survey_start | default(false) and __seen | map(attribute='survey_host.engine') | selectattr('installed') | rejectattr('running') | length > 0)
+  or (survey_unlock | default(false) and __seen | selectattr('survey_host.swarm.state', 'equalto', 'locked') | length > 0) }}"
+# The variables of those that answered the survey.
+__seen: "{{ __nodes | map('extract', hostvars) | selectattr('survey_host.engine', 'defined') }}"
 # `-e node=w1` or `-e node=w1,w2`.
 __named_nodes: "{{ node | default('') | string | split(',') | map('trim') | reject('equalto', '') }}"
 
@@ -67,7 +73,9 @@ __stack_template: "{{ __stack_folder }}/compose.yml.j2"
 # What this run means by the stack: its file, the inventory's NAME_settings and the like, what was typed and
 # what runs, in one plain answer of `stack_inputs`. The survey registers it, and whoever takes the stack's lock
 # asks again (roles/survey/tasks/inputs.yml). Plays before the survey get it from the lookup, which works each time.
-__inputs: "{{ __inputs_all[__stack] }}"
+# One template, because Ansible compiles it about fifty times in a quiet run.
+__inputs: "{{ survey_inputs.stacks[lookup('monsterstack.swarm.stack_name', __stack_default)] if survey_inputs is defined
+  else lookup('ansible.builtin.vars', '__inputs_now')[lookup('ansible.builtin.vars', '__stack')] }}"
 __inputs_all: "{{ survey_inputs.stacks if survey_inputs is defined else lookup('ansible.builtin.vars', '__inputs_now') }}"
 __inputs_now: "{{ lookup('monsterstack.swarm.stack_inputs', *__inputs_stacks, asked=__inputs_asked, running=__inputs_running) }}"
 __inputs_stacks: "{{ query('monsterstack.swarm.stack_file', __stack_default, all=true) if __several_stacks
@@ -205,9 +213,6 @@ __cluster_changes: "{{ (survey_plan.join_managers + survey_plan.join_workers + s
       survey_plan.data_labels | default([]))
   or 'monsterstack.swarm.lock' in hostvars[survey_plan.primary].survey_host.locks }}"
 
-# The same with what needs no lock: the first cluster, and the key of one whose managers are locked.
-__cluster_work: "{{ not survey_plan.exists or __cluster_changes or swarm_autolock | default(false) | bool }}"
-
 # What is refused for good reasons can be forced: refusals become warnings.
 __force: "{{ force | default(false) | bool }}"
 
@@ -248,6 +253,8 @@ __stack_stopped: "{{ groups['swarm_primary'] is defined and ((hostvars[groups['s
 __probe_wanted: "{{ probe | default(true) | bool and __probe_possible }}"
 __canary: "{{ {'seconds': canary_seconds | default(30) | float, 'probe': __probe} if canary | default(false) | bool else {} }}"
 __fail_on_loss: "{{ fail_on_loss | default(false) | bool }}"
+
+__lint_report: "{{ [__here, report | default('artifacts/lint.json') | expanduser] | path_join }}"
 
 # Where backups go on the controller, and how many of them stay (0: all).
 __backup_folder: "{{ [__here, backup_dir | default(__inventory_dir | dirname ~ '/backups/' ~ __inventory_name) | expanduser] | path_join }}"

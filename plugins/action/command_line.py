@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import check_asked
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
+    check_inputs,
     check_own,
     check_typed,
     stack_names,
@@ -55,6 +56,8 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files imp
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import describe
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
     COLLECTION,
+    TARGETS,
+    inputs_of,
     known_variables,
     role_variables,
     vocabulary,
@@ -109,6 +112,9 @@ class ActionModule(ActionBase):
             by_node = bool(set(words["node"].playbooks) & set(run or ()))
             findings += command_line.check_limit(str(limit), nodes, played, by_node)
         findings += _check_files(typed, words)
+        findings += check_own(typed, TARGETS)  # also where other_variables names them
+        # What a playbook gives where it imports the survey.
+        findings += check_inputs("survey", self._task.get_play().vars, inputs_of("survey"))
         findings += check_nobody(groups) if operation != "help" else []
         if findings:
             return printing.refuse(self, [str(finding) for finding in findings])

@@ -23,7 +23,17 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words im
 
 COLLECTION = Path(__file__).resolve().parents[2]
 # Roles whose inputs are the playbooks' own: in an inventory such a name is somebody else's.
-OPERATIONS = ("guard", "node_turn", "recovery", "release", "survey")
+OPERATIONS = ("archive", "guard", "node_turn", "recovery", "release", "survey")
+# Inputs of the other roles by which playbooks say what is worked on, and what may be destroyed.
+TARGETS = (
+    "stack_alone",
+    "stack_gone",
+    "stack_keep_volumes",
+    "stack_name",
+    "stack_services",
+    "swarm_nodes",
+    "swarm_plan",
+)
 
 
 def vocabulary() -> tuple[dict[str, Word], dict[str, str]]:

@@ -149,7 +149,10 @@ def swarm(tmp_path: Path) -> Iterator[Swarm]:
 
 def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
     """The last play of adopt.yml and, with `then`, the release of the site.yml that comes after."""
-    (*_before, taking) = yaml.safe_load((PROJECT / "playbooks/adopt.yml").read_text())
+    (*_before, last) = yaml.safe_load((PROJECT / "playbooks/adopt.yml").read_text())
+    imported = PROJECT / "playbooks" / last["ansible.builtin.import_playbook"]
+    wired = yaml.safe_load(imported.read_text())[0]
+    taking = {**wired, "vars": {**wired["vars"], **last["vars"]}}
     common = {
         "hosts": "managers",
         "gather_facts": False,
@@ -165,7 +168,7 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
         **common,
         "tasks": [{"name": "The next site.yml", "ansible.builtin.import_tasks": release}],
         "vars": {
-            **yaml.safe_load((PROJECT / "playbooks/release.yml").read_text())[0]["vars"],
+            **wired["vars"],
             "survey_host": {"files": {str(file): seen}},
             "images_resolved": "{{ __inputs.known }}",
             "release_recorded": False,

@@ -242,7 +242,7 @@ def test_a_restore_goes_on_in_a_cluster_that_is_there(tmp_path: Path) -> None:
         "volumes": {"w1": [volume]},
     }
     opened = {"archives": [{"path": "/srv/shop.cluster"}]}
-    known = {"survey_host": INFO, "__restore": plan, "__opened": opened}
+    known = {"survey_host": INFO, "archive_plan": plan, "archive_opened": opened}
     hosts = {name: {**one, **known} for name, one in HOSTS.items()}
     unpacked = tmp_path / "inventory/backups/mine/.restored"
     unpacked.mkdir(parents=True)

@@ -255,7 +255,7 @@ def rotate(
 
     `given` are those that the inventory gives, `unknown` the images that would be others."""
     # `__inputs` are given here.
-    _taken, *tasks = yaml.safe_load((PROJECT / "playbooks/tasks/new_values.yml").read_text())
+    tasks = yaml.safe_load((PROJECT / "playbooks/tasks/new_values.yml").read_text())
     known = {
         "credentials_folder": str(folder),
         "__stack": "shop",

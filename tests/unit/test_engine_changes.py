@@ -1,4 +1,4 @@
-"""What the tasks changes.yml of the role docker_engine say is to be done with an engine."""
+"""What is to be done with an engine: by work_plan, and by the tasks changes.yml of its role."""
 
 from __future__ import annotations
 
@@ -13,18 +13,16 @@ import yaml
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.plugins.machines import machine
 from tests.unit.stand_ins import OURS as COLLECTION
-from tests.unit.stand_ins import Stage
+from tests.unit.stand_ins import Stage, role
 
 OURS = {"/etc/sysctl.d/90-monsterstack-swarm.conf": "0" * 64}
 INPUTS = {
     "docker_engine_firewall": "false",  # as an inventory in the form of INI files gives it
     "docker_engine_firewall_data_port": 4789,
-    "docker_engine_kept_group": "kept",
     "docker_engine_changes_group": "turn",
-    "docker_engine_work_group": "work",
 }
 # Each row: the cluster that the engine is in, files of ours on the host, more inputs of the role,
-# and the groups that the host is put into.
+# and what is planned for the host. Each turn is work too.
 ENGINES: dict[str, tuple[str | None, dict[str, str], dict[str, Any], list[str]]] = {
     "made_by_hand": ("c1", {}, {}, ["kept"]),
     "taken_over": ("c1", {}, {"docker_engine_take_over": True}, ["turn"]),
@@ -59,15 +57,18 @@ def test_which_engines_get_new_settings(dry: bool, tmp_path: Path) -> None:
         facts["engine"]["containers"] = 2 if name == "has_containers" else 0
         hosts[name] = {"docker_engine_host": facts, **INPUTS, **inputs}
     changes = {"name": "monsterstack.swarm.docker_engine", "tasks_from": "changes.yml"}
-    said = (
-        "{{ inventory_hostname }}: {{ group_names | reject('equalto', 'ungrouped') | join('+') }}."
-    )
+    said = "planned={{ plan | combine({'grouped': groups.turn | default([])}) | to_json }}"
     play = {
         "hosts": "all",
         "gather_facts": False,
         "tasks": [
+            {
+                f"{COLLECTION}.work_plan": {"roles": ["docker_engine"]},
+                "register": "plan",
+                "run_once": True,
+            },
             {"ansible.builtin.import_role": changes},
-            {"ansible.builtin.debug": {"msg": said}},
+            {f"{COLLECTION}.say": {"lines": said}, "run_once": True},
         ],
     }
     (tmp_path / "play.json").write_text(json.dumps([play]))
@@ -75,11 +76,75 @@ def test_which_engines_get_new_settings(dry: bool, tmp_path: Path) -> None:
     words = ["-c", "local", *(["--check"] if dry else [])]
     done = ansible_playbook("-i", tmp_path / "hosts.json", *words, tmp_path / "play.json")
     assert done.returncode == 0, done.stdout
-    found = {
-        name: groups.split("+") for name, groups in re.findall(r"(\w+): ([a-z+]+)\.", done.stdout)
-    }
+    (plan,) = map(json.loads, re.findall("^planned=(.*)$", done.stdout, re.M))
+    (kept,) = re.findall("The engines of (.*) keep the settings", done.stdout)
+    work = set(plan["work"]["docker_engine"])
+    assert set(plan["grouped"]) == set(plan["turns"]) <= work
+    assert plan["lock"] is True
+    kinds = {"kept": kept.split(", "), "turn": plan["turns"], "work": work - set(plan["turns"])}
+    found = {name: [kind for kind, of in kinds.items() if name in of] for name in ENGINES}
     wanted = {name: groups for name, (*_given, groups) in ENGINES.items()}
     assert found == wanted | (DRY if dry else {})
+
+
+def test_settings_that_cannot_work_are_refused_for_the_host_that_has_them(tmp_path: Path) -> None:
+    facts = machine("m1", None, daemon_json="{}", files={}, python_libraries={"docker": True})
+    hosts = {"m1": {}, "w1": {"docker_engine_config": {"live-restore": "{{ true }}"}}}
+    task = {
+        f"{COLLECTION}.work_plan": {"roles": ["docker_engine"]},
+        "vars": {"docker_engine_host": facts},
+        "run_once": True,
+    }
+    play = {"hosts": "all", "gather_facts": False, "tasks": [task]}
+    done = Stage(tmp_path, {}).play([play], hosts=hosts)
+    assert done.code == 2, done.output
+    assert re.findall(r"^(\w+): .*live-restore is on", done.output, re.M) == ["w1"], done.output
+
+
+@pytest.mark.fault("A5")
+def test_new_settings_need_no_inputs_of_a_firewall_that_is_on(tmp_path: Path) -> None:
+    """maintenance.yml and the role node_turn give none."""
+    facts = machine(
+        "m1",
+        "c1",
+        daemon_json="{}",
+        files=OURS,
+        commands={"nft": True},
+        python_libraries={"docker": True},
+        firewall={"loaded": True, "enabled": True},
+        ssh={"ports": [22]},
+    )
+    plays = role("docker_engine", "changes.yml", docker_engine_host=facts)
+    done = Stage(tmp_path, {}).play(plays, docker_engine_firewall=True)
+    assert done.code == 0, done.output
+    assert "restarted] ***" in done.output
+    assert "ok: [m1]" in done.output.partition("restarted] ***")[2], done.output
+
+
+# Each row: the options, a tag that somebody gave all of site.yml, whether the engine is planned.
+TAGS: dict[str, tuple[list[str], list[str], bool]] = {
+    "its own": (["--tags=docker_engine"], [], True),
+    "another part": (["--tags=registry"], [], False),
+    "skipped": (["--skip-tags=docker_engine"], [], False),
+    "that of the importer": (["--tags=cluster"], ["cluster"], True),
+}
+
+
+@pytest.mark.fault("A8")
+@pytest.mark.parametrize(("options", "inherited", "planned"), TAGS.values(), ids=TAGS)
+def test_a_role_is_planned_where_it_runs(
+    tmp_path: Path, options: list[str], inherited: list[str], planned: bool
+) -> None:
+    """Without a plan it would restart the engines without draining them."""
+    facts = machine("m1", "c1", daemon_json="{}", files=OURS, python_libraries={"docker": True})
+    tasks = [
+        {f"{COLLECTION}.work_plan": {"roles": ["docker_engine"]}, "register": "plan"},
+        {f"{COLLECTION}.say": {"lines": "turns={{ plan.turns | length }}"}},
+    ]
+    block = {"block": tasks, "tags": ["always"], "vars": {"docker_engine_host": facts}}
+    play = {"hosts": "m1", "gather_facts": False, "tags": inherited, "tasks": [block]}
+    done = Stage(tmp_path, {}).play([play], *options)
+    assert f"turns={int(planned)}" in done.output, done.output
 
 
 def replaced(task: dict[str, Any]) -> dict[str, Any]:

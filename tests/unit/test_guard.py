@@ -111,6 +111,35 @@ def test_a_misspelt_variable_is_refused(tmp_path: Path, call: dict[str, Any]) ->
     assert "guard_stak: the role guard has no such input. Did you mean guard_stack?" in done.output
 
 
+def test_a_misspelt_wish_to_the_survey_is_refused(tmp_path: Path) -> None:
+    """The operation would go on without the cluster's lock."""
+    wish = {"ansible.builtin.import_playbook": "survey.yml", "vars": {"survey_lok": "cluster"}}
+    done = Stage(tmp_path, {}).play([wish])
+    assert done.code == 2, done.output
+    assert "survey_lok: the role survey has no such input. Did you mean survey_lock?" in done.output
+    assert "PLAY [Check the inventory]" not in done.output
+
+
+def test_the_work_may_be_a_role_by_its_name(tmp_path: Path) -> None:
+    """Also in a loop, for one stack after the other."""
+    given = {
+        "guard_work": {"name": f"{OURS}.stack", "tasks_from": "stop.yml"},
+        "guard_stack": "{{ item }}",
+        "stack_name": "{{ item }}",
+    }
+    task = {"ansible.builtin.include_role": GUARD, "vars": given, "loop": ["shop", "blog"]}
+    answers: Answers = {f"{OURS}.{name}": [({}, {})] for name in ("stack_lock", "stack_state")}
+    done = Stage(tmp_path, answers).play(
+        [{"hosts": "managers", "gather_facts": False, "tasks": [task]}]
+    )
+    assert done.code == 0, done.output
+    assert [f"{call['args']['stack']} {call['args']['state']}" for call in done.calls] == [
+        f"{stack} {state}"
+        for stack in ("shop", "blog")
+        for state in ("taken", "stopped", "released")
+    ]
+
+
 def test_a_loop_over_stacks_locks_one_after_the_other(tmp_path: Path) -> None:
     """What the inventory calls guard_… is somebody else's."""
     given = {"guard_work": "nothing.yml", "guard_stack": "{{ item }}"}

@@ -1,6 +1,6 @@
 """site.yml changes the registry's service, logins and secrets only with the cluster's lock.
 
-Its own task runs here as a dry run, on what host_info said: it is skipped, or would look for locks.
+The survey's plan and the role's own task run here as a dry run, on what host_info said.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from tests.unit.playing import PROJECT, ansible_playbook
-from tests.unit.stand_ins import Stage
+from tests.unit.stand_ins import OURS, Answers, Played, Stage
 
 ROLE = PROJECT / "roles/registry"
 LOGIN = {
@@ -25,22 +25,12 @@ LOGIN = {
 }
 
 
-def plays() -> list[dict[str, Any]]:
-    """Those of site.yml from its first one with roles on, and the one with the lock before them."""
-    found: list[dict[str, Any]] = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
-    first = next(number for number, play in enumerate(found) if "roles" in play)
-    return found[:first]
-
-
-def lock_task() -> dict[str, Any]:
-    """The task that locks the cluster for the registry, before any role has changed anything."""
-    (task,) = [
-        task
-        for play in plays()
-        for task in play.get("tasks", [])
-        if task.get("ansible.builtin.import_role", {}).get("tasks_from") == "lock.yml"
-    ]
-    return dict(task)
+# The role's own task for the lock; before it the plan by which the survey of site.yml takes it.
+LOCK_TASKS = [
+    {"ansible.builtin.import_role": {"name": f"{OURS}.survey", "tasks_from": "work.yml"}},
+    {"ansible.builtin.debug": {"msg": "planned={{ survey_work.lock }}"}},
+    {"ansible.builtin.import_role": {"name": f"{OURS}.registry", "tasks_from": "lock.yml"}},
+]
 
 
 def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) -> bool:
@@ -59,10 +49,14 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
             "registry_credentials_dir": str(tmp_path / "credentials"),
             "registry_secret_key": LOGIN["secret_key"],
             "registry_mode": "external",
-            "survey_plan": {"primary": "m1"},
+            "registry_manager": "m1",
+            "registry_nodes": ["m1"],
+            "registry_host_info": "{{ survey_host }}",
+            "survey_roles": ["registry"],
+            "survey_plan": {"primary": "m1", "exists": True},
             "survey_host": info,
         },
-        "tasks": [lock_task()],
+        "tasks": LOCK_TASKS,
     }
     source = tmp_path / "inventory/mine/hosts.json"
     source.parent.mkdir(parents=True)
@@ -76,6 +70,7 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
     assert skipped or "the locks of the cluster: " in done.stdout or done.returncode == 0, (
         done.stdout
     )
+    assert f"planned={not skipped}" in done.stdout, done.stdout
     return not skipped
 
 
@@ -139,23 +134,71 @@ def test_the_registry_is_changed_with_the_clusters_lock(
 
 # After waiting for the lock
 
-INFO = {
+INFO: dict[str, Any] = {
     "secrets": [],
     "files": {},
     "hosts_templates": {},
     "hosts": {},
     "stacks": {},
+    "locks": [],
+    "addresses": [],
     "engine": {"installed": True, "running": True},
-    "swarm": {"control_available": True},
+    "swarm": {"control_available": True, "state": "active", "nodes": []},
 }
 PLAN = {
     "exists": True,
+    "cluster_id": "c",
     "primary": "m1",
     "leader": "m1",
     "already": ["m1", "w1"],
     "silent": [],
     "autolock": False,
 }
+# What needs the lock, as work_plan says it.
+REASONS: dict[str, dict[str, Any]] = {
+    "the registry": {"work": {"registry": ["m1"]}, "turns": [], "lock": True},
+    "engines": {"work": {"docker_engine": ["m1", "w1"]}, "turns": ["m1", "w1"], "lock": True},
+}
+TURNS = {
+    "hosts": "localhost",
+    "gather_facts": False,
+    "tasks": [
+        {
+            "ansible.builtin.debug": {
+                "msg": "turns: {{ groups.in_turn | default(['none']) | join('+') }}."
+            },
+            "tags": ["always"],
+        }
+    ],
+}
+
+
+def surveyed(tmp_path: Path, answers: Answers, *options: str, **variables: Any) -> Played:
+    """The survey of site.yml from its first look at the hosts on, and whose turn it is then."""
+    site, survey, in_turn = (
+        yaml.safe_load((PROJECT / "playbooks" / name).read_text())
+        for name in ("site.yml", "survey.yml", "in_turn.yml")
+    )
+    usual: Answers = {
+        f"{OURS}.host_info": [({}, INFO)],
+        f"{OURS}.preflight": [({}, {})],
+        f"{OURS}.cluster_plan": [({}, PLAN)],
+        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}.stack_lock": [({}, {})],
+    }
+    plays = [{**play, "vars": site[0]["vars"]} for play in survey[-2:]]
+    return Stage(tmp_path, {**usual, **answers}).play(
+        [*plays, in_turn[0], TURNS],
+        "--forks=1",  # m1 is looked at first
+        *options,
+        hosts={"m1": {}, "w1": {}},
+        credentials_dir=str(tmp_path / "credentials"),
+        registry_mode="external",
+        **LOGIN,
+        **variables,
+    )
+
+
 # Each row: what stack_lock says, and whether what was seen before it still counts.
 LOCKS: dict[str, tuple[dict[str, Any], bool]] = {
     "free": ({"others_worked": False}, True),
@@ -163,68 +206,26 @@ LOCKS: dict[str, tuple[dict[str, Any], bool]] = {
 }
 
 
-# What the plays before have found: the hosts with work, and those whose engines get new settings.
-WORK = [
-    {
-        "ansible.builtin.group_by": {"key": "{{ item }}"},
-        "loop": ["has_work", "wants_turn"],
-        "tags": ["always"],
-    }
-]
-
-
-def first_tasks(playbook: str, name: str, tasks: int) -> dict[str, Any]:
-    """A play with its first tasks; the stack's own file is not needed for them."""
-    found = yaml.safe_load((PROJECT / "playbooks" / playbook).read_text())
-    (play,) = [one for one in found if one["name"] == name]
-    return {**play, "vars_files": ["vars/common.yml"], "tasks": play["tasks"][:tasks]}
-
-
 @pytest.mark.fault("A4")
 @pytest.mark.parametrize(("locked", "counts"), LOCKS.values(), ids=LOCKS)
-@pytest.mark.parametrize("playbook", ["site.yml", "in_turn.yml"])
+@pytest.mark.parametrize("reason", REASONS)
 def test_what_was_seen_before_a_wait_does_not_count(
-    tmp_path: Path, playbook: str, locked: dict[str, Any], counts: bool
+    tmp_path: Path, reason: str, locked: dict[str, Any], counts: bool
 ) -> None:
-    swarm = "monsterstack.swarm"
-    stage = Stage(
-        tmp_path,
-        {
-            f"{swarm}.stack_lock": [({}, locked)],
-            f"{swarm}.host_info": [({}, INFO)],
-            f"{swarm}.cluster_plan": [({}, PLAN)],
-        },
-    )
-    if playbook == "site.yml":
-        play = first_tasks(playbook, "What else changes in the running cluster", 2)
-        options = ["--tags", "registry"]
-    else:
-        play = first_tasks(playbook, "Whose turn it is", 1)
-        options = []
-    queue = {
-        "hosts": "w1",
-        "gather_facts": False,
-        "tasks": WORK,
+    """The other run has done the work meanwhile, so no node is drained for it."""
+    nothing: dict[str, Any] = {"work": {}, "turns": [], "lock": False}
+    answers: Answers = {
+        f"{OURS}.stack_lock": [({}, locked)],
+        f"{OURS}.work_plan": [({}, REASONS[reason]), ({}, nothing)],
     }
-    done = stage.play(
-        [queue, play],
-        *options,
-        hosts={"m1": {}, "w1": {}},
-        survey_plan=PLAN,
-        survey_host=INFO,
-        stack_definition={},
-        stacks_dir=str(PROJECT / "stacks"),
-        credentials_dir=str(tmp_path / "credentials"),
-        registry_mode="external",
-        **LOGIN,
-    )
+    done = surveyed(tmp_path, answers)
     assert done.code == 0, done.output
-    assert len(done.of("stack_lock")) == 1, done.output
-    assert sorted(call["host"] for call in done.of("host_info")) == ([] if counts else ["m1", "w1"])
-    plans = done.of("cluster_plan")
-    assert len(plans) == (0 if counts else 1)
+    look = ["host_info", "host_info", "cluster_plan", "work_plan"]
+    assert done.order(*look, "stack_lock") == [*look, "stack_lock", *([] if counts else look)]
     # site.yml labels nodes and unlocks managers: the plan is made for that.
-    assert all(call["args"]["labels"] is True for call in plans)
+    assert all(call["args"]["labels"] is True for call in done.of("cluster_plan"))
+    turns = "m1+w1" if counts and reason == "engines" else "none"
+    assert f"turns: {turns}." in done.output, done.output
 
 
 SILENT = {
@@ -236,87 +237,53 @@ SILENT = {
         "remedy": "Mend it.",
     },
 }
-# What this run is about, in every play that is staged here.
-GIVEN = {
-    "stack_definition": {},
-    "stacks_dir": str(PROJECT / "stacks"),
-    "registry_mode": "external",
-    "survey_host": INFO,
-    **LOGIN,
-}
 
 
 @pytest.mark.fault("A1")
-@pytest.mark.parametrize("playbook", ["site.yml", "in_turn.yml"])
+@pytest.mark.parametrize("reason", REASONS)
 def test_an_engine_that_does_not_start_ends_the_second_look_for_its_host_alone(
-    tmp_path: Path, playbook: str
+    tmp_path: Path, reason: str
 ) -> None:
-    swarm = "monsterstack.swarm"
-    stage = Stage(
-        tmp_path,
-        {
-            f"{swarm}.stack_lock": [({}, {"others_worked": True})],
-            f"{swarm}.host_info": [({}, INFO), ({}, SILENT)],
-            f"{swarm}.cluster_plan": [({}, PLAN)],
-        },
-    )
-    if playbook == "site.yml":
-        play = first_tasks(playbook, "What else changes in the running cluster", 2)
-    else:
-        play = first_tasks(playbook, "Whose turn it is", 3)
-    queue = {
-        "hosts": "managers:workers",
-        "gather_facts": False,
-        "tasks": WORK,
+    answers: Answers = {
+        f"{OURS}.stack_lock": [({}, {"others_worked": True})],
+        f"{OURS}.host_info": [({}, INFO), ({}, INFO), ({}, INFO), ({}, SILENT)],
+        f"{OURS}.work_plan": [({}, REASONS[reason])],
     }
-    after = {
-        "hosts": "managers:workers",
-        "gather_facts": False,
-        "tasks": [
-            {
-                "ansible.builtin.debug": {
-                    "msg": "turns: {{ groups.in_turn | default(['none']) | join('+') }}"
-                }
-            }
-        ],
-    }
-    done = stage.play(
-        [queue, play, after],
-        "--forks=1",  # m1 is looked at first
-        hosts={"m1": {}, "w1": {}},
-        survey_plan=PLAN,
-        credentials_dir=str(tmp_path / "credentials"),
-        **GIVEN,
-    )
+    done = surveyed(tmp_path, answers)
     assert "w1 is left out: its engine has failed. Mend it." in done.output, done.output
     assert done.code == 2
-    assert [call["host"] for call in done.of("cluster_plan")] == ["m1"], done.output
-    turns = "m1" if playbook == "in_turn.yml" else "none"
-    assert f"turns: {turns}'" in done.output, done.output
+    assert [call["host"] for call in done.of("cluster_plan")] == ["m1", "m1"], done.output
+    assert f"turns: {'m1' if reason == 'engines' else 'none'}." in done.output, done.output
 
 
 @pytest.mark.fault("A4")
-@pytest.mark.parametrize("playbook", ["site.yml", "in_turn.yml"])
-def test_without_the_lock_nobody_goes_on(tmp_path: Path, playbook: str) -> None:
-    refusal = {"failed": True, "msg": "the cluster is locked by ann"}
-    swarm = "monsterstack.swarm"
-    stage = Stage(tmp_path, {f"{swarm}.stack_lock": [({}, refusal)]})
-    if playbook == "site.yml":
-        play = first_tasks(playbook, "What else changes in the running cluster", 1)
-    else:
-        play = first_tasks(playbook, "Whose turn it is", 1)
-    tasks = {"hosts": "managers:workers", "gather_facts": False}
-    queue = {**tasks, "tasks": WORK}
-    after = {**tasks, "tasks": [{"ansible.builtin.debug": {"msg": "went on"}}]}
-    done = stage.play(
-        [queue, play, after],
-        hosts={"m1": {}, "w1": {}},
-        survey_plan=PLAN,
-        credentials_dir=str(tmp_path / "credentials"),
-        **GIVEN,
-    )
+@pytest.mark.parametrize("reason", REASONS)
+def test_without_the_lock_nobody_goes_on(tmp_path: Path, reason: str) -> None:
+    answers: Answers = {
+        f"{OURS}.stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
+        f"{OURS}.work_plan": [({}, REASONS[reason])],
+    }
+    done = surveyed(tmp_path, answers)
     assert "the cluster is locked by ann" in done.output, done.output
-    assert "went on" not in done.output, done.output
+    assert "turns: " not in done.output, done.output
+
+
+@pytest.mark.fault("A4")
+@pytest.mark.parametrize("state", ["active", "locked"])
+def test_a_refusal_ends_the_run_beside_a_host_that_does_not_answer(
+    tmp_path: Path, state: str
+) -> None:
+    """Else the hosts that stand for several stacks would go on and release them."""
+    first = {**INFO, "swarm": {**INFO["swarm"], "state": state}}
+    answers: Answers = {
+        f"{OURS}.host_info": [({}, first), ({}, {"unreachable": True, "msg": "off"}), ({}, INFO)],
+        f"{OURS}.swarm_unlock": [({}, {"state": "active", "gossip": True})],
+        f"{OURS}.stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
+        f"{OURS}.work_plan": [({}, REASONS["the registry"])],
+    }
+    done = surveyed(tmp_path, answers, swarm_unlock_key="SWMKEY-1-not-a-real-one")
+    assert "the cluster is locked by ann" in done.output, done.output
+    assert "turns: " not in done.output, done.output
 
 
 @pytest.mark.fault("A8")
@@ -324,27 +291,14 @@ def test_without_the_lock_nobody_goes_on(tmp_path: Path, playbook: str) -> None:
 def test_a_locked_manager_is_unlocked_whatever_part_is_asked_for(
     tmp_path: Path, options: tuple[str, ...]
 ) -> None:
-    swarm = "monsterstack.swarm"
     locked = {**INFO, "swarm": {"control_available": False, "state": "locked"}}
-    decided = {**PLAN, "exists": True, "cluster_id": "c"}
-    stage = Stage(
-        tmp_path,
-        {
-            f"{swarm}.host_info": [({}, locked), ({}, INFO)],
-            f"{swarm}.swarm_unlock": [({}, {"changed": True, "state": "active", "gossip": True})],
-            f"{swarm}.preflight": [({}, {})],
-            f"{swarm}.cluster_plan": [({}, decided)],
-            f"{swarm}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        },
-    )
-    found = yaml.safe_load((PROJECT / "playbooks/survey.yml").read_text())
-    (play,) = [one for one in found if one["name"] == "Look at the hosts"]
-    done = stage.play(
-        [{**play, "hosts": "managers", "vars": {"survey_unlock": True}}],
-        *options,
-        hosts={"m1": {"swarm_unlock_key": "SWMKEY-1-not-a-real-one"}},
-        credentials_dir=str(tmp_path / "credentials"),
-        **GIVEN,
-    )
+    answers: Answers = {
+        f"{OURS}.host_info": [({}, locked), ({}, INFO)],
+        f"{OURS}.swarm_unlock": [({}, {"changed": True, "state": "active", "gossip": True})],
+        f"{OURS}.work_plan": [({}, REASONS["the registry"])],
+    }
+    done = surveyed(tmp_path, answers, *options, swarm_unlock_key="SWMKEY-1-not-a-real-one")
     assert done.code == 0, done.output
-    assert done.order("host_info", "swarm_unlock") == ["host_info", "swarm_unlock", "host_info"]
+    of_m1 = [call["module"].rpartition(".")[2] for call in done.calls if call["host"] == "m1"]
+    assert of_m1[:3] == ["host_info", "swarm_unlock", "host_info"]
+    assert len(done.of("cluster_plan")) == len(done.of("stack_lock")) == 1, done.output

@@ -22,7 +22,7 @@ def tasks_of(playbook: str) -> Iterator[Task]:
     for play in yaml.safe_load((PROJECT / "playbooks" / playbook).read_text()):
         for role in play.get("roles", []):
             yield {"name": role["role"], **role}
-            if work := role.get("guard_work"):
+            if isinstance(work := role.get("guard_work"), str):
                 file = work.replace("{{ playbook_dir }}", str(PROJECT / "playbooks"))
                 yield from yaml.safe_load(Path(file).read_text())
         yield from play.get("tasks", [])

@@ -286,11 +286,11 @@ def changing_tasks(
                     continue
                 path = folder / name
                 found += changing_tasks(load(path), str(name), known, here, groups, path.parent)
-            if short in ROLES and "{{" not in args.get("tasks_from", "{{"):
+            if short in ROLES:
                 path = ROOT / "roles" / args["name"].rpartition(".")[2] / "tasks"
-                part = path / args["tasks_from"]
-                found += changing_tasks(load(part), str(part), known, here, groups, path)
-                continue
+                if (part := path / args.get("tasks_from", "main.yml")).is_file():
+                    found += changing_tasks(load(part), str(part), known, here, groups, path)
+                    continue
             # Else it is a host for each of several stacks, which only an inventory makes.
             if short == "add_host" and isinstance(args, dict):
                 # A list, or a template that makes one.

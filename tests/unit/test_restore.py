@@ -87,7 +87,7 @@ class Controller:
         return self.play(plays, *(option for word in given for option in ("-e", word)))
 
     def applied(self, hosts: dict[str, dict[str, Any]], **plan: Any) -> list[tuple[str, set[str]]]:
-        """The tasks and roles of the play that changes hosts, in order, each with its hosts.
+        """The roles of the play that changes hosts, in order, each with its hosts.
 
         What they would do is left out, when and for whom they do it is the playbook's own.
         """
@@ -96,17 +96,17 @@ class Controller:
             for play in yaml.safe_load((PROJECT / "playbooks/restore.yml").read_text())
             if play["name"].startswith("Engines")
         )
-        roles = [{"name": role["role"].rpartition(".")[2]} | role for role in play["roles"]]
-        kept = ("name", "when", "run_once")
-        play = {key: play[key] for key in ("name", "hosts", "gather_facts")} | {
-            "tasks": [
-                {key: task[key] for key in kept if key in task}
-                | {"ansible.builtin.debug": {"msg": "done"}}
-                for task in [*play["pre_tasks"], *roles, *play["post_tasks"]]
-            ]
-        }
+        steps = [
+            {
+                "name": role["role"].rpartition(".")[2],
+                "when": role.get("when", role.get("guard_cluster", "{{ true }}").strip("{ }")),
+                "ansible.builtin.debug": {"msg": "done"},
+            }
+            for role in play["roles"]
+        ]
+        play = {key: play[key] for key in ("name", "hosts", "gather_facts")} | {"tasks": steps}
         given = {
-            name: {"survey_host": facts, "__restore": {"volumes": {}, **plan}}
+            name: {"survey_host": facts, "archive_plan": {"volumes": {}, **plan}}
             for name, facts in hosts.items()
         }
         self.inventory.write_text(json.dumps({"managers": {"hosts": given}}))
@@ -233,7 +233,7 @@ def test_engines_of_the_cluster_that_is_there_are_left_alone(controller: Control
         "m4": machine("m4", "A", engine="stopped"),
     }
     first, second, *_rest = controller.applied(hosts, resumed=True, force=False, target="m1")
-    assert first == ("Lock the cluster that is there already", {"m1"})
+    assert first == ("guard", set(hosts)), "the cluster that is there already is locked"
     assert second == ("docker_engine", {"m2", "m3", "m4"})
 
 

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
-from tests.unit.stand_ins import PROJECT, Stage
+from tests.unit.stand_ins import OURS, PROJECT, Stage
 
 
 class Listed:
@@ -80,10 +80,19 @@ def test_a_network_that_others_use_is_found_before_anything_goes() -> None:
         stack_absent.remove_stack(module, engine)
 
 
-def test_teardown_asks_for_that_where_the_swarm_is_to_end() -> None:
-    *_others, task = yaml.safe_load((PROJECT / "playbooks/tasks/teardown.yml").read_text())
-    asked = task["monsterstack.swarm.stack_absent"]["alone"]
-    assert asked == "{{ swarm | default(false) | bool }}"
+@pytest.mark.parametrize("ends", [False, True])
+def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: Path) -> None:
+    plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
+    (play,) = [one for one in plays if one["name"] == "Remove the stack"]
+    modules = (
+        f"{OURS}.stack_lock",
+        f"{OURS}.stack_absent",
+        "community.docker.docker_swarm_service",
+    )
+    stage = Stage(tmp_path, {module: [({}, {})] for module in modules})
+    done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="shop")
+    assert done.code == 0, done.output
+    assert [call["args"] for call in done.of("stack_absent")] == [{"stack": "shop", "alone": ends}]
 
 
 @pytest.mark.fault("point2")
@@ -94,8 +103,7 @@ def test_neither_volumes_nor_swarm_go_where_no_manager_removed_the_stack(
     """The play before is passed over where the survey found no manager, or was skipped."""
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove its volumes"]
-    assert "monsterstack.swarm.stack_absent" in play["tasks"][0]
-    known = {"groups": "swarm_primary", "__stack_removed": {"removed": []}} if removed else {}
+    known = {"groups": "swarm_primary", "stack_removed": {"removed": []}} if removed else {}
     primary = {"name": "The manager", "ansible.builtin.add_host": {"name": "m1", **known}}
     refusal = {"failed": True, "msg": "refused"}
     stage = Stage(
@@ -108,7 +116,7 @@ def test_neither_volumes_nor_swarm_go_where_no_manager_removed_the_stack(
     shown = {
         "hosts": "m1",
         "gather_facts": False,
-        "vars": {**play["vars"], "__stack": "mine"},
+        "vars": {**play["vars"], "__stack": "mine", "stack_dir": str(tmp_path / "stacks")},
         "tasks": [primary, *play["tasks"]],
     }
     done = stage.play([shown], "-e", "swarm=true", "-e", "volumes=true")
@@ -129,7 +137,7 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
         },
     )
     shown = {**play, "vars_files": [], "tasks": [play["tasks"][0], play["tasks"][-1]]}
-    options = ("-e", "swarm=true", "-e", "volumes=true")
+    options = ("-e", "swarm=true", "-e", "volumes=true", "-e", f"stack_dir={tmp_path}/stacks")
     hosts: dict[str, dict[str, Any]] = {"m1": {"__stack": "mine"}, "w1": {"__stack": "held"}}
     done = stage.play([shown], *options, hosts=hosts)
     assert done.code == 2, done.output
@@ -148,8 +156,8 @@ def test_the_way_back_names_the_stack_and_the_inventory(tmp_path: Path) -> None:
     done = Stage(tmp_path, {}).play(
         [{**play, "hosts": "m1"}],
         stack="shop",
-        __stack_removed={"removed": [], "tag": "2.0"},
-        __volumes_removed={"removed": [], "left": []},
+        stack_removed={"removed": [], "tag": "2.0"},
+        stack_volumes_removed={"removed": [], "left": []},
     )
     command = "site -i inventory/mine/hosts.json -e stack=shop -e tag=2.0\n"
     assert command in done.output, done.output
@@ -193,3 +201,15 @@ def test_every_volume_that_is_left_is_named(keep: bool, check: bool) -> None:
     others = [f"registry_data on {node}", f"shop_data on {node}"]
     assert told["left"] == ([f"mine_data on {node}"] if keep else []) + others
     assert told["removed"] == ([] if keep else [f"volume mine_data on {node}"])
+
+
+@pytest.mark.fault("A8")
+def test_no_input_of_the_role_leads_past_the_confirmation(tmp_path: Path) -> None:
+    typed = ("stack_name=shop", "stack_keep_volumes=false", "stack_gone=true", "stack_alone=false")
+    done = Stage(tmp_path, {}).play(
+        "teardown.yml", "-e", " ".join(["confirm=monsterstack", *typed])
+    )
+    assert done.code == 2, done.output
+    for word in typed:
+        assert f"{word.partition('=')[0]}: the playbooks say this themselves" in done.output
+    assert "PLAY [Check the inventory]" not in done.output

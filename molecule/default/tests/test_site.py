@@ -81,6 +81,11 @@ class TestFromOutside:
         assert_no_secret(run.output, "the output of ansible-playbook --diff -vvv")
         assert "kept tag 1.0" in run.output
         assert "SWMTKN-" not in run.output
+        # Nothing to do costs nothing: one call for each node, and it is a worker's only task.
+        for node in [*cluster().managers, *cluster().workers]:
+            assert run.output.count(f"<{node.address}> SSH: EXEC ") == 1, node.name
+        assert [run.recap[node.name]["ok"] for node in cluster().workers] == [1, 1]
+        assert not any(tasks["skipped"] for tasks in run.recap.values()), run.recap
 
     @pytest.mark.parametrize("part", ["docker_engine", "swarm", "registry", "images", "stack"])
     def test_a_part_runs_alone(self, part: str) -> None:

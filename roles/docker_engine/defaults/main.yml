@@ -57,10 +57,6 @@ docker_engine_firewall_node_ports: []
 # With `tasks_from: changes.yml`: the group for the nodes of a running cluster whose engines would be
 # restarted, so that a playbook can do that one node at a time, without work on it.
 docker_engine_changes_group: docker_engine_changes
-# With the same: the group for all other nodes on which the role has something to do; empty: none.
-docker_engine_work_group: ""
-# With the same: the group for the nodes whose engines keep what somebody else gave them; empty: none.
-docker_engine_kept_group: ""
 # An engine that somebody else set up, and that is in a swarm or has containers, keeps its settings until this is true:
 # new ones would restart it.
 docker_engine_take_over: false

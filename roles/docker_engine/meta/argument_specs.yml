@@ -84,14 +84,6 @@ argument_specs:
         type: str
         default: docker_engine_changes
         description: Group that the tasks changes.yml put nodes into whose engines would be restarted.
-      docker_engine_work_group:
-        type: str
-        default: ""
-        description: Group that the same tasks put all other nodes into on which the role has something to do; empty for none.
-      docker_engine_kept_group:
-        type: str
-        default: ""
-        description: Group that the same tasks put nodes into whose engines keep what somebody else gave them; empty for none.
       docker_engine_take_over:
         type: bool
         default: false

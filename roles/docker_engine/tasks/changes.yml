@@ -1,13 +1,12 @@
 ---
-# For a playbook that restarts the engines of a running cluster in an order of its own, and runs the whole role
-# only where it has something to do.
+# Called by name, for a playbook that restarts the engines of a running cluster in an order of its own.
 # Here, because nothing is touched yet, in a dry run too.
 - name: Changes | Refuse what cannot work
   ansible.builtin.import_tasks: refuse.yml
   any_errors_fatal: true
 
-- name: Changes | Group the nodes on which something is to be done
+- name: Changes | Group the nodes whose engines would be restarted
   ansible.builtin.group_by:
-    key: "{{ item }}"
-  loop: "{{ __docker_engine_groups }}"
+    key: "{{ docker_engine_changes_group }}"
   changed_when: false
+  when: __docker_engine_plan.restarts

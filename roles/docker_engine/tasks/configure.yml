@@ -10,7 +10,7 @@
 
 - name: Configure | Write daemon.json
   ansible.builtin.copy:
-    content: "{{ __docker_engine_daemon_json | to_nice_json }}\n"
+    content: "{{ __docker_engine_plan.settings | to_nice_json }}\n"
     dest: /etc/docker/daemon.json
     mode: "{{ '0600' if __docker_engine_secret else '0644' }}"
     backup: true
@@ -21,7 +21,7 @@
   when: docker_engine_host.engine.installed or not ansible_check_mode
   vars:
     # The address of a proxy may have a password, also that of one which goes.
-    __docker_engine_secret: "{{ __docker_engine_daemon_json.proxies is defined
+    __docker_engine_secret: "{{ __docker_engine_plan.settings.proxies is defined
       or (docker_engine_host.engine.daemon_json | default({}, true)).proxies is defined }}"
 
 # A run that was interrupted here left settings that nobody has read.

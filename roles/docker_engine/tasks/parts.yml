@@ -3,16 +3,16 @@
 # so a host that needs more than that one would be configured before it is installed.
 - name: Install Docker Engine
   ansible.builtin.include_tasks: install.yml
-  when: "'install' in __docker_engine_parts"
+  when: "'install' in __docker_engine_plan.parts"
 
 - name: Configure Docker Engine
   ansible.builtin.include_tasks: configure.yml
-  when: "'configure' in __docker_engine_parts"
+  when: "'configure' in __docker_engine_plan.parts"
 
 - name: Set the kernel
   ansible.builtin.include_tasks: kernel.yml
-  when: "'kernel' in __docker_engine_parts"
+  when: "'kernel' in __docker_engine_plan.parts"
 
 - name: Guard the host
   ansible.builtin.include_tasks: firewall.yml
-  when: "'firewall' in __docker_engine_parts"
+  when: __docker_engine_guards

@@ -1,51 +1,23 @@
 ---
-# Parts of the role in which something is to be done on this host. The rules are looked up: named here they would be
-# made on every host, also where the firewall is off.
-__docker_engine_parts: "{{
-  (['install'] if __docker_engine_missing_packages or not docker_engine_host.engine.running else [])
-  + (['configure'] if __docker_engine_settings_differ and not __docker_engine_kept else [])
-  + (['kernel'] if docker_engine_host.files[__docker_engine_sysctl_path] | default('')
-      != __docker_engine_sysctl_text | hash('sha256') and not __docker_engine_kept else [])
-  + (['firewall'] if (lookup('ansible.builtin.vars', '__docker_engine_firewall_differs') if docker_engine_firewall | bool
-      else __docker_engine_firewall_unit in docker_engine_host.files) else []) }}"
+# What is done on this host (module_utils/engine/engine_plan.py).
+__docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(inventory_hostname,
+  packages=docker_engine_packages, python_packages=docker_engine_python_packages,
+  settings={'config': docker_engine_config, 'mirrors': docker_engine_registry_mirrors, 'insecure': docker_engine_insecure_registries,
+    'log_max_size': docker_engine_log_max_size, 'log_max_file': docker_engine_log_max_file | int},
+  sysctl_sha256=__docker_engine_sysctl_text | hash('sha256'), firewall=docker_engine_firewall | bool,
+  take_over=docker_engine_take_over | bool, dry=ansible_check_mode) }}"
+# No part of that plan, because who only changes the engine's settings gives no inputs for the rules. They are looked up:
+# named here they would be made on every host, also where the firewall is off.
+__docker_engine_guards: "{{ lookup('ansible.builtin.vars', '__docker_engine_firewall_differs') if docker_engine_firewall | bool
+  else __docker_engine_firewall_unit in docker_engine_host.files }}"
 
-# Packages of what host_info did not find.
-__docker_engine_missing_packages: "{{
-  ([] if docker_engine_host.engine.installed else docker_engine_packages)
-  + (['nftables'] if docker_engine_firewall | bool and not docker_engine_host.commands.nft else [])
-  + ([] if docker_engine_host.python_libraries.values() | min else docker_engine_python_packages) }}"
+# For monsterstack.swarm.work_plan.
+docker_engine_needs: "{{ {'work': __docker_engine_plan.parts | length > 0 or __docker_engine_guards, 'turn': __docker_engine_plan.restarts,
+  'kept': __docker_engine_plan.kept, 'refusals': __docker_engine_plan.refusals} }}"
 
 # What an engine is made of, as far as it is installed (after package_facts).
 __docker_engine_upgradable: "{{ ['docker.io', 'docker-cli', 'docker-buildx', 'docker-ce', 'docker-ce-cli', 'docker-buildx-plugin', 'containerd',
   'containerd.io', 'runc'] | select('in', ansible_facts.packages | default({})) | list }}"
-
-__docker_engine_daemon_json: "{{ docker_engine_host.engine.daemon_json | default({}, true)
-  | monsterstack.swarm.engine_settings(docker_engine_config, mirrors=docker_engine_registry_mirrors,
-  insecure=docker_engine_insecure_registries, log_max_size=docker_engine_log_max_size,
-  log_max_file=docker_engine_log_max_file | int, flags=docker_engine_host.engine.flags) }}"
-
-# The file, or what the engine that runs has read of it.
-__docker_engine_settings_differ: "{{ docker_engine_host.engine.settings_unread
-  or docker_engine_host.engine.daemon_json | default({}, true) != __docker_engine_daemon_json }}"
-
-__docker_engine_in_cluster: "{{ docker_engine_host.engine.running and docker_engine_host.swarm.state != 'inactive' }}"
-
-# Whether somebody else set up this engine, which has containers or is in a cluster, and it has other settings than it would
-# get here. By the file of kernel settings: this role writes it on every host, on a new one before that joins a cluster.
-# The rest is looked up, because a variable would be computed also where the file is there.
-__docker_engine_kept: "{{ __docker_engine_sysctl_path not in docker_engine_host.files and lookup('ansible.builtin.vars', '__docker_engine_foreign') }}"
-__docker_engine_foreign: "{{ not docker_engine_take_over | bool and (__docker_engine_in_cluster or docker_engine_host.engine.containers > 0)
-  and __docker_engine_settings_differ }}"
-
-# Whether the engine of a running cluster would be restarted. A dry run shows the change in its usual place, unless it is about
-# restarts alone.
-__docker_engine_restarts: "{{ (docker_engine_take_over | bool or not ansible_check_mode) and __docker_engine_in_cluster and __docker_engine_settings_differ
-  and not __docker_engine_kept }}"
-
-# In which groups the tasks changes.yml put the host.
-__docker_engine_groups: "{{ ([docker_engine_kept_group] if __docker_engine_kept and docker_engine_kept_group else [])
-  + ([docker_engine_changes_group] if __docker_engine_restarts
-  else [docker_engine_work_group] if docker_engine_work_group and __docker_engine_parts else []) }}"
 
 __docker_engine_sysctl_path: /etc/sysctl.d/90-monsterstack-swarm.conf
 __docker_engine_sysctl_text: |

@@ -1,8 +1,8 @@
 ---
-# What is done meanwhile: a file of tasks, with its whole path. Its tasks keep their tags.
-# guard_work: /path/of/the/playbooks/tasks/release.yml
+# What is done meanwhile: a role, or a file of tasks with its whole path. The tasks keep their tags.
+# guard_work: {name: monsterstack.swarm.stack, tasks_from: restart.yml}
 
-# What is done under the same locks before the first visitor asks: images are built, for example.
+# What is done under the same locks before the first visitor asks, in the same form: images are built, for example.
 guard_prepare: nothing.yml
 
 # Whether the work needs the cluster's lock. Taken by this run already, it is only given back at the end.

@@ -8,13 +8,13 @@ argument_specs:
         of P(monsterstack.swarm.availability_probe#module) when the probe has ended.
     options:
       guard_work:
-        type: path
+        type: raw
         required: true
-        description: File with the tasks that are done meanwhile.
+        description: What is done meanwhile. A role, with the keys C(name) and C(tasks_from), or the path of a file of tasks.
       guard_prepare:
-        type: path
+        type: raw
         default: nothing.yml
-        description: File with the tasks that are done under the same locks before the probe begins.
+        description: What is done under the same locks before the probe begins, in the form of O(guard_work).
       guard_cluster:
         type: bool
         default: false

@@ -33,7 +33,9 @@
           tags: [always]
 
         - name: What comes before the probe
-          ansible.builtin.import_tasks: "{{ guard_prepare }}"
+          ansible.builtin.import_tasks: "{{ 'role.yml' if guard_prepare is mapping else guard_prepare }}"
+          vars:
+            __guard_part: "{{ guard_prepare }}"
 
         - name: With a probe
           block:
@@ -49,7 +51,9 @@
 
             # Required by the role's specification; the default is for who checks the role's syntax alone.
             - name: The work
-              ansible.builtin.import_tasks: "{{ guard_work | default('nothing.yml') }}"
+              ansible.builtin.import_tasks: "{{ 'role.yml' if guard_work | default('') is mapping else guard_work | default('nothing.yml') }}"
+              vars:
+                __guard_part: "{{ guard_work }}"
 
           always:
             - name: End the probe

@@ -8,15 +8,16 @@
 
 - name: Work on this node
   block:
+    # Included, because Ansible reads what is imported also in a run of site.yml that drains no node.
     - name: While visitors ask the others for the page
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: monsterstack.swarm.guard
       vars:
         guard_probe: "{{ node_turn_probe }}"
         guard_probe_through: "{{ node_turn_probe_through }}"
         guard_report: false
         guard_refusal: "{{ inventory_hostname ~ ': %s requests failed meanwhile (fail_on_loss).' if node_turn_fail_on_loss else '' }}"
-        guard_work: "{{ role_path }}/../node_turn/tasks/turn.yml"  # role_path is the guard's there
+        guard_work: {name: monsterstack.swarm.node_turn, tasks_from: turn.yml}
   always:
     - name: What it cost
       ansible.builtin.set_fact:

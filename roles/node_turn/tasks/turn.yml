@@ -11,7 +11,7 @@
       register: __node_turn_drained
 
     - name: Do it
-      ansible.builtin.include_tasks: "{{ node_turn_do is search('/') | ternary(node_turn_do, __node_turn_tasks ~ '/do/' ~ node_turn_do ~ '.yml') }}"
+      ansible.builtin.include_tasks: "{{ node_turn_do if '/' in node_turn_do else 'do/' ~ node_turn_do ~ '.yml' }}"
 
     - name: Wait until it is a node again
       ansible.builtin.import_role:
@@ -19,7 +19,7 @@
         tasks_from: member.yml
 
     - name: Unlock a manager that waits for its key
-      ansible.builtin.include_tasks: "{{ __node_turn_tasks }}/unlock.yml"
+      ansible.builtin.include_tasks: unlock.yml
       when: survey_host.swarm.state == 'locked'
 
     - name: Give the work back
@@ -63,7 +63,7 @@
 
         # Its engine may have started again, with earlier settings.
         - name: Unlock a manager that waits there for its key
-          ansible.builtin.include_tasks: "{{ __node_turn_tasks }}/unlock.yml"
+          ansible.builtin.include_tasks: unlock.yml
           when: __node_turn_seen.swarm.state == 'locked'
 
         - name: Put it back

@@ -16,3 +16,5 @@ recovery_pins: {}
 # recovery_credentials_dir: /path/on/the/controller
 # Seconds to wait for others who work on the cluster.
 recovery_lock_wait: 0
+# Keep the cluster's lock for the plays that come after.
+recovery_keep_lock: false

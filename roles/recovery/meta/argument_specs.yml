@@ -41,3 +41,7 @@ argument_specs:
         type: int
         default: 0
         description: Seconds to wait for others who work on the cluster.
+      recovery_keep_lock:
+        type: bool
+        default: false
+        description: Whether the cluster's lock is kept for the plays that come after.

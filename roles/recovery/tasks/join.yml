@@ -38,3 +38,11 @@
   delegate_to: "{{ recovery_plan.primary }}"
   run_once: true
   register: recovery_twins
+
+- name: Join | Unlock the cluster
+  monsterstack.swarm.stack_lock:
+    scope: cluster
+    state: released
+  delegate_to: "{{ recovery_plan.primary }}"
+  run_once: true
+  when: not recovery_keep_lock

@@ -55,9 +55,6 @@ registry_limit_cpus: 1.0
 # Seconds that lock.yml waits for others who work on the cluster or a stack.
 registry_lock_wait: 0
 
-# With `tasks_from: changes.yml`: the group for the hosts on which the role has something to do.
-registry_work_group: registry_work
-
 # What `monsterstack.swarm.host_info` said of this host; the playbook asks once and hands it on.
 # registry_host_info: {}
 

@@ -91,10 +91,6 @@ argument_specs:
         type: int
         default: 0
         description: Seconds that C(tasks_from=lock.yml) waits for others who work on the cluster or a stack.
-      registry_work_group:
-        type: str
-        default: registry_work
-        description: Group that the tasks changes.yml put the hosts into on which the role has something to do.
       registry_host_info:
         type: dict
         required: true

@@ -1,4 +1,6 @@
 ---
+# release: images, then the stack. lint: its plan alone. adopt: record a stack that somebody else deployed.
+release_do: release
 # Ask for the page meanwhile, unless -e probe=false is typed; false: only with -e probe=true.
 release_probe: false
 # Judge what runs without the stack's lock, and take it only where something is to be released.

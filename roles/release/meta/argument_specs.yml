@@ -5,6 +5,11 @@ argument_specs:
     description:
       - The part of C(playbooks/release.yml) that works on the manager; reads C(playbooks/vars/common.yml) of the play.
     options:
+      release_do:
+        type: str
+        choices: [release, lint, adopt]
+        default: release
+        description: Whether the stack is released, its plan is linted, or what runs is recorded as a release.
       release_probe:
         type: bool
         default: false

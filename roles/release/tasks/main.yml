@@ -1,15 +1,3 @@
 ---
-# Included each, because most runs of site.yml end after the first of them.
-- name: Judge what runs, where nothing is to be released
-  ansible.builtin.include_tasks:
-    file: unchanged.yml
-    apply:
-      tags: [images, stack]
-  # Who waits for others, or is refused for them, does that with the lock.
-  when: release_judges_first and not __stack_stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
-  tags: [images, stack]
-
-- name: Do what else there is to do
-  ansible.builtin.include_tasks: needed.yml
-  when: not __release_judged or __exposed_files | length > 0
-  tags: [always]
+- name: Do what the playbook means
+  ansible.builtin.import_tasks: do/{{ release_do }}.yml

@@ -65,8 +65,8 @@
   vars:
     guard_stack: "{{ __stack }}"
     guard_lock_wait: "{{ __lock_wait }}"
-    guard_prepare: "{{ role_path }}/../release/tasks/supply.yml"  # role_path is the guard's there
+    guard_prepare: {name: monsterstack.swarm.release, tasks_from: supply.yml}
     # Before the first release nobody has a page to miss.
     guard_probe: "{{ __probe if __release_probed and __stack_running.running | default({}, true) | length > 0 else {} }}"
-    guard_work: "{{ role_path }}/../release/tasks/release.yml"
+    guard_work: {name: monsterstack.swarm.release, tasks_from: release.yml}
     guard_refusal: "{{ 'The release converged, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"

@@ -15,6 +15,15 @@ stack_images: {}
 # With `tasks_from: adopt.yml`: the services whose images are built.
 stack_built: []
 
+# With `tasks_from: restart.yml` or `spread.yml`: the services that are meant; none: all.
+stack_services: []
+
+# With `tasks_from: remove.yml`: refuse while the swarm has other stacks, because it is to end too.
+stack_alone: false
+# With `tasks_from: remove_data.yml`: whether a manager has removed the stack (else it refuses), and whether its volumes stay.
+stack_gone: false
+stack_keep_volumes: true
+
 # What the template sees as `cluster`: {workers: whether there are nodes that only work,
 # zones: whether the nodes are spread over zones}.
 stack_cluster: {workers: true, zones: true}

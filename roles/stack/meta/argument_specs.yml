@@ -35,6 +35,23 @@ argument_specs:
         elements: str
         default: []
         description: With C(tasks_from=adopt.yml), the services whose images are built.
+      stack_services:
+        type: list
+        elements: str
+        default: []
+        description: Services that C(tasks_from=restart.yml) and C(tasks_from=spread.yml) work on; empty for all.
+      stack_alone:
+        type: bool
+        default: false
+        description: Whether C(tasks_from=remove.yml) refuses while the swarm has other stacks.
+      stack_gone:
+        type: bool
+        default: false
+        description: Whether a manager has removed the stack. Without that C(tasks_from=remove_data.yml) refuses.
+      stack_keep_volumes:
+        type: bool
+        default: true
+        description: Whether C(tasks_from=remove_data.yml) leaves the stack's volumes on the node.
       stack_cluster:
         type: dict
         default: {workers: true, zones: true}

@@ -11,12 +11,26 @@
     - __stack_changes or __stack_secrets_old | length > 0 or not stack_plan.settled
 
 - name: Judge | Take what was seen for the verdict
-  ansible.builtin.import_tasks: verdict.yml
+  monsterstack.swarm.stack_verdict:
+    stack: "{{ stack_name }}"
+    before: "{{ stack_running.versions }}"
+    settled: "{{ stack_plan.settled }}"
+  register: stack_result
+
+# The role ends where it would skip the rest: a run with nothing to do skips no task.
+- name: Judge | End here where nobody asks for a page
+  ansible.builtin.meta: end_role
+  when:
+    - not __stack_smokes
+    - __stack_well
 
 - name: Judge | Ask as a visitor does
-  ansible.builtin.include_tasks: smoke.yml
-  when: stack_smoke.checks | default([]) | length > 0 and not ansible_check_mode
+  ansible.builtin.import_tasks: smoke.yml
+  when: __stack_smokes
+
+- name: Judge | End here where all is well
+  ansible.builtin.meta: end_role
+  when: __stack_well
 
 - name: Judge | Say what is wrong, of it or beside it
   ansible.builtin.include_tasks: unwell.yml
-  when: not __stack_good or stack_result.ill_before | length > 0 or (__stack_smoked | default({})) is failed

@@ -26,7 +26,7 @@
 
     - name: Ask as a visitor does
       ansible.builtin.include_tasks: smoke.yml
-      when: stack_smoke.checks | default([]) | length > 0 and __stack_converged and not ansible_check_mode
+      when: __stack_smokes and __stack_converged
 
     - name: Write it down
       ansible.builtin.include_tasks: record.yml

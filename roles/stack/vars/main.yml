@@ -55,6 +55,9 @@ __stack_converged: "{{ stack_result.verdict == 'converged' and not __stack_canar
 # nor is a controller that reaches none, while the manager gets right answers.
 __stack_smoke_bad: "{{ (__stack_smoked | default({})) is failed and (__stack_smoked.wrong | default(true)) }}"
 __stack_good: "{{ __stack_converged and not __stack_smoke_bad }}"
+__stack_smokes: "{{ stack_smoke.checks | default([]) | length > 0 and not ansible_check_mode }}"
+# For judge.yml, which deploys nothing: whether nothing is wrong, of the stack or beside it.
+__stack_well: "{{ stack_result.verdict == 'converged' and stack_result.ill_before | length == 0 and (__stack_smoked | default({})) is not failed }}"
 __stack_verdict: "{{ 'rolled_back' if __stack_canary_bad
   else 'failed' if __stack_cut or (__stack_converged and __stack_smoke_bad) else stack_result.verdict }}"
 # For the stack's own tasks: a release that ended before anything could be judged has failed.

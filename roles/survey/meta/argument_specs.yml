@@ -84,6 +84,12 @@ argument_specs:
         type: bool
         default: false
         description: Whether no host is asked, so that there is no plan and nobody to work through.
+      survey_roles:
+        type: list
+        elements: str
+        choices: [docker_engine, registry, virtual_address]
+        default: []
+        description: Roles whose work is planned, by P(monsterstack.swarm.work_plan#module).
       survey_lock:
         type: str
         default: ""

@@ -5,3 +5,6 @@
 
 - name: Decide again who makes and who joins the cluster
   ansible.builtin.import_tasks: decide.yml
+
+- name: Find the hosts with work again
+  ansible.builtin.import_tasks: work.yml

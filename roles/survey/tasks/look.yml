@@ -1,6 +1,6 @@
 ---
 # Also called by name, by whoever has changed a host: later plays read what is there now.
-- name: Look at the host
+- name: Look at each host once
   monsterstack.swarm.host_info:
     services: "{{ survey_services }}"
     releases: "{{ __survey_releases }}"

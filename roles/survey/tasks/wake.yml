@@ -1,5 +1,5 @@
 ---
-# For all hosts as soon as one of them sleeps: the state of the others changes with it. Included each, because a
+# Called by name, for all hosts as soon as one of them sleeps: the state of the others changes with it. Included each, because a
 # skipped task would overwrite what was registered before.
 - name: Start the engines that are stopped
   ansible.builtin.include_tasks:
@@ -24,3 +24,6 @@
       tags: [always]
   when: survey_unlock and survey_host.swarm.state == 'locked'
   tags: [always]
+
+- name: Refuse what cannot work, and plan the rest
+  ansible.builtin.import_tasks: plan.yml

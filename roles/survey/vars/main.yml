@@ -1,13 +1,13 @@
 ---
-# Whether an engine is to be started, or a manager to be unlocked, on any host of the play.
-__survey_asleep: "{{ (survey_start and __survey_seen | selectattr('engine.installed') | rejectattr('engine.running') | length > 0)
-  or (survey_unlock and __survey_seen | selectattr('swarm.state', 'equalto', 'locked') | length > 0) }}"
-__survey_seen: "{{ ansible_play_hosts | map('extract', hostvars, 'survey_host') | select('defined') }}"
-
-# Whether this run works under the cluster's lock from here on. The changes are looked up only where there is work: each host
-# would compare all nodes for them.
-__survey_locks: "{{ survey_lock | length > 0 and survey_plan.exists
-  and (survey_lock != 'changes' or ('has_work' in groups and lookup('ansible.builtin.vars', '__cluster_changes'))) }}"
+# Groups by which later plays know what this run has to do. The changes are looked up: they compare all nodes.
+__survey_marks: "{{ lookup('ansible.builtin.vars', '__survey_changes') if survey_lock == 'changes'
+  else ['needs_lock'] if survey_lock and survey_plan.exists else [] }}"
+# The first cluster needs no lock, nor does the key of one whose managers are locked.
+__survey_changes: "{{ ['has_work'] if not survey_plan.exists
+  else ['has_work', 'needs_lock'] if survey_work.lock | default(false) or __cluster_changes
+  else ['has_work'] if swarm_autolock | default(false) | bool or survey_work.work | default({}) | reject('equalto', 'virtual_address') | length > 0
+  else [] }}"
+__survey_address_work: "{{ (survey_work.work | default({})).virtual_address | default([]) | product([['virtual_address_work']]) }}"
 
 # Stacks of which the look at the hosts also says what is released: site.yml judges them before it locks anything.
 __survey_releases: "{{ lookup('ansible.builtin.vars', '__inputs_all') | list if survey_lock == 'changes' else [] }}"

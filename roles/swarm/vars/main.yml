@@ -8,3 +8,5 @@ __swarm_unlock_keys: "{{ ([lookup('ansible.builtin.file', swarm_unlock_key_file)
 # A manager that was off while the key changed needs one of these; each backup of locked managers changes it.
 __swarm_earlier_keys_file: "{{ swarm_unlock_key_file }}.earlier"
 __swarm_earlier_managers: "{{ swarm_plan.replace | selectattr('role', 'equalto', 'manager') | map(attribute='id') }}"
+# The plan removes one node that answers, or any number of dead ones.
+__swarm_leaving: "{{ swarm_plan.remove | selectattr('alive') }}"

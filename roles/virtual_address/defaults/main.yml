@@ -26,6 +26,3 @@ virtual_address_health_host: edge.invalid
 # A program that runs where the address comes or goes (keepalived's `notify`), for clouds in which an
 # address is moved by calling their API. It gets INSTANCE, its name, and MASTER, BACKUP or FAULT.
 virtual_address_notify: ""
-
-# With `tasks_from: changes.yml`: the group for the hosts on which the role has something to do.
-virtual_address_work_group: virtual_address_work

@@ -40,7 +40,3 @@ argument_specs:
         type: str
         default: ""
         description: A program that keepalived runs where the address comes or goes.
-      virtual_address_work_group:
-        type: str
-        default: virtual_address_work
-        description: With C(tasks_from) changes.yml, the group for the hosts on which something is to be done.

@@ -1,8 +1,8 @@
 ---
-# Which cluster the credentials belong to, beside them: another one's run with them is refused.
+# Called by name, on the manager of a new cluster. Which cluster the credentials belong to, beside them: another one's run with them is refused.
 - name: Ask which cluster was made
   community.docker.docker_swarm_info:
-  register: __cluster_made
+  register: __survey_made
   no_log: true  # the answer holds the join tokens
 
 - name: Note it beside the credentials
@@ -11,7 +11,7 @@
     dest: "{{ credentials_folder }}/{{ item.file }}"
     mode: "0600"
   loop:
-    - {file: cluster_id, lines: ["{{ __cluster_made.swarm_facts.ID }}"]}
+    - {file: cluster_id, lines: ["{{ __survey_made.swarm_facts.ID }}"]}
     - {file: cluster_hosts, lines: "{{ survey_credentials_plan.hosts }}"}
   loop_control:
     label: "{{ item.file }}"

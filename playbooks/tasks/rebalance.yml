@@ -1,5 +1,0 @@
----
-- name: One service after the other
-  monsterstack.swarm.service_spread:
-    stack: "{{ __stack }}"
-    services: "{{ __services or omit }}"

@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""work_plan: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import content_of
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
+
+SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required": True}}
+
+KEPT = (
+    "The engines of {} keep the settings that somebody else gave them. maintenance.yml -e "
+    "do=engine gives them those of the inventory: it restarts one after the other, without work on "
+    "it."
+)
+
+
+class ActionModule(ActionBase):
+    """Works on the controller alone, from what host_info registered on every host."""
+
+    _requires_connection = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        task_vars = task_vars or {}
+        roles = [role for role in args["roles"] if self._runs(role, task_vars)]
+        needs = [
+            (host, role, self._needs(role, variables))
+            for host in task_vars["ansible_play_hosts"]
+            for variables in [self._variables(host)]
+            for role in roles
+        ]
+        if refusals := [line for *_of, one in needs for line in one.get("refusals", ())]:
+            return printing.refuse(self, refusals)
+        if kept := [host for host, _role, one in needs if one.get("kept")]:
+            # Before the work: an image may not come without the mirrors that they do not get.
+            printing.say(self._display, KEPT.format(", ".join(kept)))
+        work: dict[str, list[str]] = {}
+        for host, role, one in needs:
+            if one["work"]:
+                work.setdefault(role, []).append(host)
+        turns = [host for host, _role, one in needs if one.get("turn")]
+        lock = bool(turns) or any(one.get("lock") for *_of, one in needs)
+        return {"changed": False, "work": work, "turns": turns, "lock": lock}
+
+    def _runs(self, role: str, task_vars: dict[str, Any]) -> bool:
+        """Whether --tags and --skip-tags leave the role's tasks, which have its name as their tag.
+
+        Whoever imports the playbook may have given all of it another one.
+        """
+        tags = {role, "all", "tagged", *self._task.tags} - {"always"}
+        wanted, skipped = (set(task_vars[f"ansible_{kind}_tags"]) for kind in ("run", "skip"))
+        return bool(tags & wanted) and not tags & skipped
+
+    def _variables(self, host: str) -> dict[str, Any]:
+        """What this task would see on a host; `hostvars` lacks the variables of play and task."""
+        manager = self._task.get_variable_manager()
+        found: dict[str, Any] = manager.get_vars(
+            play=self._task.get_play(), host=manager._inventory.get_host(host), task=self._task
+        )
+        return found
+
+    def _needs(self, role: str, variables: dict[str, Any]) -> dict[str, Any]:
+        """The role's own answer, among its defaults and variables."""
+        path = COLLECTION / "roles" / role
+        defaults, own = (
+            content_of(self._loader, str(path / part / "main.yml")) for part in ("defaults", "vars")
+        )
+        templar = self._templar.copy_with_new_env(
+            available_variables={**defaults, **variables, **own, "role_path": str(path)}
+        )
+        return dict(templar.template(own[f"{role}_needs"]))

@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter of the role docker_engine: thin over module_utils/engine/engine_plan.py."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: engine_plan
+author: the monsterstack.swarm contributors
+version_added: 0.1.0
+short_description: What the Docker Engine needs on a host
+description:
+  - Compares what P(monsterstack.swarm.host_info#module) saw with the inputs of the role
+    C(docker_engine).
+  - What the host has in C(daemon.json) stays. Defaults fill what is missing, inputs are added, and
+    C(config) is laid over all of it. Options of a log driver other than json-file are left alone.
+positional: _input, host
+options:
+  _input:
+    description: The result of P(monsterstack.swarm.host_info#module).
+    type: dict
+    required: true
+  host:
+    description: The host's name, for refusals.
+    type: str
+    required: true
+  packages:
+    description: Packages for a host without an engine.
+    type: list
+    elements: str
+  python_packages:
+    description: Packages for a host that lacks a Python library.
+    type: list
+    elements: str
+  settings:
+    description:
+      - C(config) has keys that are set in any case; null removes a key.
+      - C(mirrors) and C(insecure) are registries that come before those of the host.
+      - C(log_max_size) and C(log_max_file) limit the logs. Empty and 0 keep the host's, else they
+        are 10m and 3.
+    type: dict
+  sysctl_sha256:
+    description: SHA-256 in hex of the file of kernel settings as it should be.
+    type: str
+  firewall:
+    description: Whether the firewall is wanted, which needs a package.
+    type: bool
+  take_over:
+    description: Whether an engine that somebody else set up gets these settings too.
+    type: bool
+  dry:
+    description: Whether this is a dry run.
+    type: bool
+"""
+
+EXAMPLES = r"""
+- name: Show daemon.json as it should be
+  ansible.builtin.debug:
+    msg: "{{ (survey_host | monsterstack.swarm.engine_plan(inventory_hostname)).settings }}"
+"""
+
+RETURN = r"""
+_value:
+  description:
+    - C(parts) is what this host needs, of V(install), V(configure) and V(kernel).
+    - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
+    - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
+      node of a running cluster gets new ones.
+    - C(refusals) say why the engine must not get them, each with its remedy.
+  type: dict
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.engine_plan import (
+    Wanted,
+    make_plan,
+)
+
+
+def engine_plan(seen: Mapping[str, Any], host: str, **wanted: Any) -> dict[str, Any]:
+    """See DOCUMENTATION."""
+    return vars(make_plan(seen, host, Wanted(**wanted)))
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
+        return {"engine_plan": engine_plan}

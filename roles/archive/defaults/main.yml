@@ -1,0 +1,29 @@
+---
+# make: a backup. open, plan, restore: the three steps of a restore, in this order.
+archive_step: make
+
+# The stack that an archive is named after.
+# archive_stack: shop
+# Folders on the controller: for the archives, and with the credentials that go into them.
+# archive_folder: /path/on/the/controller
+# archive_credentials_dir: /path/on/the/controller
+# Whom archives are encrypted to, and what opens them: the option `keys` of `monsterstack.swarm.sealed_archive`.
+# archive_keys: {}
+
+# For make: the result of `monsterstack.swarm.cluster_plan`, and the volumes to keep, each {name, service}.
+archive_cluster: {}
+archive_volumes: []
+# For make: how many archives of the stack stay; 0: all.
+archive_keep: 7
+# For make: go on although tasks or the quorum are gone while one engine stands still.
+archive_force: false
+
+# For open: the archives' files, separated by commas.
+archive_files: ""
+
+# For plan: what `monsterstack.swarm.host_info` said of this host.
+archive_host_info: {}
+# For plan: stacks of which there is no archive, and that begin empty.
+archive_without: []
+# For plan: move other data in a volume of the archive to a volume beside it.
+archive_aside: false

@@ -1,0 +1,64 @@
+---
+argument_specs:
+  main:
+    short_description: Makes and restores encrypted archives of a swarm and its volumes
+    description:
+      - Registers C(archive_opened), the answer of P(monsterstack.swarm.sealed_archive#module), and C(archive_plan), that of
+        P(monsterstack.swarm.backup_plan#module).
+    options:
+      archive_step:
+        type: str
+        choices: [make, open, plan, restore]
+        default: make
+        description: A backup, or one of the three steps of a restore.
+      archive_stack:
+        type: str
+        required: true
+        description: Stack that an archive is named after.
+      archive_folder:
+        type: path
+        required: true
+        description: Folder on the controller for the archives.
+      archive_credentials_dir:
+        type: path
+        required: true
+        description: Folder on the controller with the credentials.
+      archive_keys:
+        type: dict
+        no_log: true
+        required: true
+        description: Recipients and identity, as P(monsterstack.swarm.sealed_archive#module) takes them.
+      archive_cluster:
+        type: dict
+        default: {}
+        description: For a backup, the result of P(monsterstack.swarm.cluster_plan#module).
+      archive_volumes:
+        type: list
+        elements: dict
+        default: []
+        description: Volumes that a backup keeps, as P(monsterstack.swarm.node_archive#module) takes them.
+      archive_keep:
+        type: int
+        default: 7
+        description: How many archives of the stack stay; 0 for all.
+      archive_force:
+        type: bool
+        default: false
+        description: Whether a backup goes on although tasks or the quorum are gone while one engine stands still.
+      archive_files:
+        type: str
+        default: ""
+        description: Files of the archives to restore, separated by commas.
+      archive_host_info:
+        type: dict
+        default: {}
+        description: For the plan of a restore, what P(monsterstack.swarm.host_info#module) said of this host.
+      archive_without:
+        type: list
+        elements: str
+        default: []
+        description: Stacks of which there is no archive, and that begin empty.
+      archive_aside:
+        type: bool
+        default: false
+        description: Whether other data in a volume of the archive are moved to a volume beside it.

@@ -1,0 +1,60 @@
+---
+# The work that the role guard brackets with the cluster's lock.
+- name: Collect | Collect and seal
+  when: not ansible_check_mode
+  block:
+    - name: Collect | Copy the volumes
+      monsterstack.swarm.node_archive:
+        state: packed
+        volumes: "{{ archive_volumes }}"
+        local_dir: "{{ __archive_collected }}"
+      register: __archive_packed
+      when: __archive_looked.volumes | length > 0
+
+    # Of a locked state Docker makes no cluster of one (moby/moby#36852), so nobody could restore it.
+    - name: Collect | Take the lock off the managers
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.swarm
+        tasks_from: autolock.yml
+      vars:
+        swarm_autolock: false
+        swarm_plan: "{{ archive_cluster }}"
+      when: archive_cluster.autolock
+
+    - name: Collect | Copy the state of one manager
+      monsterstack.swarm.node_archive:
+        state: packed
+        swarm: true
+        without_quorum: "{{ archive_plan.without_quorum }}"
+        local_dir: "{{ __archive_collected }}"
+      register: __archive_packed_state
+      when: inventory_hostname == archive_plan.copied_from
+  always:
+    - name: Collect | Put the lock on again
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.swarm
+        tasks_from: "{{ item }}.yml"
+        apply:
+          any_errors_fatal: false  # the run fails, but the copies do not stay where they are
+      vars:
+        swarm_autolock: true
+        swarm_plan: "{{ archive_cluster }}"
+        swarm_credentials_dir: "{{ archive_credentials_dir }}"
+      loop: [autolock, unlock_key]
+      # An earlier run may have been killed in between, and left them unlocked. The inventory's own word: `swarm_autolock`
+      # alone would be this task's.
+      when: archive_cluster.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool
+
+    # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
+    - name: Collect | Seal what was collected, and remove the copies
+      monsterstack.swarm.sealed_archive:
+        state: sealed
+        stack: "{{ archive_stack }}"
+        packed_variables: [__archive_packed, __archive_packed_state]
+        manifest: "{{ archive_plan.manifest }}"
+        folder: "{{ archive_folder }}"
+        local_dir: "{{ __archive_collected }}"
+        credentials_dir: "{{ archive_credentials_dir }}"
+        keys: "{{ archive_keys }}"
+        keep: "{{ archive_keep }}"
+      run_once: true

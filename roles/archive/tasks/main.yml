@@ -1,0 +1,3 @@
+---
+- name: Do one step
+  ansible.builtin.import_tasks: "{{ archive_step }}.yml"

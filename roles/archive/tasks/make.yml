@@ -1,0 +1,25 @@
+---
+- name: Make | Look for what is to be kept
+  monsterstack.swarm.node_archive:
+    state: looked
+    volumes: "{{ archive_volumes }}"
+  register: __archive_looked
+  when: archive_cluster.exists
+
+- name: Make | Decide what is copied from where, and say it
+  monsterstack.swarm.backup_plan:
+    looked_variable: __archive_looked
+    volumes: "{{ archive_volumes }}"
+    stack: "{{ archive_stack }}"
+    keys: "{{ archive_keys }}"
+    force: "{{ archive_force }}"
+  register: archive_plan
+  run_once: true
+
+- name: Make | Collect and seal
+  ansible.builtin.import_role:
+    name: monsterstack.swarm.guard
+  vars:
+    guard_cluster: true
+    guard_through: "{{ archive_cluster.leader }}"  # its engine goes on, so the lock is renewed meanwhile
+    guard_work: {name: monsterstack.swarm.archive, tasks_from: collect.yml}

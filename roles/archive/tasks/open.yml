@@ -1,0 +1,12 @@
+---
+- name: Open | Read the archives, and put the credentials back where there are none
+  monsterstack.swarm.sealed_archive:
+    state: opened
+    archives: "{{ archive_files }}"
+    stack: "{{ archive_stack }}"
+    folder: "{{ archive_folder }}"
+    local_dir: "{{ __archive_restored }}"
+    credentials_dir: "{{ archive_credentials_dir }}"
+    keys: "{{ archive_keys }}"
+  register: archive_opened
+  run_once: true  # so every host of the play has the answer

@@ -1,0 +1,32 @@
+---
+# Before anything can use the volumes: a node without its state starts no service.
+- name: Restore | Volumes, and the state of one manager
+  block:
+    - name: Restore | Unpack the archives on this computer
+      monsterstack.swarm.sealed_archive:
+        state: unpacked
+        archives: "{{ archive_opened.archives | map(attribute='path') }}"
+        stack: "{{ archive_stack }}"
+        folder: "{{ archive_folder }}"
+        local_dir: "{{ __archive_restored }}"
+        credentials_dir: "{{ archive_credentials_dir }}"
+        keys: "{{ archive_keys }}"
+      become: false
+      run_once: true
+
+    - name: Restore | Put them where they belong
+      monsterstack.swarm.node_archive:
+        state: unpacked
+        volumes: "{{ archive_plan.volumes[inventory_hostname] | default([]) }}"
+        swarm: "{{ inventory_hostname == archive_plan.target and not archive_plan.resumed }}"
+        swarm_file: "{{ archive_plan.state_file }}"
+        local_dir: "{{ __archive_restored }}"
+  # They hold the cluster's keys.
+  always:
+    - name: Restore | Remove what was unpacked on this computer
+      ansible.builtin.file:
+        path: "{{ __archive_restored }}"
+        state: absent
+      delegate_to: localhost
+      become: false
+      run_once: true

@@ -1,0 +1,25 @@
+---
+- name: The plan of a release, and nothing after it
+  check_mode: true
+  block:
+    - name: Read what runs now
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.survey
+        tasks_from: running.yml
+
+    # Skipped in check mode: for the registry's name.
+    - name: Log in at the registry
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.registry
+        tasks_from: login.yml
+
+    - name: Lint
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.stack
+        tasks_from: plan.yml
+      vars:
+        stack_images: "{{ __inputs.known | combine(__inputs.build | monsterstack.swarm.wanted_images(upstream=__inputs.upstream,
+          known=__inputs.known, registry=images_registry, tag=__inputs.tag, sources=images_sources_dir) | monsterstack.swarm.image_references([])) }}"
+        stack_force: false  # nothing is deployed that could be forced
+        stack_lint: true
+        stack_lint_report: "{{ __lint_report }}"

@@ -1,0 +1,16 @@
+---
+# Called by name, on every node after remove.yml.
+- name: Remove data | Volumes of the stack on this node
+  monsterstack.swarm.stack_absent:
+    stack: "{{ stack_name }}"
+    scope: volumes
+    gone: "{{ stack_gone }}"
+    keep: "{{ stack_keep_volumes }}"
+  register: stack_volumes_removed
+  when: stack_host_info.engine.state | default('running') == 'running'
+
+# An environment may have passwords.
+- name: Remove data | Compose files that were left for people
+  ansible.builtin.file:
+    path: "{{ stack_dir }}/{{ stack_name }}"
+    state: absent

@@ -1,0 +1,17 @@
+---
+# Called by name, for a stack that stop.yml has stopped.
+- name: Start | Its services, with the replicas that they had
+  monsterstack.swarm.stack_state:
+    stack: "{{ stack_name }}"
+    state: started
+
+- name: Start | Wait for the truth
+  monsterstack.swarm.stack_verdict:
+    stack: "{{ stack_name }}"
+    timeout: "{{ stack_timeout | int or omit }}"
+    patience: "{{ stack_patience }}"
+  register: __stack_started
+
+- name: Start | Say it
+  monsterstack.swarm.say:
+    lines: "{{ __stack_started.summary }}"

@@ -1,0 +1,7 @@
+---
+# Called by name. Scale, secrets and volumes stay.
+- name: Stop | All services, until their containers have ended
+  monsterstack.swarm.stack_state:
+    stack: "{{ stack_name }}"
+    state: stopped
+    timeout: "{{ stack_timeout | int or omit }}"

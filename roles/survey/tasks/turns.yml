@@ -1,0 +1,22 @@
+---
+# Called by name, with the cluster's lock: the group in_turn has those of wants_turn, in the order of their turns.
+# A manager that restarts waits for it, and the only one would be lost without it.
+- name: Have the key of locked managers before one restarts
+  ansible.builtin.include_role:
+    name: monsterstack.swarm.swarm
+    tasks_from: unlock_key.yml
+    apply:
+      any_errors_fatal: true  # without the key none of the others has its turn
+  vars:
+    swarm_plan: "{{ survey_plan }}"
+    swarm_credentials_dir: "{{ credentials_folder }}"
+  when: survey_plan.autolock and not ansible_check_mode
+
+# The leader as the last manager, so that it changes once; without the hosts that the look left out.
+- name: Managers first, the leader as the last of them
+  ansible.builtin.add_host:
+    name: "{{ item }}"
+    groups: [in_turn]
+  loop: "{{ (__managers | reject('equalto', survey_plan.leader) + [survey_plan.leader] + __workers)
+    | select('in', groups['wants_turn']) | select('in', ansible_play_hosts) }}"
+  changed_when: false

@@ -1,0 +1,21 @@
+---
+- name: Find the hosts on which the roles have something to do
+  monsterstack.swarm.work_plan:
+    # Before there is a cluster the registry has work anyway.
+    roles: "{{ survey_roles | reject('in', [] if survey_plan.exists else ['registry']) }}"
+  vars:
+    docker_engine_host: "{{ survey_host }}"
+    docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
+    docker_engine_firewall_data_port: "{{ __data_port }}"
+    docker_engine_firewall_node_ports: "{{ __node_ports }}"
+    registry_credentials_dir: "{{ credentials_folder }}"
+    registry_secret_key: "{{ __secret_key }}"
+    registry_host_info: "{{ survey_host }}"
+    registry_manager: "{{ survey_plan.primary }}"
+    registry_nodes: "{{ __managers }}"
+    virtual_address_addresses: "{{ virtual_address | default([]) }}"
+    virtual_address_host_info: "{{ survey_host }}"
+    virtual_address_nodes: "{{ __edge_addresses }}"
+  register: survey_work
+  run_once: true
+  when: survey_roles | length > 0
