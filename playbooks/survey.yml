@@ -1,5 +1,5 @@
 ---
-# Changes nothing: reads the inventory, then every host once, and refuses what cannot work.
+# Reads the inventory, then every host once, and refuses what cannot work. Without inputs it changes nothing.
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
   vars:
@@ -48,8 +48,9 @@
       tags: [always]
 
 - name: The same where engines are stopped, or managers wait for their key
+  # --syntax-check and --list-tasks have no hostvars.
   hosts: "{{ lookup('ansible.builtin.vars', '__seen') | map(attribute='inventory_hostname')
-    if 'swarm_primary' not in groups and lookup('ansible.builtin.vars', '__asleep') else 'all:!all' }}"
+    if hostvars is defined and 'swarm_primary' not in groups and lookup('ansible.builtin.vars', '__asleep') else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -42,6 +42,22 @@ playbooks:
   rotate_ca.yml: replaces the swarm's own CA
   help.yml: prints the playbooks and their words
 
+# Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
+# playbook wants -e stack=NAME.
+of_all_stacks:
+  - audit.yml
+  - doctor.yml
+  - help.yml
+  - locks.yml
+  - maintenance.yml
+  - node_remove.yml
+  - node_replace.yml
+  - rebalance.yml
+  - recover_quorum.yml
+  - rotate_ca.yml
+  - site.yml
+  - status.yml
+
 words:
   stack:
     kind: name

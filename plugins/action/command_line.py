@@ -59,6 +59,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
     TARGETS,
     inputs_of,
     known_variables,
+    of_all_stacks,
     role_variables,
     vocabulary,
 )
@@ -125,7 +126,8 @@ class ActionModule(ActionBase):
             if args["reads_stack"] and "stack" not in task_vars:
                 self._stack_file().run([""], task_vars, all=True)  # judges the file of each
             inherited = "stack" in task_vars and "stack" not in typed
-            if findings := check_asked(listed, typed, run or (), inherited, bool(limit)):
+            of_all = of_all_stacks()
+            if findings := check_asked(listed, typed, run or (), of_all, inherited, bool(limit)):
                 return printing.refuse(self, [str(finding) for finding in findings])
             reading = bool(unknown) or operation in READING_THE_STACK or tags_services(typed)
             asked = asked_stack(task_vars, words["stack"].default, self._templar)

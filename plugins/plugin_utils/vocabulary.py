@@ -22,6 +22,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variable
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import Word
 
 COLLECTION = Path(__file__).resolve().parents[2]
+WORDS = COLLECTION / "playbooks/vars/words.yml"
 # Roles whose inputs are the playbooks' own: in an inventory such a name is somebody else's.
 OPERATIONS = ("archive", "guard", "node_turn", "recovery", "release", "survey")
 # Inputs of the other roles by which playbooks say what is worked on, and what may be destroyed.
@@ -38,8 +39,13 @@ TARGETS = (
 
 def vocabulary() -> tuple[dict[str, Word], dict[str, str]]:
     """(the words of the command line, {file of a playbook: what it does})."""
-    content = _read(COLLECTION / "playbooks/vars/words.yml")
+    content = _read(WORDS)
     return {name: Word(**word) for name, word in content["words"].items()}, content["playbooks"]
+
+
+def of_all_stacks() -> list[str]:
+    """Files of the playbooks that are about no stack, or about all of the inventory's list."""
+    return list(_read(WORDS)["of_all_stacks"])
 
 
 def role_variables(operations: bool = False) -> tuple[set[str], list[str]]:

@@ -35,14 +35,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes im
 
 LIST = "stacks"
 KEYS = ("name", "from", "env")
-# Playbooks that are about no stack, or about all of the list where none is named.
-OF_ALL = frozenset(
-    f"{name}.yml"
-    for name in (
-        *("audit", "doctor", "help", "locks", "maintenance", "node_remove", "node_replace"),
-        *("rebalance", "recover_quorum", "rotate_ca", "site", "status"),
-    )
-)
 # What is said of one stack.
 OF_ONE = ("tag", "services")
 
@@ -94,13 +86,14 @@ def check_asked(
     stacks: Sequence[str],
     typed: Collection[str],
     run: Collection[str],
+    of_all: Collection[str],
     inherited: bool = False,
     limited: bool = False,
 ) -> list[Finding]:
     """Whether it is clear which of several stacks a run is about.
 
-    `typed` are the words, `run` the files of the playbooks. `inherited`: the inventory has the
-    variable `stack` too. `limited`: there is a --limit.
+    `typed` are the words, `run` the files of the playbooks, `of_all` those that need no stack
+    named. `inherited`: the inventory has the variable `stack` too. `limited`: there is a --limit.
     """
     if inherited and stacks:
         text = f"the inventory has a list of stacks too ({LIST})"
@@ -110,7 +103,7 @@ def check_asked(
     own = without_edge(stacks)
     there = f"this inventory has several ({', '.join(stacks)})"
     remedy = f"-e stack={own[0] if len(own) == 1 else 'NAME'}"
-    if others := sorted(set(run) - OF_ALL):
+    if others := sorted(set(run) - set(of_all)):
         if len(own) == 1:
             return []
         text = f"{there}, and {others[0]} is about one of them"

@@ -16,6 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import of_all_stacks
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import (
     seen,
     service,
@@ -91,19 +92,19 @@ ASKED: dict[str, tuple[list[str], list[str], str, str]] = {
 def test_which_stack_a_run_is_about(
     stacks: list[str], typed: list[str], playbook: str, said: str
 ) -> None:
-    found = texts(check_asked(stacks, typed, [playbook]))
+    found = texts(check_asked(stacks, typed, [playbook], of_all_stacks()))
     assert len(found) == bool(said)
     assert "".join(found).startswith(f"error {said}" if said else "")
 
 
 def test_a_limit_has_none_of_the_hosts_that_stand_for_stacks() -> None:
-    (text,) = texts(check_asked(["shop", "blog"], [], ["site.yml"], limited=True))
+    (text,) = texts(check_asked(["shop", "blog"], [], ["site.yml"], of_all_stacks(), limited=True))
     assert text.startswith("error --limit: a host that the run makes itself stands for each stack")
-    assert not check_asked(["shop", "blog"], ["stack"], ["site.yml"], limited=True)
+    assert not check_asked(["shop", "blog"], ["stack"], ["site.yml"], of_all_stacks(), limited=True)
 
 
 def test_a_usual_stack_and_a_list() -> None:
-    (text,) = texts(check_asked(["shop"], [], ["site.yml"], inherited=True))
+    (text,) = texts(check_asked(["shop"], [], ["site.yml"], of_all_stacks(), inherited=True))
     assert text.startswith("error stack: the inventory has a list of stacks too")
 
 
