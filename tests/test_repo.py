@@ -344,7 +344,7 @@ def test_what_is_included_has_the_tags_of_its_include() -> None:
         for kind in ("include_tasks", "include_role"):
             given = task.get(f"ansible.builtin.{kind}")
             applied = given.get("apply", {}) if isinstance(given, dict) else {}
-            if given == {"name": "monsterstack.swarm.guard"} and task["tags"] == ["always"]:
+            if given == {"name": "monsterstack.swarm.guard"} and task.get("tags") == ["always"]:
                 continue
             if isinstance(given, str) and task.get("tags") == ["always"]:
                 bare += [
