@@ -51,6 +51,7 @@ RESULTS = (
     "guard_running",
     "recovery_plan",
     "recovery_twins",
+    "survey_command_line",
     "survey_credentials_plan",
     "survey_host",
     "survey_inputs",

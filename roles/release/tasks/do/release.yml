@@ -1,5 +1,5 @@
 ---
-# Included each, because most runs of site.yml end after the first of them.
+# Included, because most runs of site.yml end after the first of them.
 - name: Judge what runs, where nothing is to be released
   ansible.builtin.include_tasks:
     file: unchanged.yml
