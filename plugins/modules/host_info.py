@@ -288,7 +288,7 @@ WRITTEN_BY_ROLES = (
     "/etc/monsterstack-swarm-address",
     "/etc/monsterstack-swarm-firewall.nft",
     "/etc/monsterstack-swarm-registry",
-    "/etc/sysctl.d/90-monsterstack-swarm.conf",
+    host.SYSCTL_FILE,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",
     "/var/lib/monsterstack-swarm/stacks/*/compose.yml",
 )

@@ -8,14 +8,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import SYSCTL_FILE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.settings import (
     engine_refusals,
     engine_settings,
 )
-
-# The role writes it on every host, on a new one before that joins a cluster. So an engine without
-# it was set up by somebody else.
-SYSCTL_FILE = "/etc/sysctl.d/90-monsterstack-swarm.conf"
 
 
 @dataclass(frozen=True)

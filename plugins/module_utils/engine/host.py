@@ -22,6 +22,9 @@ SUPPORTED_OS = {"debian": ("12", "13")}
 
 # Where an engine keeps its data that was told nothing else.
 DATA_ROOT = "/var/lib/docker"
+# The role docker_engine writes it on every host, on a new one before that joins a cluster. So an
+# engine without it was set up by somebody else.
+SYSCTL_FILE = "/etc/sysctl.d/90-monsterstack-swarm.conf"
 STACK_LABEL = "com.docker.stack.namespace"
 ON_LABEL = re.compile(r"\s*node\.labels\.([\w.-]+)\s*==\s*true\s*", re.IGNORECASE)
 
