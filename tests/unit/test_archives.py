@@ -261,6 +261,14 @@ def test_a_restore_goes_on_in_a_cluster_that_is_there(tmp_path: Path) -> None:
     assert list(dict.fromkeys(working)) == [
         "stack_lock", "node_archive", "swarm_nodes", "swarm_twins",
     ]  # fmt: skip
+    # Once for all hosts, before the first volume comes back.
+    assert working[:2] == ["stack_lock", "node_archive"]
+    lock = done.of("stack_lock")[0]
+    assert (lock["host"], lock["args"]["scope"], lock["args"]["state"]) == (
+        "m1",
+        "cluster",
+        "taken",
+    )
     (nodes,) = done.of("swarm_nodes")
     assert "shop.data" in str(nodes["args"]["nodes"])
 
