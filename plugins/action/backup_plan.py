@@ -29,7 +29,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},
     "workers": {"type": "list", "elements": "str"},
-    "looked_variable": {"type": "str", "default": "__looked"},
+    "looked_variable": {"type": "str", "required": True},
     "volumes": {"type": "list", "elements": "dict", "default": []},
     "stack": {"type": "str", "default": ""},
     "force": {"type": "bool", "default": False},

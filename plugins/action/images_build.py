@@ -15,9 +15,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake im
     pack,
     release_tags,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    ALWAYS_IGNORED,
-)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
 
 
@@ -37,7 +34,7 @@ class ActionModule(ActionBase):
         try:
             with tempfile.NamedTemporaryFile(dir=constants.DEFAULT_LOCAL_TMP) as local:
                 try:
-                    pack(args["builds"], local.name, ALWAYS_IGNORED)
+                    pack(args["builds"], local.name)
                 except OSError as problem:
                     return printing.refuse(self, f"The sources cannot be packed: {problem}.")
                 self._transfer_file(local.name, remote)

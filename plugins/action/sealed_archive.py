@@ -29,11 +29,7 @@ SPEC: dict[str, Any] = {
     "credentials_dir": {"type": "path", "required": True},
     "stack": {"type": "str", "required": True},
     "manifest": {"type": "dict"},
-    "packed_variables": {
-        "type": "list",
-        "elements": "str",
-        "default": ["__packed", "__packed_state"],
-    },
+    "packed_variables": {"type": "list", "elements": "str", "default": []},
     "keep": {"type": "int", "default": 0},
     "archives": {"type": "list", "elements": "str"},
     "keys": KEYS,

@@ -35,7 +35,7 @@ options:
       - The same of M(monsterstack.swarm.node_archive), with its state V(looked) for a backup and
         V(found) for a restore.
     type: str
-    default: __looked
+    required: true
   keys:
     description:
       - For a backup. It is refused where nothing can be encrypted to them, before any engine stands
@@ -81,6 +81,7 @@ EXAMPLES = r"""
 - name: Plan the backup
   monsterstack.swarm.backup_plan:
     volumes: [{name: shop_data, service: shop_db}]
+    looked_variable: my_looked
   run_once: true
   register: __backup_plan
 """

@@ -12,6 +12,7 @@ description:
   - Sends all sources in one archive and builds all images at the same time, with
     C(docker buildx bake). An image is pushed as C(src-<source_hash>) when it is whole. The images
     get the release's tag only when all are built and the controller is still there.
+  - What C(.dockerignore) leaves out does not leave the controller.
   - Each call has an empty folder of its own and removes it. Folders that interrupted calls left
     are removed after a day.
   - Build arguments travel in the archive, so they stand in no command line and in no journal.

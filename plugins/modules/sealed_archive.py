@@ -69,7 +69,7 @@ options:
         hosts of the groups C(managers) and C(workers).
     type: list
     elements: str
-    default: [__packed, __packed_state]
+    default: []
   keep:
     description:
       - How many pairs stay in O(folder) when a new one is whole. V(0) keeps all.

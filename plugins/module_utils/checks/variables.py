@@ -171,7 +171,8 @@ def check_variables(
         where = variable if len(names) == everyone else f"{', '.join(names)}/{variable}"
         hint = f"Did you mean {close[0]}?" if close else ""
         others = "If it belongs to another playbook, name it in other_variables."
-        if ours and near:
+        # Without its recipients a backup is made all the same, and they cannot open it.
+        if near and (ours or near == ["backup_recipients"]):
             text = "nothing here has such a variable"
             findings.append(error(where, text, f"{hint} {others}"))
         elif ours:

@@ -232,8 +232,9 @@ def _missing_volumes(
     return [
         f"the volume {volume['name']} is not kept: no running task of the service "
         f"{volume['service']} uses it on a host that answers. Start the stack if it is stopped "
-        f"(start.yml), or mend the service ('docker service ps {volume['service']}'). With -e "
-        "force=true everything else is kept."
+        f"(start.yml), or mend the service ('docker service ps {volume['service']}'). If it runs, "
+        "correct both names under `backup` in definition.yml. With -e force=true everything else "
+        "is kept."
         for volume in volumes
         if not _nodes_with(volume["name"], looked)
     ]

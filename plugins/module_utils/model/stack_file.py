@@ -73,7 +73,17 @@ _MOUNTED = {"source": ANY, "target": ANY, "uid": TEXT, "gid": TEXT, "mode": MODE
 _SERVICE: dict[str, Any] = {
     **dict.fromkeys(_LISTED, ANY),
     **dict.fromkeys(
-        ("build", "credential_spec", "dns", "dns_search", "env_file", "extra_hosts", "tmpfs"), ANY
+        ("credential_spec", "dns", "dns_search", "env_file", "extra_hosts", "tmpfs"), ANY
+    ),
+    # Those of the Compose Specification; _build says which of them are read.
+    "build": dict.fromkeys(
+        (
+            *("additional_contexts", "args", "cache_from", "cache_to", "context", "dockerfile"),
+            *("dockerfile_inline", "entitlements", "extra_hosts", "isolation", "labels", "network"),
+            *("no_cache", "platforms", "privileged", "provenance", "pull", "sbom", "secrets"),
+            *("shm_size", "ssh", "tags", "target", "ulimits"),
+        ),
+        ANY,
     ),
     **dict.fromkeys(
         (

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import io
 import json
-import os
 import tarfile
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import sent_paths
 
 FILE = "bake.json"
 
@@ -34,17 +36,17 @@ def release_tags(builds: Sequence[Mapping[str, Any]]) -> dict[str, str]:
     }
 
 
-def pack(builds: Sequence[Mapping[str, Any]], path: str, without: Collection[str]) -> None:
+def pack(builds: Sequence[Mapping[str, Any]], path: str) -> None:
     """Write a .tar.gz with FILE and a folder for each of [{context, bake{name, target}}].
 
-    Files and folders with the names `without` are left out. Links stay links, and everything
-    belongs to root. Raises OSError.
+    What .dockerignore leaves out is not in it: people keep keys and .env files out that way. Links
+    stay links, and everything belongs to root. Raises OSError.
     """
 
-    def kept(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+    def of_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
         member.uid = member.gid = 0
         member.uname = member.gname = "root"
-        return None if os.path.basename(member.name) in without else member
+        return member
 
     targets = {one["bake"]["name"]: one["bake"]["target"] for one in builds}
     text = json.dumps({"group": {"default": {"targets": list(targets)}}, "target": targets})
@@ -54,4 +56,6 @@ def pack(builds: Sequence[Mapping[str, Any]], path: str, without: Collection[str
     with tarfile.open(path, "w:gz", compresslevel=6) as archive:
         archive.addfile(file, io.BytesIO(text.encode("ascii")))
         for one in builds:
-            archive.add(os.path.realpath(one["context"]), one["bake"]["name"], filter=kept)
+            folder, name = Path(one["context"]).resolve(), Path(one["bake"]["name"])
+            for inside in ("", *sent_paths(folder, one.get("dockerfile") or "Dockerfile")):
+                archive.add(folder / inside, name / inside, recursive=False, filter=of_root)

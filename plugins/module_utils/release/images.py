@@ -10,6 +10,7 @@ import json
 import posixpath
 import re
 from collections.abc import Iterable, Mapping
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
@@ -87,22 +88,57 @@ def _expression(pattern: str) -> re.Pattern[str]:
     return re.compile(expression, re.DOTALL)
 
 
+def _patterns_of(folder: Path, file: str) -> tuple[str, ...]:
+    """A Dockerfile's own list, Dockerfile.dockerignore, comes before .dockerignore."""
+    own = folder / f"{file}.dockerignore"
+    dockerignore = own if own.is_file() else folder / ".dockerignore"
+    return ignore_patterns(
+        dockerignore.read_text("utf-8", "replace") if dockerignore.is_file() else ""
+    )
+
+
+def sent_paths(folder: Path, file: str = "Dockerfile") -> list[str]:
+    """The paths of a build context that a builder needs: relative, each after its folder.
+
+    The Dockerfile and the lists of what is ignored are among them even where they ignore
+    themselves: Docker reads them all the same. Raises OSError.
+    """
+    folder = folder.resolve()
+    patterns = _patterns_of(folder, file)
+    read = {folder / name for name in (file, f"{file}.dockerignore", ".dockerignore")}
+    read = {one for path in read if path.exists() for one in (path, path.resolve())}
+    sent: set[str] = set()
+
+    def visit(above: Path) -> None:
+        for path in above.iterdir():
+            relative = path.relative_to(folder)
+            if path.name in ALWAYS_IGNORED:
+                continue
+            ignored = is_ignored(relative.as_posix(), patterns)
+            needed = any(one.is_relative_to(path) for one in read)
+            if needed or not ignored:
+                sent.update(one.as_posix() for one in (relative, *relative.parents[:-1]))
+            # An ignored folder may be large, or closed to this user.
+            open_again = needed or any(pattern.startswith("!") for pattern in patterns)
+            if path.is_dir() and not path.is_symlink() and (open_again or not ignored):
+                with suppress(PermissionError) if ignored else nullcontext():
+                    visit(path)
+
+    visit(folder)
+    return sorted(sent)
+
+
 def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
     """12 hex digits of SHA-256 over a build context: paths, contents, links, empty folders, modes.
 
     Of a mode it counts whether the owner may execute and whether others may read: the rest differs
     between two clones of the same sources.
     The Dockerfile (`file`) counts always: Docker reads it even where .dockerignore leaves it out.
-    A list of its own, Dockerfile.dockerignore, comes before that.
     Raises ValueError when there is none in the folder.
     """
     dockerfile_of(folder, file)
     file = posixpath.normpath(file)  # as the paths below are written
-    own = folder / f"{file}.dockerignore"
-    dockerignore = own if own.is_file() else folder / ".dockerignore"
-    patterns = ignore_patterns(
-        dockerignore.read_text("utf-8", "replace") if dockerignore.is_file() else ""
-    )
+    patterns = _patterns_of(folder, file)
     # Without the usual name, so that images of earlier versions are found again.
     digest = hashlib.sha256(b"" if file == "Dockerfile" else f"{file}\0\n".encode())
     for path in sorted(folder.rglob("*")):
@@ -191,7 +227,8 @@ def identified_builds(
         }
         identity = _short_hash([plan["seed"], found]) if all(found.values()) else ""
         image = {**plan["image"], **({"source_hash": identity} if identity else {})}
-        name = f"image{len(builds)}"  # any word may name a service, but not a target
+        # BuildKit's log names it. Any word may name a service, but not a target.
+        name = f"{re.sub('[^A-Za-z0-9]', '_', plan['key'])}-{len(builds) + 1}"
         bake = {"name": name, "target": _bake_target({**plan, "image": image}, name, pull)}
         builds.append({**plan, "image": image, "bake": bake})
     return builds

@@ -11,9 +11,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import pack
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    ALWAYS_IGNORED,
-)
 from ansible_collections.monsterstack.swarm.plugins.modules.images_build import (
     DAY,
     PREFIX,
@@ -32,13 +29,38 @@ def test_sources_arrive_as_they_are(tmp_path: Path) -> None:
     (app / "outside").symlink_to("/etc/passwd")
     (tmp_path / "link").symlink_to(app)
     builds = [{"context": tmp_path / "link", "bake": {"name": one, "target": {}}} for one in "ab"]
-    pack(builds, str(tmp_path / "packed"), ALWAYS_IGNORED)
+    pack(builds, str(tmp_path / "packed"))
     with tarfile.open(tmp_path / "packed") as archive:
         members = {one.name: one for one in archive}
     inside = ("", "/lib", "/outside", "/start me")
     assert list(members) == ["bake.json", *(one + name for one in "ab" for name in inside)]
     assert members["b/outside"].issym()
     assert (members["b/start me"].mode, members["bake.json"].mode) == (0o700, 0o600)
+
+
+FILES = (".env", "a.py", "docker/Prod", "docker/notes", "keys/id", "keys/id.pub")
+IGNORED = {
+    "files and folders": (".env\nkeys\ndocker/notes", ["a.py", "docker", "docker/Prod"]),
+    "all but one": ("*\n!keys/*.pub", ["docker", "docker/Prod", "keys", "keys/id.pub"]),
+    "the Dockerfile too": ("**", ["docker", "docker/Prod"]),
+}
+
+
+@pytest.mark.fault("A10")
+@pytest.mark.parametrize("list_of_them", [".dockerignore", "docker/Prod.dockerignore"])
+@pytest.mark.parametrize(("patterns", "sent"), IGNORED.values(), ids=IGNORED)
+def test_ignored_files_stay_on_the_controller(
+    tmp_path: Path, list_of_them: str, patterns: str, sent: list[str]
+) -> None:
+    app = tmp_path / "app"
+    for name in (*FILES, list_of_them):
+        (app / name).parent.mkdir(parents=True, exist_ok=True)
+        (app / name).write_text(patterns)
+    build = {"context": app, "dockerfile": "./docker/Prod", "bake": {"name": "a", "target": {}}}
+    pack([build], str(tmp_path / "packed"))
+    with tarfile.open(tmp_path / "packed") as archive:
+        inside = [name.removeprefix("a/") for name in archive.getnames()[2:]]
+    assert inside == sorted([*sent, list_of_them])
 
 
 def test_only_old_folders_of_builds_are_removed(tmp_path: Path) -> None:

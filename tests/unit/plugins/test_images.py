@@ -301,6 +301,7 @@ def test_a_build_as_bake_reads_it(python: Path) -> None:
         planned_builds(wanted, {"MOTTO": "${HOME} costs 5$", "DEBUG": True}), [based(DIGEST)], []
     )
     source = f"src-{build['image']['source_hash']}"
+    assert build["bake"]["name"] == f"{build['key']}-1"  # a failed build is told by it
     assert build["bake"]["target"] == {
         "context": build["bake"]["name"],
         "args": {"MOTTO": "$${HOME} costs 5$", "DEBUG": "true", "VERSION": "2.0"},

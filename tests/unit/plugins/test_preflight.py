@@ -397,7 +397,14 @@ def test_a_slip_in_a_short_word(slip: str) -> None:
     assert found.endswith("Did you mean tag?")
 
 
-KNOWN = ["docker_engine_config", "swarm_autolock", "zone", "node_labels", "tag"]
+KNOWN = [
+    "docker_engine_config",
+    "swarm_autolock",
+    "zone",
+    "node_labels",
+    "backup_recipients",
+    "tag",
+]
 VARIABLES: dict[str, tuple[set[str], list[str]]] = {
     "known": ({"docker_engine_config", "zone"}, []),
     "somebody else's": ({"ansible_host", "my_variable", "lab_name", "tags"}, []),
@@ -406,6 +413,13 @@ VARIABLES: dict[str, tuple[set[str], list[str]]] = {
         [
             "error swarm_autolok: nothing here has such a variable. Did you mean swarm_autolock? "
             "If it belongs to another playbook, name it in other_variables."
+        ],
+    ),
+    "a typing error that would cost the backups": (
+        {"backup_recipient"},
+        [
+            "error backup_recipient: nothing here has such a variable. Did you mean "
+            "backup_recipients? If it belongs to another playbook, name it in other_variables."
         ],
     ),
     "nothing like it": (

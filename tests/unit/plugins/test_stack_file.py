@@ -559,6 +559,15 @@ def test_builds(build: Any, found: dict[str, Any]) -> None:
     assert result.document["services"] == {"web": {}}
 
 
+@pytest.mark.fault("C14")
+def test_a_misspelt_key_of_a_build_is_refused() -> None:
+    """The last stage of the Dockerfile would be built and released instead."""
+    build = {"context": ".", "traget": "run", "cache_from": ["web:1"], "x-note": 1}
+    (found,) = read({"services": {"web": {"build": build}}}).findings
+    assert found.where.endswith("services.web.build.traget")
+    assert found.remedy == "Did you mean target?"
+
+
 def test_completed() -> None:
     body = {"image": "shop/web:1", "deploy": {"replicas": 2, "mode": "replicated"}}
     document = {"services": {"web": body, "db": {"image": "postgres"}}}
