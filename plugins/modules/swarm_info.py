@@ -58,7 +58,7 @@ services:
   type: list
   elements: dict
 tasks:
-  description: Tasks that are to run, then the newest that failed.
+  description: Tasks that are to run, then the newest that failed. C(networks) has names.
   returned: always
   type: list
   elements: dict

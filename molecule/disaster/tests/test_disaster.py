@@ -118,16 +118,17 @@ def keeps(command: str) -> str:
 
 
 def mesh_again() -> None:
-    """Does what the doctor says where the routing mesh has forgotten a published port.
+    """Does what the doctor says where Swarm's network has forgotten a service.
 
-    Seen once, on five nodes, after managers had been cut off for half a minute beside other work:
-    all tasks ran, and no node listened on the port.
+    Seen on five nodes, after managers had been cut off for half a minute beside other work: all
+    tasks ran, and no node listened on the port, or knew the name of Redis.
     """
     doctor = cluster().playbook("playbooks/doctor.yml")
-    forgotten = re.search(r"has forgotten it: (docker service update --force \S+)", doctor.text)
-    if forgotten:
-        cluster().node("m1").run(forgotten[1])
-    note(SCENARIO, "m2 was cut off and came back", port_forgotten=forgotten is not None)
+    advice = r"has forgotten it[^:]*: (docker service update --force \S+)"
+    commands = sorted(set(re.findall(advice, doctor.text)))
+    for command in commands:
+        cluster().node("m1").run(command)
+    note(SCENARIO, "m2 was cut off and came back", forgotten=commands)
 
 
 # The quorum

@@ -556,12 +556,44 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
                     for of in checkup["networks"].values()
                     if service in of["services"]
                 ]
-                findings += _check_name(where, network, seen["names"][service], right)
+                findings += _check_name(where, service, network, seen["names"][service], right)
                 if not cut:
-                    findings += _check_addresses(where, network, known, seen, by_address)
+                    findings += _check_addresses(where, service, network, seen, by_address)
                 if case.status and not explained.nodes:
                     findings += _check_view(case, where, service, known, ids)
-    return findings
+    return findings if explained.nodes else findings + _check_forgotten(case, explained)
+
+
+def _check_forgotten(case: Case, explained: Explained) -> list[Finding]:
+    """Services that run in a network of a node, and of which that node knows nothing.
+
+    Seen after a partition, on Docker 26.1.5: the name of a healthy Redis led nowhere, also on its
+    own node, and that had not healed after nine minutes.
+    """
+    running = {
+        (task["service"], network)
+        for task in case.status.get("tasks") or []
+        if task["state"] == task["desired"] == "running"  # not a job, nor one that is told to end
+        for network in task["networks"]
+    }
+    nodes: dict[str, dict[str, None]] = {}
+    for service, network in sorted(running):
+        for name, checkup in case.checkups.items():
+            seen = checkup["networks"].get(network)
+            if seen and service not in seen["services"] and not explained.about(name):
+                nodes.setdefault(service, {})[name] = None
+    return [
+        error(
+            f"service {service}",
+            f"its name leads nowhere on {', '.join(names)}, though its tasks run",
+            f"Swarm's network has forgotten it. {_forced(service)}",
+        )
+        for service, names in nodes.items()
+    ]
+
+
+def _forced(service: str) -> str:
+    return f"This replaces its tasks: docker service update --force {service}"
 
 
 def _addresses(known: Mapping[str, Any]) -> list[str]:
@@ -572,25 +604,21 @@ def _addresses(known: Mapping[str, Any]) -> list[str]:
 
 
 def _check_name(
-    where: str, network: str, answer: list[str] | str, right: Sequence[list[str]]
+    where: str, service: str, network: str, answer: list[str] | str, right: Sequence[list[str]]
 ) -> list[Finding]:
     if answer in right:
         return []
     said = answer if isinstance(answer, str) else ", ".join(answer)
     wanted = " or ".join(", ".join(one) for one in right)
     text = f"in the network {network} the name leads to {said} instead of {wanted}"
-    remedy = "Restart the engine there, or force the service: docker service update --force."
-    return [error(where, text, remedy)]
+    return [error(where, text, _forced(service))]
 
 
 def _check_addresses(
-    where: str,
-    network: str,
-    known: Mapping[str, Any],
-    seen: Mapping[str, Any],
-    by_address: Mapping[str, str],
+    where: str, service: str, network: str, seen: Mapping[str, Any], by_address: Mapping[str, str]
 ) -> list[Finding]:
-    remedy = "Look at the paths above; if they are good, docker service update --force it."
+    known = seen["services"][service]
+    remedy = f"Mend the paths above first, if any are named. {_forced(service)}"
     silent = [
         f"{task.rsplit('.', 1)[0]} on {by_address.get(t['host'], t['host'])} ({t['address']}: "
         f"{seen['reached'][t['address']]})"

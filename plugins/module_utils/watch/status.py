@@ -106,6 +106,9 @@ def summarise_task(task: Api, names: Mapping[str, str]) -> dict[str, Any]:
         "exit_code": (status.get("ContainerStatus") or {}).get("ExitCode"),
         "tag": reference.tag,
         "digest": reference.digest,
+        "networks": [
+            one["Network"]["Spec"]["Name"] for one in task.get("NetworksAttachments") or []
+        ],
     }
 
 

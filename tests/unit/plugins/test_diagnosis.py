@@ -50,7 +50,7 @@ class Cluster:
             ],
             "tasks": [
                 {"id": f"t{n}", "service": "shop_page", "state": "running", "error": "",
-                 "node": f"id-w{n}"}
+                 "node": f"id-w{n}", "desired": "running", "networks": ["ingress", NET]}
                 for n in (1, 2)
             ],
         }  # fmt: skip
@@ -426,6 +426,17 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
             {"shop_page.1.old": {"address": "10.0.1.3", "host": "198.18.7.21"}},
         ),
         [("warning", ["w1/shop_page", "knows 0 of its 2 running tasks and 1 that are gone"])],
+    ),
+    # As the lab's machines told it after a partition: the service is missing in `Services`.
+    "a service that runs is forgotten": (
+        lambda c: [c.checkups[w]["networks"][NET].update(services={}) for w in ("w1", "w2")],
+        [("error", ["service shop_page: its name leads nowhere on w1, w2", "--force shop_page"])],
+    ),
+    "a job that has ended since the managers were asked": (
+        lambda c: c.status["tasks"].append(
+            {**c.status["tasks"][0], "id": "j", "service": "shop_job", "desired": "complete"}
+        ),
+        [],
     ),
     "the mesh does not answer": (
         set_in("checkups/m1/published", {"80": "silent"}),
