@@ -157,6 +157,19 @@ def test_a_service_address_that_leads_nowhere(tmp_path: Path) -> None:
     wait_until_well(tmp_path)
 
 
+def test_a_service_that_its_network_has_forgotten(tmp_path: Path) -> None:
+    """A partition leaves the same by chance: the task runs, and the network does not list it."""
+    ((node, container),) = cluster().containers(f"{STACK}_redis")
+    node.run(f"docker network disconnect {STACK}_monster_network {container}")
+    doctor = Doctor(tmp_path)
+    advised = f"docker service update --force {STACK}_redis"
+    cluster().managers[0].run(advised)
+    (said,) = doctor.said()
+    assert said.startswith(f"service {STACK}_redis: its name leads nowhere on ")
+    assert advised in doctor.run.text
+    wait_until_well(tmp_path)
+
+
 def test_a_disk_that_fills(tmp_path: Path) -> None:
     w1 = cluster().node("w1")
     fill = "fallocate -l $(( $(df --output=avail -B1 / | tail -n 1) - 100000000 )) /var/tmp/harm"
