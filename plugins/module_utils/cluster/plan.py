@@ -501,8 +501,9 @@ def _plan_host(
             if nodes
             else ", bring a quorum of the managers back first."
         )
+        why = swarm.get("error") or "its engine gives no reason"
         plan.errors.append(
-            f"{name} cannot take part in the swarm {cluster_id}: {swarm.get('error')}. If it does "
+            f"{name} cannot take part in the swarm {cluster_id}: {why}. If it does "
             f"not recover when its engine is restarted{leave}"
         )
         return

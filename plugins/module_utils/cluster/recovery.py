@@ -134,6 +134,17 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
                 "There is nothing to recover: run site.yml."
             )
             return plan
+        if stale and not alone and chosen.swarm.get("autolock"):
+            plan.errors.append(
+                f"the swarm {plan.cluster_id} has a quorum: {survivor} answers with a leader. Its "
+                "managers are locked (autolock), so this playbook cannot go on. Run 'docker swarm "
+                f"leave --force' on {', '.join(host.name for host in stale)} and then site.yml."
+            )
+            return plan
+        # After one has left, the survivor becomes a cluster of one again. Seen: a manager that was
+        # in its Raft and had not left was in the state "error" afterwards.
+        if stale:
+            stale = [host for host in mine if host.swarm.get("role") == "manager"]
     plan.rejoin = [host.name for host in stale]
     before = "" if plan.force else "done before: "
     plan.steps = [

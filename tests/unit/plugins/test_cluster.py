@@ -200,6 +200,10 @@ BAD: dict[str, tuple[list[Host], list[str]]] = {
         [host("m1", "A", ALL), host("w1", "A", state="error", error="certificate has expired")],
         ["w1 cannot take part", "certificate has expired", "leave --force' on w1 and then site"],
     ),
+    "a node in error that does not say why": (
+        [host("m1", "A", ALL), host("w1", "A", state="error")],
+        ["w1 cannot take part in the swarm A: its engine gives no reason."],
+    ),
     "a second quorum": (
         [host("m1", "A", [M1]), host("m2", "A", [{**M2, "leader": True}])],
         ["m2 answers with a leader of the swarm A, and m1 does too", "recover_quorum.yml"],

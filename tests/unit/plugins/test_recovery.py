@@ -50,6 +50,8 @@ TWINS = [*FORCED[:1], node("m1"), {**node("m1", raft=False), "id": "old-m1"}]
 OLD = [node("m1", leader=True), node("m3"), node("m2")]
 # The same beside a quorum that m2 has made of its own.
 PARTED = [*OLD[:2], {**node("m2"), "reachability": "unreachable"}]
+# Seen: m3 came back into the Raft of m2 by itself, and m1 as a node without a vote.
+HALF = [FORCED[0], node("m3"), {**node("m1", raft=False), "status": "ready"}]
 
 # Each row: the hosts; whether m2 has to be forced; who joins anew.
 GOOD: dict[str, tuple[list[Host], bool, list[str]]] = {
@@ -65,6 +67,16 @@ GOOD: dict[str, tuple[list[Host], bool, list[str]]] = {
     "forced, then interrupted": ([host("m1"), host("m2", FORCED), DEAD3], False, ["m1"]),
     "forced, and the others formed the old quorum beside it": (
         [host("m1", OLD), host("m2", FORCED), host("m3", OLD)],
+        False,
+        ["m1", "m3"],
+    ),
+    "forced, and one of the others has its vote again": (
+        [host("m1"), host("m2", HALF), host("m3", HALF)],
+        False,
+        ["m1", "m3"],
+    ),
+    "one joined again, then the other came back": (
+        [host("m1", TWINS), host("m2", TWINS), host("m3")],
         False,
         ["m1", "m3"],
     ),
@@ -112,6 +124,11 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
         [DEAD1, host("m2", state="locked", autolock=True), DEAD3],
         "m2",
         ["are locked", "one more of the lost managers"],
+    ),
+    "with autolock, it would have to become a cluster of one again": (
+        [host("m1"), host("m2", HALF, autolock=True), host("m3", HALF, autolock=True)],
+        "m2",
+        ["m2 answers with a leader", "'docker swarm leave --force' on m1 and then site.yml"],
     ),
     "in no swarm": ([host("m2", cluster=None), host("m1")], "m2", ["no manager of a swarm", "m1"]),
     "a quorum that it sees": (
