@@ -35,7 +35,7 @@ class Node:
     zone: str
     inventory: Path
 
-    def run(self, command: str) -> str:
+    def run(self, command: str, seconds: float = 120) -> str:
         """What a command prints, run as root by the machine's shell; fails the test if it fails."""
         lab = plan.read_inventory(_listed(self.inventory), str(self.inventory))
         done = subprocess.run(
@@ -43,7 +43,7 @@ class Node:
             [*machines.ssh_command(lab, lab.node(self.name)), f"sudo sh -c {_quoted(command)}"],
             capture_output=True,
             text=True,
-            timeout=120,
+            timeout=seconds,
             check=False,
         )
         assert done.returncode == 0, f"{self.name}: {command}\n{done.stdout}{done.stderr}"

@@ -127,7 +127,7 @@ def mesh_again() -> None:
     advice = r"has forgotten it[^:]*: (docker service update --force \S+)"
     commands = sorted(set(re.findall(advice, doctor.text)))
     for command in commands:
-        cluster().node("m1").run(command)
+        cluster().node("m1").run(command, seconds=600)  # a whole rollout
     note(SCENARIO, "m2 was cut off and came back", forgotten=commands)
 
 
