@@ -252,6 +252,12 @@ def check_host(lab: Lab, start: Sequence[Node], to_build: int, kind: str) -> Non
             f"The network {lab.subnet} is already in use on this computer ({taken}): "
             "choose another lab_subnet."
         )
+    other = _runs_with(lab) if shutil.which("ip") else ""
+    if other:
+        faults.append(
+            f"A lab named '{lab.name}' is there already, with the network {other}: give this one "
+            f"another lab_name, or set lab_subnet back to {other}."
+        )
     if faults:
         raise LabError("\n".join(faults))
 
@@ -290,3 +296,10 @@ def _taken_by(lab: Lab) -> str:
         if f"dev {lab.link} " not in line + " ":
             return line.strip()
     return ""
+
+
+def _runs_with(lab: Lab) -> str:
+    """The network of a lab of the same name, if that is another one than this lab's, or ''."""
+    routes = run(["ip", "-4", "route", "show", "dev", lab.link, "proto", "kernel"], check=False)
+    networks = [line.split()[0] for line in routes.splitlines()]
+    return next((network for network in networks if network != str(lab.subnet)), "")

@@ -120,6 +120,14 @@ def test_up_again_starts_nothing(bench: Bench) -> None:
     assert time.monotonic() - begin < 15
 
 
+def test_a_copy_that_keeps_the_name_leaves_the_lab_alone(bench: Bench, tmp_path: Path) -> None:
+    before = machines.running(bench.lab)
+    copy = Bench(tmp_path / "copy", bench.lab.name, "198.18.98", m1={}, w9={})
+    assert "another lab_name" in copy("up", rc=1)
+    assert machines.running(copy.lab).keys() <= before.keys()
+    assert bench("ssh", "m1", "echo there").strip() == "there"
+
+
 def test_engine_where_there_is_one(bench: Bench) -> None:
     assert bench("ssh", "m1", "sudo docker info -f '{{.Driver}}'").strip() == "overlay2"
     assert bench("ssh", "w2", "command -v docker || echo none").strip() == "none"
