@@ -13,7 +13,8 @@ description:
     command before and one after can make the service write everything down, or hold still.
   - The swarm's state (the Raft log with services, secrets and networks) can only be copied while
     the engine stands still. It is started again whatever happens, and left alone otherwise. The
-    module ends when the node is one of the managers again.
+    module ends when the node is one of the managers again. If the swarm still lists it as down
+    after a minute, its engine is started once more; a warning says if that has not helped.
   - The copies are tar files, made in a folder that only root and the user who logged in can
     read, fetched by an action plugin of the same name, and removed.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -320,6 +321,27 @@ def wait_for_quorum(engine: Engine, seconds: float = 120) -> None:
         time.sleep(1)
 
 
+def becomes_ready(engine: Engine, seconds: float = 60) -> bool:
+    """Whether the swarm lists this node as ready within that time.
+
+    Two looks in a row have to agree: right after a start the list may be that from before the stop.
+    """
+    end, before = time.monotonic() + seconds, False
+    while True:
+        try:
+            own = engine.get("/info").get("Swarm") or {}
+            node = summarise_node(engine.get(f"/nodes/{own.get('NodeID')}"))
+            ready = own.get("LocalNodeState") == "active" and node["status"] == "ready"
+        except EngineError:  # without a leader nobody lists nodes
+            ready = False
+        if ready and before:
+            return True
+        if not ready and time.monotonic() > end:
+            return False
+        before = ready
+        time.sleep(1)
+
+
 def end_tidily(number: int, _frame: Any) -> NoReturn:
     """A signal becomes an exception, so that the engine is started again."""
     raise ArchiveError(f"it was ended by signal {number}")
@@ -459,22 +481,42 @@ class Node:
         if self.module.params["swarm"]:
             source = self.root() / "swarm"
             wait_for_plain_key(source)
-            if not self.module.params["without_quorum"]:
-                self.refuse_away()
+            if refusal := self.must_stay():
+                raise ArchiveError(f"the engine is not stopped for the copy: {refusal}")
             with engine_stopped(self.engine) as took:
                 packed = pack(source, self.folder / SWARM_FILE)
             wait_for_quorum(self.engine)
+            self.ready_again()
             result["swarm"] = {**packed, **took}
         return result
 
-    def refuse_away(self) -> None:
-        """Quorum, right before the engine is stopped: since the plan was made the volumes were
-        copied, and another manager may have gone."""
+    def must_stay(self) -> str | None:
+        """Why the engine must not be stopped now, if that is so: since the plan was made the
+        volumes were copied, and another manager may have gone."""
+        if self.module.params["without_quorum"]:
+            return None
         own = (self.engine.get("/info").get("Swarm") or {}).get("NodeID")
         nodes = [summarise_node(node) for node in self.engine.get("/nodes")]
-        refusal = quorum.refuse_away(nodes, next(node for node in nodes if node["id"] == own))
-        if refusal:
-            raise ArchiveError(f"the engine is not stopped for the copy: {refusal}")
+        return quorum.refuse_away(nodes, next(node for node in nodes if node["id"] == own))
+
+    def ready_again(self) -> None:
+        """Waits until the node can take tasks again. One that stays down spoils no copy: a warning.
+
+        Seen once: after the copy a manager had its vote and stayed down for 40 minutes. Only a new
+        session of its engine makes a node ready (swarmkit's dispatcher, `register`).
+        """
+        if becomes_ready(self.engine):
+            return
+        if not self.must_stay():
+            with engine_stopped(self.engine):
+                pass
+            wait_for_quorum(self.engine)
+            if becomes_ready(self.engine):
+                return
+        self.module.warn(
+            f"{platform.node()} is copied, but the swarm does not list it as ready again, so it "
+            "gets no tasks. doctor.yml says what to do."
+        )
 
     def pack_volume(self, volume: dict[str, Any], container: str) -> dict[str, Any]:
         """One volume, between its two commands."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import tarfile
 from collections.abc import Sequence
@@ -349,7 +350,10 @@ class Managers:
 
     def get(self, path: str) -> Any:
         if path == "/info":
-            return {"DockerRootDir": str(self.folder), "Swarm": {"NodeID": "m2"}}
+            swarm = {"NodeID": "m2", "LocalNodeState": "active"}
+            return {"DockerRootDir": str(self.folder), "Swarm": swarm}
+        if path == "/nodes/m2":
+            return manager("m2", self.reached["m2"])
         assert path == "/nodes"
         return [manager(name, there) for name, there in self.reached.items()]
 
@@ -388,6 +392,51 @@ def test_quorum_is_asked_for_again_before_the_engine_is_stopped(
         with pytest.raises(ArchiveError, match="the engine is not stopped for the copy: m2 must"):
             one.packed()
     assert said == (["stop", "start"] if stopped else [])
+
+
+# Each row: after how many starts of its engine m2 is ready, whether m3 goes during the copy, how
+# often the engine is started, whether the user is warned.
+READY = {
+    "at once": (1, False, 1, False),
+    "after another start": (2, False, 2, False),
+    "never": (9, False, 2, True),
+    "the quorum needs it by now": (2, True, 1, True),
+}
+
+
+@pytest.mark.parametrize(("needs", "lost", "starts", "warned"), READY.values(), ids=READY)
+def test_a_copied_manager_is_not_left_down_in_silence(
+    needs: int,
+    lost: bool,
+    starts: int,
+    warned: bool,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Seen in the scenario disaster: Down and Reachable, while its engine said active."""
+    said: list[str] = []
+    warnings: list[str] = []
+
+    class Stuck(Managers):
+        def get(self, path: str) -> Any:
+            self.reached["m3"] = not (lost and said)
+            if path == "/nodes/m2" and said.count("start") < needs:
+                return {**super().get(path), "Status": {"State": "down"}}
+            return super().get(path)
+
+    clock = SimpleNamespace(monotonic=itertools.count().__next__, sleep=lambda _seconds: None)
+    monkeypatch.setattr(node_archive, "time", clock)
+    monkeypatch.setattr(node_archive, "systemctl", lambda *words: said.append(words[0]))
+    monkeypatch.setattr("signal.signal", lambda *_: None)
+    (tmp_path / "swarm").mkdir()
+    one = Node.__new__(Node)
+    params = {"swarm": True, "without_quorum": False}
+    one.module = SimpleNamespace(params=params, warn=warnings.append)
+    one.engine = Stuck(tmp_path, {"m1": True, "m2": True, "m3": True})  # type: ignore[assignment]
+    one.folder, one.volumes = tmp_path / "copies", []
+    assert one.packed()["swarm"]["file"] == "swarm.tar"
+    assert said == ["stop", "start"] * starts
+    assert ["does not list it as ready again" in text for text in warnings] == [True] * warned
 
 
 def test_copies_that_nobody_fetches_do_not_stay(
