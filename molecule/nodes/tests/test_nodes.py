@@ -6,6 +6,7 @@ Each test begins and ends with all nodes there and all services whole.
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -224,7 +225,13 @@ def test_a_pin_that_somebody_took_off_is_not_given_to_another_node() -> None:
     until(lambda: listed()[holder] == "Ready", 120)
     assert f"{holder}: it cannot be reached" in away.text, away.output
     assert f"It ran last on {holder}" in away.text
-    assert f"node_remove.yml -e node={holder} -e dead=true" in away.text
+    advised = re.search(r"node_remove\.yml -e node=(\S+) -e dead=true", away.text)
+    assert advised, away.output
+    # Redis also ran on the node that this machine was before it left in a test above. Swarm keeps
+    # that task for a while, and nobody can look at its node either.
+    earlier = set(re.findall(r"(\w{25}): Swarm lists it no more", away.text))
+    assert set(advised[1].split(",")) == {holder, *earlier}, away.output
+    assert not earlier & set(manager.run("docker node ls -q").split())
     # What the operator is advised to type.
     manager.run(back)
     until(all_well, 60)
