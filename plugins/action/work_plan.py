@@ -15,9 +15,9 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
 SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required": True}}
 
 KEPT = (
-    "The engines of {} keep the settings that somebody else gave them. maintenance.yml -e "
-    "do=engine gives them those of the inventory: it restarts one after the other, without work on "
-    "it."
+    "The engines of {} keep the settings that somebody else gave them. "
+    "ansible-playbook playbooks/maintenance.yml -e do=engine gives them those of the inventory: it "
+    "restarts one after the other, without work on it."
 )
 
 

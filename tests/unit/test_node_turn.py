@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -27,7 +28,7 @@ TURNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
         SILENT,
         ["drained"],
         "Its engine does not answer (journalctl -u docker), so it gets no work. Repair it, then: "
-        "maintenance.yml -e do=nothing -e node=w1",
+        "ansible-playbook monsterstack.swarm.maintenance -i HOSTS -e do=nothing -e node=w1",
     ),
 }
 
@@ -69,7 +70,7 @@ def test_a_node_gets_its_work_back(
     assert [call["args"]["state"] for call in done.of("node_drain")] == asked, done.output
     text = " ".join(done.output.split())
     assert done.code == (2 if told else 0), done.output
-    assert told in text
+    assert told in re.sub(r"(?<= -i )\S+", "HOSTS", text)
     # The lock is the whole run's, and the probe sees the node come back.
     assert [call["args"]["state"] for call in done.of("stack_lock")] == ["taken"]
     assert done.order("availability_probe", "node_drain")[-1] == "availability_probe"

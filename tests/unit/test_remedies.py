@@ -91,18 +91,21 @@ def texts_of_yaml(part: Any) -> Iterator[str]:
             yield from texts_of_yaml(one)
 
 
+def messages() -> Iterator[tuple[str, str]]:
+    """The file and the text of everything that a run may say."""
+    for path in sorted(ROOT.glob("plugins/**/*.py")):
+        yield from ((str(path.relative_to(ROOT)), text) for text in texts_of_python(path))
+    parts = ("playbooks/**/*.yml", "roles/*/tasks/*.yml", "roles/*/vars/*.yml")
+    for path in sorted(path for part in parts for path in ROOT.glob(part)):
+        yield from ((str(path.relative_to(ROOT)), text) for text in texts_of_yaml(load(path)))
+
+
 def collected() -> dict[str, set[str]]:
     """The files that advise each command."""
     found: dict[str, set[str]] = {}
-    for path in sorted(ROOT.glob("plugins/**/*.py")):
-        for text in texts_of_python(path):
-            for command in commands(text):
-                found.setdefault(command, set()).add(str(path.relative_to(ROOT)))
-    parts = ("playbooks/**/*.yml", "roles/*/tasks/*.yml", "roles/*/vars/*.yml")
-    for path in sorted(path for part in parts for path in ROOT.glob(part)):
-        for text in texts_of_yaml(yaml.safe_load(path.read_text(encoding="utf-8"))):
-            for command in commands(text):
-                found.setdefault(command, set()).add(str(path.relative_to(ROOT)))
+    for file, text in messages():
+        for command in commands(text):
+            found.setdefault(command, set()).add(file)
     for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]:
         for command in commands(path.read_text(encoding="utf-8")):
             found.setdefault(command, set()).add(str(path.relative_to(ROOT)))
@@ -153,6 +156,20 @@ def test_no_message_advises_what_destroys_on_purpose() -> None:
     apart = {c for c, entry in REMEDIES.items() if {"destroys", "compared"} & set(entry)}
     said = {file for command in apart for file in found[command]}
     assert all(file.endswith(".md") for file in said), said
+
+
+@pytest.mark.fault("P2")
+def test_a_command_that_would_harm_another_cluster_is_given_whole() -> None:
+    """Only what begins with `ansible-playbook` gets the run's inventory and stack (advice.py).
+
+    Seen: `playbooks/node_remove.yml -e node=w1 -e dead=true` in a run with `-i`; the default
+    inventory has a w1 too. A message about another swarm says whose inventory is meant.
+    """
+    harmful = re.compile(
+        r"(?<!ansible-playbook playbooks/)(?<!that swarm's inventory: playbooks/)"
+        r"\b(?:maintenance|node_remove|node_replace|recover_quorum|rollback)[.]yml -e"
+    )
+    assert not [(file, found) for file, text in messages() for found in harmful.findall(text)]
 
 
 # What is said to read only

@@ -213,7 +213,7 @@ def test_a_node_that_does_not_come_back_is_said_to_be_left_without_work(tmp_path
     cluster().lab("on", victim.name)
     assert run.code != 0
     assert "The host does not answer, so it gets no work" in run.text
-    assert f"maintenance.yml -e do=nothing -e node={victim.name}" in run.text
+    assert re.search(rf"maintenance\.yml -i \S+ -e do=nothing -e node={victim.name}", run.text)
     assert lost(reports)["failed"] == 0, reports
     until(lambda: listed()[victim.name] == "Ready", 60)
     # What the message advised gives the node its work back.

@@ -225,7 +225,7 @@ def test_a_pin_that_somebody_took_off_is_not_given_to_another_node() -> None:
     until(lambda: listed()[holder] == "Ready", 120)
     assert f"{holder}: it cannot be reached" in away.text, away.output
     assert f"It ran last on {holder}" in away.text
-    advised = re.search(r"node_remove\.yml -e node=(\S+) -e dead=true", away.text)
+    advised = re.search(r"node_remove\.yml -i \S+ -e node=(\S+) -e dead=true", away.text)
     assert advised, away.output
     # Redis also ran on the node that this machine was before it left in a test above. Swarm keeps
     # that task for a while, and nobody can look at its node either.

@@ -184,7 +184,8 @@ def _check_swarm_address(host: InventoryHost) -> list[Finding]:
             "It has to leave and join again, which keeps its labels and data: 'docker swarm leave' "
             "there, then site.yml."
             if host.group == "workers"
-            else f"It has to join again: node_remove.yml -e node={host.name}, then site.yml."
+            else "It has to join again: ansible-playbook playbooks/node_remove.yml "
+            f"-e node={host.name}, then site.yml."
         )
         return [warning(host.name, text, remedy)]
     known = swarm_address(host.name, variables, host.info)

@@ -372,7 +372,7 @@ def plan_restore(
         plan.notices.append(
             f"not in the inventory any more: {', '.join(missing)}. Their entries stay in the swarm "
             "as down. When all is well, remove each that will not come back: "
-            f"playbooks/node_remove.yml -e node={missing[0]} -e dead=true."
+            f"ansible-playbook playbooks/node_remove.yml -e node={missing[0]} -e dead=true."
         )
     return plan
 
@@ -439,7 +439,10 @@ def _if_lost(manager: Host) -> str:
     """What follows 'run site.yml'. Only who says itself that there is no leader may be told to make
     a quorum of its own; else site.yml finds out, and says it."""
     if manager.leaderless:
-        return f"; if they are lost: playbooks/recover_quorum.yml -e survivor={manager.name}."
+        return (
+            "; if they are lost: ansible-playbook playbooks/recover_quorum.yml "
+            f"-e survivor={manager.name}."
+        )
     return ", which says what to do if they are lost."
 
 
@@ -454,7 +457,7 @@ def _refuse_left(left: Sequence[Host], cluster_id: str) -> str:
     managers = [host for host in left if host.swarm.get("role") != "worker"]
     if managers:
         first = managers[0]
-        lost = f"playbooks/recover_quorum.yml -e survivor={first.name}"
+        lost = f"ansible-playbook playbooks/recover_quorum.yml -e survivor={first.name}"
         on = lost if first.leaderless else "site.yml"
         kept = f"{first.engine.get('data_root') or '/var/lib/docker'}/swarm"
         return (

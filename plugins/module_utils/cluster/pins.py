@@ -261,6 +261,6 @@ def _look_or_give_up(unseen: Sequence[Machine], machines: Sequence[Machine]) -> 
     gone = [one.name for one in machines if one.lost or (one in unseen and not one.answers)]
     return (
         f"{look} Only if {'it' if len(gone) == 1 else 'none of them'} will "
-        f"{'never' if len(gone) == 1 else 'ever'} come back: playbooks/node_remove.yml "
-        f"-e node={','.join(gone)} -e dead=true."
+        f"{'never' if len(gone) == 1 else 'ever'} come back: "
+        f"ansible-playbook playbooks/node_remove.yml -e node={','.join(gone)} -e dead=true."
     )

@@ -399,8 +399,8 @@ def _find_primary(
             plan.errors.append(
                 f"{able[0].name} and {other.name} follow two leaders of the swarm {cluster_id}, "
                 "and neither reaches the other: there are two quorums. If it is still so in a "
-                "minute, run playbooks/recover_quorum.yml -e survivor=NAME with the manager whose "
-                "quorum is to stay."
+                "minute, run ansible-playbook playbooks/recover_quorum.yml -e survivor=NAME with "
+                "the manager whose quorum is to stay."
             )
         staying = [host for host in able if host.name not in wishes.remove] or able
         ours = [host for host in staying if host.group == "managers"] or staying
@@ -485,8 +485,8 @@ def _plan_host(
             plan.errors.append(
                 f"{name} answers with a leader of the swarm {cluster_id}, and {plan.primary} does "
                 "too, but neither lists the other: there are two quorums. Run "
-                "playbooks/recover_quorum.yml -e survivor=NAME with the manager whose quorum is to "
-                "stay: the managers of the other one leave and join again."
+                "ansible-playbook playbooks/recover_quorum.yml -e survivor=NAME with the manager "
+                "whose quorum is to stay: the managers of the other one leave and join again."
             )
             return
         plan.errors.append(
@@ -769,8 +769,8 @@ def _look_for_data(
     return (
         f"{earlier}: what was stored under that label lay on its disk alone, and on {host.name} "
         f"there is no {gone} any more. For this node alone: "
-        f"playbooks/node_replace.yml -e node={host.name} -e data=lost. The label goes on, and what "
-        "it stands for begins empty."
+        f"ansible-playbook playbooks/node_replace.yml -e node={host.name} -e data=lost. The label "
+        "goes on, and what it stands for begins empty."
     ), None
 
 
@@ -847,8 +847,8 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes) -> None:
         if MAINTENANCE in (node.get("labels") or {}):
             plan.notices.append(
                 f"{name} is in maintenance ({node['availability']}). If locks.yml shows nobody at "
-                f"work, that run did not end: run maintenance.yml -e node={name} again, or with "
-                "-e do=nothing."
+                "work, that run did not end: run ansible-playbook playbooks/maintenance.yml "
+                f"-e node={name} again, or with -e do=nothing."
             )
         if node_id in ours:
             if node.get("reachability") == "unreachable":

@@ -457,9 +457,10 @@ def _check_raft(case: Case, nodes: Sequence[Mapping[str, Any]]) -> list[Finding]
         text += f"the quorum is {quorum}: "
         text += "one more loss, and nothing can be changed" if spare < 1 else f"{spare} to spare"
         remedy = (
-            "Bring it back. A machine that will not answer again: node_remove.yml -e node=NAME "
+            "Bring it back. A machine that will not answer again: "
+            "ansible-playbook playbooks/node_remove.yml -e node=NAME -e dead=true, which looks at "
+            "quorum and data first."
         )
-        remedy += "-e dead=true, which looks at quorum and data first."
         findings.append(error("raft", text, remedy))
     if len(managers) % 2 == 0:
         text = f"{len(managers)} managers keep no better quorum than {len(managers) - 1}"

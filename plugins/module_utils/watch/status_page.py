@@ -236,8 +236,8 @@ def _problems(
             if MAINTENANCE in node["labels"]:
                 text += ": it is in maintenance, " + (
                     workers
-                    or f"and that run did not end: maintenance.yml -e node={node['hostname']} "
-                    "-e do=nothing gives its work back"
+                    or "and that run did not end: ansible-playbook playbooks/maintenance.yml "
+                    f"-e node={node['hostname']} -e do=nothing gives its work back"
                 )
             found.append({"level": "warn", "text": text})
     for service in services:

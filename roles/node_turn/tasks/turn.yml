@@ -89,5 +89,5 @@
           else 'Its engine does not answer (journalctl -u docker)' if not __node_turn_seen.engine.running
           else 'Its engine is not in the swarm now (' ~ __node_turn_seen.swarm.state ~ ')' if __node_turn_seen.swarm.state not in ['active', 'locked']
           else 'It was not put back, as said above')
-          ~ ', so it gets no work. Repair it, then: maintenance.yml -e do=nothing -e node=' ~ inventory_hostname) }}
+          ~ ', so it gets no work. Repair it, then: ansible-playbook playbooks/maintenance.yml -e do=nothing -e node=' ~ inventory_hostname) }}
           The nodes after it were left alone.

@@ -48,7 +48,8 @@
           {{ __stack_said }}
           Release {{ stack_running.current.number }} ({{ stack_running.current.tag }}) was to be put back, and that failed:
           {{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | default('no reason given') }}
-          What runs may be a mix of both. As soon as the managers answer, 'rollback.yml -e release={{ stack_running.current.number }}' puts it back.
+          What runs may be a mix of both. As soon as the managers answer,
+          'ansible-playbook playbooks/rollback.yml -e stack={{ stack_name }} -e release={{ stack_running.current.number }}' puts it back.
 
 - name: Restore | Say it
   monsterstack.swarm.say:

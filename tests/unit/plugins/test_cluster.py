@@ -292,7 +292,7 @@ NOTICES: dict[str, tuple[list[Host], str]] = {
             host("w1", "A"),
         ],
         "w1 is in maintenance (drain). If locks.yml shows nobody at work, that run did not end: "
-        "run maintenance.yml -e node=w1 again",
+        "run ansible-playbook playbooks/maintenance.yml -e node=w1 again",
     ),
     "a node that the inventory does not know": (
         [host("m1", "A", [M1, node("x9")])],

@@ -289,7 +289,8 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
     "the one that had it is off": (
         PIN, {"ran_on": ("id-w1",), "away": ("w1",)},
         ["on all machines (w1: it cannot be reached)", "Start them",
-         "never come back: playbooks/node_remove.yml -e node=w1 -e dead=true."], False,
+         "never come back: ansible-playbook playbooks/node_remove.yml -e node=w1 -e dead=true."],
+        False,
     ),
     "another one is off": (
         PIN, {"ran_on": ("id-w1",), "away": ("w2",)}, ["w2: it cannot be reached"], False

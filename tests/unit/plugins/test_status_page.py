@@ -132,7 +132,10 @@ def test_who_works_on_a_node_is_told() -> None:
     status["nodes"][6].update(availability="pause", labels={MAINTENANCE: "active"})
     beginning = "w4 takes no new tasks (pause): it is in maintenance, "
     (problem,) = view(status)["problems"]
-    ended = "and that run did not end: maintenance.yml -e node=w4 -e do=nothing gives its work back"
+    ended = (
+        "and that run did not end: ansible-playbook playbooks/maintenance.yml -e node=w4 "
+        "-e do=nothing gives its work back"
+    )
     assert problem["text"] == f"{beginning}{ended}"
     owner = {"owner": "ann@desk, process 100, maintenance.yml", "age": 30, "renewed": 3, "ends": 90}
     status["locks"] = [{**owner, "scope": "stack shop"}, {**owner, "scope": "cluster"}]
