@@ -126,6 +126,10 @@ class Visitors:
         for thread in self._threads:
             thread.join()
         self.report = probe.summarise(self._samples, self._started)
+        # pytest shows this of a failed test; an assertion's list it cuts after a few entries.
+        for one in self.report["failures"]:
+            clock = time.strftime("%T", time.gmtime(self._started + one["at"]))
+            print(f"{clock} UTC {one}")
 
     def _ask(self) -> None:
         people = probe.Visitors(self._ways, {"contains": "<title>MonsterStack"}, timeout=5)
