@@ -165,6 +165,24 @@ def shared_address() -> str:
     return cluster().managers[0].address.rpartition(".")[0] + ".100"
 
 
+def holders() -> list[Node]:
+    """The nodes that have the address: two while a network is cut."""
+    address = f" {shared_address()}/"
+    return [node for node in cluster().managers if address in node.run("ip -brief address")]
+
+
+def spare_the_first_manager() -> None:
+    """Lets another manager have the address.
+
+    The first one builds, has the registry and leads. On the lab's one slow processor that leaves
+    too little for the visitors' handshakes: docs/measurements.md, "The edge".
+    """
+    first = cluster().managers[0]
+    if first in holders():
+        first.run("systemctl restart keepalived")  # the address does not move back
+    until(lambda: [node == first for node in holders()] == [False], 20)
+
+
 def listed(through: Node | None = None) -> dict[str, str]:
     """Host name and state of each node, as a manager lists them; the later of two of one name."""
     manager = through or cluster().managers[0]

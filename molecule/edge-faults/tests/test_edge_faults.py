@@ -15,10 +15,12 @@ from tests.machines.cluster import Node, cluster, note, until
 from tests.machines.life import (
     Visitors,
     all_well,
+    holders,
     leader,
     managers_seen_by,
     other_worker,
     shared_address,
+    spare_the_first_manager,
 )
 
 pytestmark = pytest.mark.machines
@@ -38,11 +40,6 @@ def holder() -> Node:
     """The one node that has the address."""
     (found,) = holders()
     return found
-
-
-def holders() -> list[Node]:
-    """The nodes that have the address: two while a network is cut."""
-    return [n for n in cluster().managers if f" {ADDRESS}/" in n.run("ip -brief address")]
 
 
 def other(*nodes: Node) -> Node:
@@ -72,6 +69,7 @@ def test_the_nodes_port_is_closed_and_opened() -> None:
     settings = yaml.safe_load(inventory.read_text())["monsterstack_settings"]
     closed = json.dumps({"monsterstack_settings": {**settings, "port": 0}})
     node = cluster().workers[0]
+    spare_the_first_manager()
     with visitors() as seen:
         run = cluster().playbook("site.yml", "-e", "stack=monsterstack", "-e", closed)
         assert run.code == 0, run.output

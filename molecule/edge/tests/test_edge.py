@@ -17,7 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import ed
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from tests.edge.authority import ENVIRONMENT, MANAGEMENT, Authority, authority
 from tests.machines.cluster import Node, cluster, note, until
-from tests.machines.life import Visitors, all_well, shared_address
+from tests.machines.life import Visitors, all_well, shared_address, spare_the_first_manager
 
 pytestmark = pytest.mark.machines
 
@@ -220,6 +220,7 @@ def test_certificates_by_acme_renew_themselves() -> None:
         "ACME_RETRY_SECONDS": 20,
     }
     words = json.dumps({"edge_env": {**IMAGES, **values}})
+    spare_the_first_manager()
     # A new service with a network of its own, beside another configuration of the proxies.
     with Visitors(ADDRESS, HOST, "") as visitors:
         run = cluster().playbook("site.yml", "-e", "stack=edge", "-e", words)
