@@ -7,14 +7,15 @@ FILE gets 0 for a healthy node and 1 for another: keepalived's own scripts run o
 most. A refusal or an error counts at once. No answer within PATIENCE counts if the proxy does not
 answer a second time either, and another node does so quickly. Where the processors had time to
 spare, the second answer has to come soon: that proxy hangs. On a busy machine it is late, and gets
-more time: an address that moves costs visitors more than a late answer.
+more time as long as the machine stays busy: an address that moves costs visitors more than a late
+answer.
 """
 
 import http.client
 import sys
 import time
 import urllib.parse
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 
 PAUSE = 0.25
 PATIENCE = 0.5
@@ -61,6 +62,16 @@ def had_time(before: tuple[int, int]) -> bool:
     return idle > SPARE * every
 
 
+def comes_while_busy(answer: Future[bool]) -> bool:
+    """The answer; False as soon as it stays away although the processors have time to spare."""
+    while True:
+        before = processor_ticks()
+        if wait([answer], AGAIN).done:
+            return answer.result()
+        if had_time(before):
+            return False
+
+
 def is_healthy(host: str, own: str, others: list[str]) -> bool:
     before = processor_ticks()
     try:
@@ -68,10 +79,11 @@ def is_healthy(host: str, own: str, others: list[str]) -> bool:
     except TimeoutError:
         pass
     seconds = AGAIN if had_time(before) else AGAIN_BUSY
-    with ThreadPoolExecutor(max_workers=1 + len(others)) as pool:
-        again = pool.submit(answers_in_time, own, host, seconds)
-        quick = pool.map(lambda url: answers_in_time(url, host, QUICK), others)
-        return not any(quick) or again.result()
+    pool = ThreadPoolExecutor(max_workers=1 + len(others))
+    again = pool.submit(answers_in_time, own, host, seconds)
+    quick = pool.map(lambda url: answers_in_time(url, host, QUICK), others)
+    pool.shutdown(wait=False)  # the verdict may come before the second answer's time is over
+    return not any(quick) or comes_while_busy(again)
 
 
 def main() -> None:

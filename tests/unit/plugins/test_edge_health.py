@@ -71,6 +71,18 @@ def test_who_gives_the_address_up(
         assert program.is_healthy("edge.invalid", mine, [others]) is healthy
 
 
+def test_a_short_burst_of_work_does_not_excuse_a_hung_proxy(
+    program: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Seen: a proxy was stopped on a node with time to spare, and kept the address for 3 s."""
+    spare = iter([False])
+    monkeypatch.setattr(program, "had_time", lambda _before: next(spare, True))
+    with node(4.0) as mine, node(0.0) as others:
+        begun = time.monotonic()
+        assert not program.is_healthy("edge.invalid", mine, [others])
+        assert time.monotonic() - begun < program.PATIENCE + program.AGAIN_BUSY
+
+
 def test_whether_the_processors_had_time(program: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     idle, every = program.processor_ticks()
     assert 0 < idle < every
