@@ -125,6 +125,20 @@ def test_its_proxy_is_killed_or_hangs(signal: str) -> None:
     assert seen.report["longest_gap"] <= MOST_GAP
 
 
+def test_its_proxy_hangs_during_a_short_burst_of_work() -> None:
+    """The node is idle afterwards, so it does not get the 2.5 s of a busy one."""
+    victim = holder()
+    pid = victim.run(f"docker inspect -f '{{{{.State.Pid}}}}' {proxy_of(victim)}").strip()
+    burst = "timeout 0.8 sh -c 'while :; do :; done'"
+    stopped = float(
+        victim.run(f"date +%s.%N; kill -STOP {pid}; {burst}; sleep 3; kill -CONT {pid}")
+    )
+    gave_up = last_time(victim, "FAULT STATE") - stopped
+    note(SCENARIO, "proxy there hangs during a burst", gave_up_after=round(gave_up, 2))
+    assert 0 < gave_up < 2
+    assert holder() != victim
+
+
 def test_the_managers_lose_their_quorum() -> None:
     first, has_address = leader(), holder()
     second = other(first, has_address)
