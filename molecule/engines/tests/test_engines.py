@@ -7,7 +7,6 @@ whatever is typed after the message is safe.
 from __future__ import annotations
 
 import subprocess
-import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -41,9 +40,9 @@ SAID = {
 
 
 def timed(*words: str) -> tuple[Run, float]:
-    begun = time.monotonic()
+    """The playbook's own seconds, without the Specs that the tests read before and after it."""
     run = cluster().playbook(*words)
-    return run, round(time.monotonic() - begun, 1)
+    return run, run.seconds
 
 
 def without(victim: Node) -> Node:
