@@ -105,8 +105,8 @@ def containers(engine: Engine) -> list[dict[str, Any]]:
     """The running containers, with what the kernel says of their first processes."""
     found: list[dict[str, Any]] = []
     for listed in engine.get("/containers/json"):
-        container = engine.get(f"/containers/{listed['Id']}/json")
-        status = read(f"/proc/{container['State']['Pid']}/status")
+        container = engine.find(f"/containers/{listed['Id']}/json")
+        status = container and read(f"/proc/{container['State']['Pid']}/status")
         if status:  # else it has just ended
             found.append({**container, **cis.status_of(status)})
     return found

@@ -95,6 +95,11 @@ networks:
     - C(task) is the one that it was seen from.
   returned: always
   type: dict
+tasks:
+  description: IDs of the tasks that run on this node after the look.
+  returned: always
+  type: list
+  elements: str
 error:
   description: Why the engine could not be asked for its networks, or null.
   returned: always
@@ -151,6 +156,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import in
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.packets import Exchange
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
+TASK_LABEL = "com.docker.swarm.task.id"
 
 
 class Background(threading.Thread):
@@ -205,6 +211,33 @@ def ports_of(peers: dict[str, str], managers: list[str]) -> dict[str, dict[str, 
     return found
 
 
+def first_process(engine: Engine, container: str) -> int:
+    """Its process ID; 0 where the container has ended or is gone."""
+    found = engine.find(f"/containers/{container}/json")
+    return int(found["State"]["Pid"]) if found else 0
+
+
+def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | None:
+    """services, names and reached of a network; None where the container ends meanwhile."""
+    # A worker has a network only as long as one of its tasks is in it.
+    found = engine.find(f"/networks/{network}", verbose="true")
+    pid = first_process(engine, container)
+    if not (found and pid):
+        return None
+    services = inside.parse_services(found)
+    addresses = [one["vip"] for one in services.values() if one["vip"]]
+    addresses += [t["address"] for one in services.values() for t in one["tasks"].values()]
+    try:
+        names = inside.each_inside(pid, inside.resolve, list(services))
+        reached = inside.each_inside(pid, inside.knock, sorted(set(addresses)))
+    except (FileNotFoundError, ProcessLookupError):
+        return None
+    # A namespace that is being taken apart reaches nobody, which says nothing of the network.
+    if first_process(engine, container) != pid:
+        return None
+    return {"services": services, "names": names, "reached": reached}
+
+
 def look_inside(engine: Engine) -> dict[str, Any]:
     """The networks of this node's tasks, seen from inside one task each."""
     networks: dict[str, Any] = {}
@@ -216,18 +249,15 @@ def look_inside(engine: Engine) -> dict[str, Any]:
             name = overlays.get(attached.get("NetworkID", ""), "ingress")
             if name == "ingress" or name in networks:
                 continue
-            found = engine.get(f"/networks/{attached['NetworkID']}", verbose="true")
-            services = inside.parse_services(found)
-            pid = engine.get(f"/containers/{container['Id']}/json")["State"]["Pid"]
-            addresses = [one["vip"] for one in services.values() if one["vip"]]
-            addresses += [t["address"] for one in services.values() for t in one["tasks"].values()]
-            networks[name] = {
-                "task": container["Names"][0].lstrip("/"),
-                "services": services,
-                "names": inside.each_inside(pid, inside.resolve, list(services)),
-                "reached": inside.each_inside(pid, inside.knock, sorted(set(addresses))),
-            }
+            if view := view_from(engine, container["Id"], attached["NetworkID"]):
+                networks[name] = {"task": container["Names"][0].lstrip("/"), **view}
     return networks
+
+
+def running_tasks(engine: Engine) -> list[str]:
+    """IDs of the tasks whose containers run on this node."""
+    listed = engine.get("/containers/json", filters={"label": [TASK_LABEL]})
+    return sorted(container["Labels"][TASK_LABEL] for container in listed)
 
 
 def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
@@ -242,16 +272,17 @@ def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
 
 
 def look_at_engine(docker_host: str, address: str) -> dict[str, Any]:
-    """networks and published; empty where the engine is silent, which host_info says."""
+    """networks, published and tasks; empty where the engine is silent, which host_info says."""
     engine = Engine(docker_host, timeout=20)
     try:
         return {
             "networks": look_inside(engine),
             "published": look_at_ingress(engine, address),
+            "tasks": running_tasks(engine),
             "error": None,
         }
     except (EngineError, OSError) as error:
-        return {"networks": {}, "published": {}, "error": str(error)}
+        return {"networks": {}, "published": {}, "tasks": [], "error": str(error)}
 
 
 def look_at_registries() -> dict[str, dict[str, str | None]]:

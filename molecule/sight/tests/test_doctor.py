@@ -170,6 +170,34 @@ def test_a_service_that_its_network_has_forgotten(tmp_path: Path) -> None:
     wait_until_well(tmp_path)
 
 
+# A task in a network of its own, whose questions for names get no answer. It is killed at the first
+# one, while the doctor waits for the answer.
+DOOMED = """set -e
+tar -C / -c bin lib lib64 | docker import - doomed
+docker network create --driver overlay doomed
+timeout 120 docker service create --quiet --name doomed --network doomed --no-resolve-image \\
+  --constraint node.hostname==$(hostname) --restart-condition none \\
+  --mount type=bind,src=/usr,dst=/usr,ro doomed sleep 600
+task=$(docker ps -q -f name=doomed)
+there="nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $task) nft"
+$there 'add table ip harm; add chain ip harm in { type filter hook input priority 0; }'
+$there add rule ip harm in ip daddr 127.0.0.11 counter drop
+systemd-run --unit doomed --collect -p RuntimeMaxSec=300 sh -c \\
+  "while $there list table ip harm | grep -q 'packets 0'; do sleep .1; done; docker kill $task"
+"""
+
+
+def test_a_task_ends_while_the_doctor_looks_through_it(tmp_path: Path) -> None:
+    """Seen with Redis on a full disk: the node was not checked, so the disk was not named."""
+    node = cluster().managers[0]
+    with broken(node, DOOMED, "docker service rm doomed; docker network rm doomed"):
+        doctor = Doctor(tmp_path)
+        assert not node.run("docker ps -q -f name=doomed"), "the doctor never asked through it"
+    assert doctor.report["checked"] == [one.name for one in cluster().nodes], doctor.run.output
+    assert [said for said in doctor.said() if "doomed" in said and "leads" in said] == []
+    assert "systemctl restart docker" not in doctor.run.text
+
+
 def test_a_disk_that_fills(tmp_path: Path) -> None:
     w1 = cluster().node("w1")
     fill = "fallocate -l $(( $(df --output=avail -B1 / | tail -n 1) - 100000000 )) /var/tmp/harm"

@@ -200,6 +200,15 @@ class Engine:
         """GET and parse the JSON answer."""
         return json.loads(self.raw("GET", path, query))
 
+    def find(self, path: str, **query: Any) -> Any:
+        """As `get`, and None for what is not there: what was listed may be gone a moment later."""
+        try:
+            return self.get(path, **query)
+        except EngineError as error:
+            if error.status == 404:
+                return None
+            raise
+
     def post(self, path: str, body: Any, **query: Any) -> Any:
         """POST JSON; the parsed answer, or None when there is none."""
         data = self.raw("POST", path, query, body)

@@ -571,10 +571,13 @@ def _check_forgotten(case: Case, explained: Explained) -> list[Finding]:
     Seen after a partition, on Docker 26.1.5: the name of a healthy Redis led nowhere, also on its
     own node, and that had not healed after nine minutes.
     """
+    # The managers were asked first: a task that has ended since then took its name with it.
+    still = {task for checkup in case.checkups.values() for task in checkup["tasks"]}
     running = {
         (task["service"], network)
         for task in case.status.get("tasks") or []
         if task["state"] == task["desired"] == "running"  # not a job, nor one that is told to end
+        and task["id"] in still
         for network in task["networks"]
     }
     nodes: dict[str, dict[str, None]] = {}

@@ -113,14 +113,16 @@ def each_inside(pid: int | None, work: Callable[[str], T], items: Sequence[str])
     """The result of `work` for each item, from threads in a process' network namespace.
 
     A namespace belongs to a thread: when it ends nothing is left of it. `pid` None stays outside.
+    Raises OSError, also where the process has ended.
     """
 
-    def begin() -> None:
+    def there(item: str) -> T:
         if pid is not None:
             enter(pid)
+        return work(item)
 
-    with ThreadPoolExecutor(max_workers=min(16, len(items) or 1), initializer=begin) as pool:
-        return dict(zip(items, pool.map(work, items), strict=True))
+    with ThreadPoolExecutor(max_workers=min(16, len(items) or 1)) as pool:
+        return dict(zip(items, pool.map(there, items), strict=True))
 
 
 def resolve(name: str, timeout: float = 2.0, tries: int = 2) -> list[str] | str:

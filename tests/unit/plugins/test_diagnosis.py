@@ -99,6 +99,7 @@ class Cluster:
         }
         return {
             "interface_mtu": 1500,
+            "tasks": [f"t{name[1]}"] if name[0] == "w" else [],
             "peers": {
                 other: {
                     "vxlan": 9,
@@ -431,6 +432,13 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     "a service that runs is forgotten": (
         lambda c: [c.checkups[w]["networks"][NET].update(services={}) for w in ("w1", "w2")],
         [("error", ["service shop_page: its name leads nowhere on w1, w2", "--force shop_page"])],
+    ),
+    "its tasks have ended since the managers were asked": (
+        lambda c: [
+            c.checkups[w].update(tasks=[]) or c.checkups[w]["networks"][NET].update(services={})
+            for w in ("w1", "w2")
+        ],
+        [],
     ),
     "a job that has ended since the managers were asked": (
         lambda c: c.status["tasks"].append(

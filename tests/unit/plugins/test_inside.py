@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 import struct
+import subprocess
 
 import pytest
 
@@ -93,3 +94,11 @@ def test_knocking() -> None:
 def test_outside_every_item_has_its_answer() -> None:
     assert inside.each_inside(None, len, ["a", "bb"]) == {"a": 1, "bb": 2}
     assert inside.each_inside(None, len, []) == {}
+
+
+def test_a_process_that_has_ended_is_an_error_of_the_system() -> None:
+    """It was a BrokenThreadPool, which ended the whole checkup of the node."""
+    with subprocess.Popen(["true"]) as process:
+        process.wait()
+    with pytest.raises(FileNotFoundError):
+        inside.each_inside(process.pid, len, ["a"])
