@@ -190,7 +190,8 @@ systemd-run --unit doomed --collect -p RuntimeMaxSec=300 sh -c \\
 def test_a_task_ends_while_the_doctor_looks_through_it(tmp_path: Path) -> None:
     """Seen with Redis on a full disk: the node was not checked, so the disk was not named."""
     node = cluster().managers[0]
-    with broken(node, DOOMED, "docker service rm doomed; docker network rm doomed"):
+    repair = "docker service rm doomed; docker network rm doomed; docker image rm --force doomed"
+    with broken(node, DOOMED, repair):
         doctor = Doctor(tmp_path)
         assert not node.run("docker ps -q -f name=doomed"), "the doctor never asked through it"
     assert doctor.report["checked"] == [one.name for one in cluster().nodes], doctor.run.output
