@@ -118,6 +118,8 @@ class ActionModule(ActionBase):
                 "versions"
             )
         lines += [f"not kept: {credentials}/{name} leads to no file" for name in kept.passed_over]
+        if lacks := manifest.get("lacks"):
+            lines.append(f"the archive lacks {', '.join(lacks)}, so no older one was removed")
         lines += [f"removed the older {name}" for name in kept.removed]
         said = printing.say(self._display, lines)
         return {**said, "changed": True, "path": str(kept.path)}

@@ -344,7 +344,8 @@ def keep_pair(
     """Encrypt files of a folder, and the credentials into a file of their own beside `path`.
 
     Apart, because whoever has the first one alone cannot unlock a manager with it. Then archives of
-    the same cluster's stack beyond the newest `count` go (0: none).
+    the same cluster's stack beyond the newest `count` go (0: none). None goes if the manifest
+    `lacks` a volume: an older archive may have its last copy.
     """
     to, made = keys.recipients(make=True)
     size = seal(path, folder, names, to, manifest)["bytes"]
@@ -356,7 +357,7 @@ def keep_pair(
     if kept:
         seal(path.with_suffix(".credentials"), credentials, names_in(credentials, own), to, {})
     # Not before both files of the new pair are whole.
-    old = old_ones(path, count, keys.open)
+    old = old_ones(path, 0 if manifest.get("lacks") else count, keys.open)
     for one in old:
         one.unlink()
     return Kept(

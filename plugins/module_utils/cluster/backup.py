@@ -146,8 +146,9 @@ def plan_backup(
             )
     plan.copied_from = chosen.name
     plan.steps = [f"copies the state of {chosen.name}"]
-    if volumes:
-        plan.steps.append(f"copies {', '.join(volume['name'] for volume in volumes)}")
+    lacks = [volume["name"] for volume in volumes if not _nodes_with(volume["name"], looked)]
+    if copied := [volume["name"] for volume in volumes if volume["name"] not in lacks]:
+        plan.steps.append(f"copies {', '.join(copied)}")
     if chosen.swarm.get("autolock"):
         plan.steps.append(
             "takes the lock off the managers for the copy, and puts on one with a new key"
@@ -186,6 +187,7 @@ def plan_backup(
         "at": at,
         "cluster_id": chosen.cluster_id,
         "copied_from": _hostname(chosen),
+        "lacks": lacks,
         "nodes": [
             {key: node[key] for key in ("hostname", "role", "addr", "labels", "availability")}
             for node in nodes

@@ -149,6 +149,8 @@ def test_a_stopped_stack_keeps_nobody_from_keeping_the_rest() -> None:
     plan = plan_backup(ALL, looked({}, data_on=""), [DATA], "now", force=True)
     assert (plan.errors, plan.copied_from) == ([], "m2")
     assert "shop_data is not kept" in plan.notices[0]
+    assert plan.steps == ["copies the state of m2"]
+    assert plan.manifest["lacks"] == ["shop_data"]
 
 
 @pytest.mark.fault("A12")

@@ -336,3 +336,18 @@ def test_a_link_goes_in_as_the_file_that_it_leads_to(tmp_path: Path) -> None:
 )
 def test_safe(name: str, good: bool) -> None:
     assert safe(name) is good
+
+
+@pytest.mark.fault("A3")
+def test_an_archive_that_lacks_a_volume_removes_none(tmp_path: Path) -> None:
+    """Seen: a forced backup of a stopped stack removed the only archive with the data of Redis."""
+    keys = Keys(given(tmp_path, identity=str(MINE)))
+
+    def removed_by(day: int, lacks: list[str]) -> list[str]:
+        manifest = {"stack": "shop", "cluster_id": "A", "lacks": lacks}
+        path = tmp_path / "backups" / f"shop-2026010{day}T000000Z.cluster"
+        return keep_pair(path, tmp_path, [], manifest, tmp_path / "none", keys, 1).removed
+
+    assert removed_by(1, []) == []
+    assert removed_by(2, ["shop_data"]) == []
+    assert len(removed_by(3, [])) == 2
