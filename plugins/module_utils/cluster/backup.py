@@ -146,15 +146,14 @@ def plan_backup(
             )
     plan.copied_from = chosen.name
     plan.steps = [f"copies the state of {chosen.name}"]
-    lacks = [volume["name"] for volume in volumes if not _nodes_with(volume["name"], looked)]
-    if copied := [volume["name"] for volume in volumes if volume["name"] not in lacks]:
+    lacks = [volume for volume in volumes if not _nodes_with(volume["name"], looked)]
+    if copied := [volume["name"] for volume in volumes if volume not in lacks]:
         plan.steps.append(f"copies {', '.join(copied)}")
     if chosen.swarm.get("autolock"):
         plan.steps.append(
             "takes the lock off the managers for the copy, and puts on one with a new key"
         )
-    missing = _missing_volumes(looked, volumes)
-    (plan.notices if force else plan.errors).extend(missing)
+    (plan.notices if force else plan.errors).extend(_not_kept(volume) for volume in lacks)
     plan.errors += _check_space(looked, chosen.name)
     for volume in volumes:
         there = _nodes_with(volume["name"], looked)
@@ -187,7 +186,7 @@ def plan_backup(
         "at": at,
         "cluster_id": chosen.cluster_id,
         "copied_from": _hostname(chosen),
-        "lacks": lacks,
+        "lacks": [volume["name"] for volume in lacks],
         "nodes": [
             {key: node[key] for key in ("hostname", "role", "addr", "labels", "availability")}
             for node in nodes
@@ -228,18 +227,14 @@ def _nodes_with(volume: str, looked: Mapping[str, Mapping[str, Any]]) -> list[st
     ]
 
 
-def _missing_volumes(
-    looked: Mapping[str, Mapping[str, Any]], volumes: Sequence[Mapping[str, Any]]
-) -> list[str]:
-    return [
+def _not_kept(volume: Mapping[str, Any]) -> str:
+    return (
         f"the volume {volume['name']} is not kept: no running task of the service "
         f"{volume['service']} uses it on a host that answers. Start the stack if it is stopped "
         f"(start.yml), or mend the service ('docker service ps {volume['service']}'). If it runs, "
         "correct both names under `backup` in definition.yml. With -e force=true everything else "
         "is kept."
-        for volume in volumes
-        if not _nodes_with(volume["name"], looked)
-    ]
+    )
 
 
 def _check_space(looked: Mapping[str, Mapping[str, Any]], copied_from: str) -> list[str]:
