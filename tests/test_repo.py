@@ -346,6 +346,8 @@ def test_what_is_included_has_the_tags_of_its_include() -> None:
             applied = given.get("apply", {}) if isinstance(given, dict) else {}
             if given == {"name": "monsterstack.swarm.guard"} and task.get("tags") == ["always"]:
                 continue
+            if applied.get("when") is False:  # it parses a file, and is meant to run none of it
+                continue
             if isinstance(given, str) and task.get("tags") == ["always"]:
                 bare += [
                     f"{given}: {one['name']}"

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.stand_ins import OURS, Answers, Stage
+from tests.unit.stand_ins import OURS, Answers, Played, Stage
 
 WELL = {"engine": {"running": True}, "swarm": {"state": "active"}}
 SILENT = {"engine": {"running": False}, "swarm": {"state": "unknown"}}
@@ -33,10 +33,8 @@ TURNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
 }
 
 
-@pytest.mark.parametrize(("work", "said", "asked", "told"), TURNS.values(), ids=TURNS)
-def test_a_node_gets_its_work_back(
-    tmp_path: Path, work: str, said: dict[str, Any], asked: list[str], told: str
-) -> None:
+def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any]) -> Played:
+    """The turn of w1 with a file of these tasks; `said` is what the node says after them."""
     answers: Answers = {
         f"{OURS}.stack_lock": [({}, {})],
         f"{OURS}.host_info": [({}, said)],
@@ -50,7 +48,7 @@ def test_a_node_gets_its_work_back(
         ],
     }
     tasks = tmp_path / "own.yml"
-    tasks.write_text(json.dumps([{"name": "Own work", "ansible.builtin.command": work}]))
+    tasks.write_text(json.dumps(work))
     role = {
         "role": f"{OURS}.node_turn",
         "node_turn_do": str(tasks),
@@ -60,13 +58,20 @@ def test_a_node_gets_its_work_back(
         "node_turn_credentials_dir": str(tmp_path),
     }
     shown = {"ansible.builtin.debug": {"msg": "{{ hostvars.w1.node_turn_cost }}"}}
-    done = Stage(tmp_path / "stage", answers).play(
+    return Stage(tmp_path / "stage", answers).play(
         [
             {"hosts": "w1", "gather_facts": False, "roles": [role]},
             {"hosts": "m1", "gather_facts": False, "tasks": [shown]},
         ],
         hosts={"m1": {}, "w1": {}},
     )
+
+
+@pytest.mark.parametrize(("work", "said", "asked", "told"), TURNS.values(), ids=TURNS)
+def test_a_node_gets_its_work_back(
+    tmp_path: Path, work: str, said: dict[str, Any], asked: list[str], told: str
+) -> None:
+    done = turn(tmp_path, [{"name": "Own work", "ansible.builtin.command": work}], said)
     assert [call["args"]["state"] for call in done.of("node_drain")] == asked, done.output
     text = " ".join(done.output.split())
     assert done.code == (2 if told else 0), done.output
@@ -76,3 +81,26 @@ def test_a_node_gets_its_work_back(
     assert done.order("availability_probe", "node_drain")[-1] == "availability_probe"
     if not told:
         assert "w1: without work after 3 s, active, through the others 0 of 90 requests" in text
+
+
+@pytest.mark.parametrize(
+    "task",
+    [{"ansible.builtin.comand": "true"}, {"ansible.builtin.command": "true", "wen": True}],
+    ids=["a misspelt module", "a misspelt keyword"],
+)
+def test_work_that_cannot_be_parsed_drains_no_node(tmp_path: Path, task: dict[str, Any]) -> None:
+    """Seen: Ansible ended the run after the drain, past every rescue, and the node stayed so."""
+    done = turn(tmp_path, [task], WELL)
+    assert done.code != 0, done.output
+    assert "own.yml" in done.output
+    assert done.of("node_drain") == []
+
+
+def test_work_is_done_once(tmp_path: Path) -> None:
+    """Also a task tagged always, and one whose host is the result of the task before it."""
+    log = tmp_path / "log"
+    first = {"ansible.builtin.shell": f"echo first >>{log}; echo m1", "register": "first"}
+    second = {"ansible.builtin.shell": f"echo second >>{log}", "delegate_to": "{{ first.stdout }}"}
+    done = turn(tmp_path, [{**first, "tags": ["always"]}, second], WELL)
+    assert done.code == 0, done.output
+    assert log.read_text().split() == ["first", "second"]

@@ -1,4 +1,15 @@
 ---
+# Ansible ends the run at a file that it cannot parse, past every rescue: after the drain the node
+# would stay drained. The tag leaves the tasks out, because delegate_to is evaluated before a
+# condition. The condition holds back those that are tagged always.
+- name: Parse a file of tasks without running it
+  ansible.builtin.include_tasks:
+    file: "{{ node_turn_do }}"
+    apply:
+      tags: [never]
+      when: false
+  when: "'/' in node_turn_do"
+
 # Taken already by the run: from now on renewed through a node that stays on.
 - name: Lock the cluster
   monsterstack.swarm.stack_lock:
