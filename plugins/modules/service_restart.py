@@ -14,6 +14,7 @@ description:
   - Image, replicas and configuration stay as they are, so a recorded release is still what runs.
   - Leaves services alone that are to have no task. Jobs, which would run once more, are restarted
     only if O(services) names them.
+  - Fails for a stack that is stopped.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.engine
@@ -77,6 +78,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock imp
     LockLostError,
     Renewal,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     ServiceError,
     choose,
@@ -91,6 +93,9 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     snapshot = look(engine, stack_filter(stack))
     if not snapshot.services:
         raise ServiceError(f"the stack {stack} has no services.")
+    # The look before the lock does not see a stop.yml that this run has waited for.
+    if any(stopped.is_stopped(service["Spec"]) for service in snapshot.services):
+        raise ServiceError(f"the stack {stack} is stopped, so nothing of it is restarted.")
     lines: list[str] = []
     done: list[str] = []
     for name, service in choose(stack, wanted, snapshot).items():
