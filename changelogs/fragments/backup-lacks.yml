@@ -1,3 +1,3 @@
 ---
 bugfixes:
-  - backup.yml - a forced backup that lacks a volume removes no older archive. It could remove the last one that had this volume.
+  - backup.yml - a backup that lacks a volume, or a silent host's part of one, removes no older archive. It could remove the last one with those data.

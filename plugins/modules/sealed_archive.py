@@ -78,7 +78,7 @@ options:
         go with the file C(.cluster) of the same name.
       - What is encrypted to O(keys.recipients) cannot be opened here. So a file C(.json) beside it
         says of which stack and cluster it is.
-      - None is removed if O(manifest) names volumes under C(lacks).
+      - None is removed if O(manifest) names something under C(lacks).
     type: int
     default: 0
   archives:

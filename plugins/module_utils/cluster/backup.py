@@ -186,7 +186,8 @@ def plan_backup(
         "at": at,
         "cluster_id": chosen.cluster_id,
         "copied_from": _hostname(chosen),
-        "lacks": [volume["name"] for volume in lacks],
+        "lacks": [volume["name"] for volume in lacks]
+        + [f"what volumes hold on {name}" for name in silent],
         "nodes": [
             {key: node[key] for key in ("hostname", "role", "addr", "labels", "availability")}
             for node in nodes

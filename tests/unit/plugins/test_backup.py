@@ -97,6 +97,8 @@ def test_what_a_silent_node_may_hold_is_not_kept_and_that_is_said() -> None:
     plan = plan_backup([*ALL, host("w2", reached=False)], looked({}), [DATA], "now")
     assert not plan.errors
     assert "w2 cannot be asked: what a volume holds there is not kept" in plan.notices[0]
+    # So that no older archive goes, which may have the last copy of it.
+    assert plan.manifest["lacks"] == ["what volumes hold on w2"]
 
 
 @pytest.mark.fault("C4")
