@@ -435,12 +435,9 @@ class Node:
         """What a restore would meet here."""
         found = []
         for volume in self.volumes:
-            try:
-                there = self.engine.get(f"/volumes/{volume['name']}")
-            except EngineError as error:
-                if error.status == 404:
-                    continue
-                raise
+            there = self.engine.find(f"/volumes/{volume['name']}")
+            if there is None:
+                continue
             target = Path(there["Mountpoint"])
             services, containers = users_now(self.engine, volume["name"])
             found.append(

@@ -12,7 +12,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import node_archive
 from ansible_collections.monsterstack.swarm.plugins.modules.node_archive import (
     RESTORED,
@@ -44,6 +47,8 @@ class Volumes:
         if path == "/volumes/shop_data":
             return self._answer
         raise EngineError(404, "no such volume")
+
+    find = Engine.find
 
     def delete(self, path: str) -> None:
         if path.startswith("/containers/"):
