@@ -49,6 +49,7 @@ _raw:
   elements: raw
 """
 
+import difflib
 import os
 from collections.abc import Mapping
 from pathlib import Path
@@ -137,7 +138,7 @@ class LookupModule(LookupBase):
         """The one of both that is there, where a stack file of Docker's may lie beside it."""
         if _state(file) and not _state(former):
             return file
-        if not _state(file) and (other := file.with_suffix(".yaml")).is_file():
+        if not _state(file) and (other := _misnamed(file)):
             raise AnsibleOptionsError(f"{other} would not be read. Rename it to {FILE}.")
         stacks = file.parent.parent
         if not _state(former):
@@ -152,7 +153,7 @@ class LookupModule(LookupBase):
             docker = is_stack_file(self._read(former))
         except AnsibleOptionsError:
             # Docker's files may have more than YAML that Ansible can read.
-            if os.access(former, os.R_OK) and b"\nstack_definition:" in b"\n" + former.read_bytes():
+            if _has_definition(former):
                 raise
             docker = True
         if docker:
@@ -185,6 +186,21 @@ class LookupModule(LookupBase):
         for finding in findings:
             raise AnsibleOptionsError(str(finding))
         return os.path.expanduser(str(given["stacks_dir"]))
+
+
+def _misnamed(file: Path) -> Path | None:
+    """What was meant to be this file and has another ending, or a slip in its name."""
+    if (other := file.with_suffix(".yaml")).is_file():
+        return other
+    names = [one.name for one in file.parent.glob("*.y*ml") if one.is_file()]
+    alike = (file.with_name(name) for name in difflib.get_close_matches(FILE, names, cutoff=0.8))
+    # By its content too: definitions.yml may be a service's config.
+    return next(filter(_has_definition, alike), None)
+
+
+def _has_definition(file: Path) -> bool:
+    """Whether it has a definition's key, also where it is no YAML that Ansible can read."""
+    return os.access(file, os.R_OK) and b"\nstack_definition:" in b"\n" + file.read_bytes()
 
 
 def _state(file: Path) -> tuple[int, ...]:

@@ -113,6 +113,10 @@ NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
         {"definition.yaml": "stack_definition: {tag: '1'}"},
         ["/shop/definition.yaml would not be read. Rename it to definition.yml."],
     ),
+    "a misspelt name": (
+        {"defintion.yml": "---\nstack_definition: {tag: '1'}"},
+        ["/shop/defintion.yml would not be read. Rename it to definition.yml."],
+    ),
     "both names": (
         dict.fromkeys(("definition.yml", "stack.yml"), "stack_definition: {tag: '1'}"),
         ["/shop has definition.yml and stack.yml", "delete stack.yml"],
