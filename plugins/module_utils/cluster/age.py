@@ -124,11 +124,13 @@ class Writer(io.RawIOBase):
 class Reader(io.RawIOBase):
     """What was encrypted to one of the identities; to be closed before its source.
 
-    Raises SealedError for what is not whole, also at the very end.
+    Raises SealedError for what is not whole, also at the very end. `hint` ends its text where the
+    identities may be the wrong ones.
     """
 
-    def __init__(self, source: IO[bytes], using: Sequence[Any]) -> None:
+    def __init__(self, source: IO[bytes], using: Sequence[Any], hint: str = "") -> None:
         super().__init__()
+        self._hint = hint
         read, write = os.pipe()
         self._pipe, target = io.FileIO(read), io.FileIO(write, "w")
         self._count = 0
@@ -148,7 +150,8 @@ class Reader(io.RawIOBase):
         try:
             self._done.result()
         except pyrage.DecryptError:
-            raise SealedError("the identity is another one, or the file was changed") from None
+            why = "the identity is another one, or the file was changed"
+            raise SealedError(why + self._hint) from None
         except OSError as error:
             if error.errno:  # of the disk, not of what it holds
                 raise

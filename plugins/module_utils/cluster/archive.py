@@ -82,6 +82,10 @@ class Keys:
         """What opens the archives that are made, in words."""
         if self.of_others:
             return "a secret key of backup_recipients"
+        return self._identity_place
+
+    @property
+    def _identity_place(self) -> str:
         if self._given["identity"]:
             return "backup_identity of the inventory"
         return str(self._given["identity_file"])
@@ -120,7 +124,10 @@ class Keys:
         head = raw.read(max(len(age.MAGIC), len(sealed.MAGIC)))
         raw.seek(0)
         if head.startswith(age.MAGIC):
-            return age.Reader(raw, self._identities())
+            hint = f". The identity that was tried is {self._identity_place}"
+            if not self._given["identity"]:
+                hint += ". If the right one is elsewhere, name its place in backup_identity_file"
+            return age.Reader(raw, self._identities(), hint)
         if not head.startswith(sealed.MAGIC):
             raise age.SealedError("it is no sealed archive of monsterstack.swarm")
         if not sealed.HAS_CRYPTOGRAPHY:
@@ -133,8 +140,7 @@ class Keys:
         try:
             return age.identities(text or secret_of(Path(path), "identity"))
         except ValueError as error:
-            where = "backup_identity of the inventory" if text else path
-            raise ArchiveError(f"{where} holds {error}") from None
+            raise ArchiveError(f"{self._identity_place} holds {error}") from None
 
 
 def secret_of(path: Path, what: str) -> str:

@@ -847,8 +847,8 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes) -> None:
         if MAINTENANCE in (node.get("labels") or {}):
             plan.notices.append(
                 f"{name} is in maintenance ({node['availability']}). If locks.yml shows nobody at "
-                "work, that run did not end: run ansible-playbook playbooks/maintenance.yml "
-                f"-e node={name} again, or with -e do=nothing."
+                "work, that run did not end: repeat its command, or give the node its work back: "
+                f"ansible-playbook playbooks/maintenance.yml -e do=nothing -e node={name}"
             )
         if node_id in ours:
             if node.get("reachability") == "unreachable":

@@ -91,9 +91,10 @@ def release_summary(
             lines.append(
                 f"    all on {service['nodes'][0]}: rebalance.yml spreads what may run elsewhere"
             )
+    has = "would have" if dry else "has"
     for name, entry in sorted((scale or {}).items()):
         lines.append(
-            f"  {name} has {entry['replicas']} replicas by scale.yml; the inventory says "
+            f"  {name} {has} {entry['replicas']} replicas by scale.yml; the inventory says "
             f"{entry['instead_of']}, and counts again as soon as it says another number"
         )
     if not cluster.get("workers"):

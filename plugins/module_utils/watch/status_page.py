@@ -288,7 +288,7 @@ def _now(stack: str, record: Mapping[str, Any], services: Sequence[Mapping[str, 
         one = there.get(name)
         if not one or (one["image"], one["digest"]) != (wanted.name, wanted.digest):
             return "not what runs now"
-    return "runs now"
+    return "the stack is stopped" if any(one["stopped"] for one in there.values()) else "runs now"
 
 
 def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> list[Data]:

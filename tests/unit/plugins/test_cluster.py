@@ -292,7 +292,8 @@ NOTICES: dict[str, tuple[list[Host], str]] = {
             host("w1", "A"),
         ],
         "w1 is in maintenance (drain). If locks.yml shows nobody at work, that run did not end: "
-        "run ansible-playbook playbooks/maintenance.yml -e node=w1 again",
+        "repeat its command, or give the node its work back: "
+        "ansible-playbook playbooks/maintenance.yml -e do=nothing -e node=w1",
     ),
     "a node that the inventory does not know": (
         [host("m1", "A", [M1, node("x9")])],

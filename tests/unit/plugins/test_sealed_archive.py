@@ -124,8 +124,10 @@ def test_only_the_owners_of_secret_keys_open_it(tmp_path: Path) -> None:
     path = tmp_path / "shop-1.cluster"
     assert not kept(path, keys, at="now").key_made
     assert read(path, opener(MINE), None)["manifest"] == {"at": "now"}
-    with pytest.raises(SealedError, match="the identity is another one"):
+    with pytest.raises(SealedError, match="the identity is another one") as raised:
         read(path, Keys(keys).open, None)
+    assert f"tried is {tmp_path / 'identity'}. " in str(raised.value)
+    assert "backup_identity_file" in str(raised.value)
 
 
 # Each row: what the inventory gives, and what is said before anything is copied.

@@ -264,3 +264,13 @@ def test_what_the_newest_good_release_is_now(
     assert len(said) == 1
     assert text in said[0]
     assert ("runs now" in said[0]) == ("runs now" in text)
+
+
+@pytest.mark.fault("B10")
+def test_the_release_of_a_stopped_stack_does_not_run() -> None:
+    status = status_sample.well()
+    status["releases"]["shop"][0]["images"] = IMAGES
+    for service in status["services"]:
+        service["stopped"] = service["stack"] == "shop"
+    said = [one["verdict"] for one in view(status)["events"] if one["title"] == "shop 2.1"]
+    assert said == ["converged · the stack is stopped"]

@@ -155,6 +155,8 @@ def test_release_summary_says_what_was_scaled() -> None:
     cluster = {"workers": True, "zones": True}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale)
     assert any("web has 6 replicas by scale.yml; the inventory says 3" in line for line in lines)
+    dry = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale, True)
+    assert any("web would have 6 replicas" in line for line in dry)
 
 
 ADDRESSES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - restore.yml - names the identity that did not open an archive.

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - scale.yml - a dry run does not say that the service has the new number of replicas.
