@@ -153,7 +153,11 @@ def plan_backup(
         plan.steps.append(
             "takes the lock off the managers for the copy, and puts on one with a new key"
         )
-    (plan.notices if force else plan.errors).extend(_not_kept(volume) for volume in lacks)
+    if force:
+        plan.notices += map(_not_kept, lacks)
+    else:
+        way_out = "With -e force=true everything else is kept."
+        plan.errors += [f"{_not_kept(volume)} {way_out}" for volume in lacks]
     plan.errors += _check_space(looked, chosen.name)
     for volume in volumes:
         there = _nodes_with(volume["name"], looked)
@@ -233,8 +237,7 @@ def _not_kept(volume: Mapping[str, Any]) -> str:
         f"the volume {volume['name']} is not kept: no running task of the service "
         f"{volume['service']} uses it on a host that answers. Start the stack if it is stopped "
         f"(start.yml), or mend the service ('docker service ps {volume['service']}'). If it runs, "
-        "correct both names under `backup` in definition.yml. With -e force=true everything else "
-        "is kept."
+        "correct both names under `backup` in definition.yml."
     )
 
 

@@ -135,6 +135,7 @@ REFUSED: dict[str, tuple[list[Host], dict[str, Any], str]] = {
     "no quorum": ([host("m1"), host("m2")], looked({}), "no manager of the inventory answers"),
     "no cluster": ([host("m1", reached=False)], {}, "There is no cluster yet, so there is nothing"),
     "the volume is nowhere": (ALL, looked({}, data_on=""), "the volume shop_data is not kept"),
+    "the way out of that": (ALL, looked({}, data_on=""), "With -e force=true everything else"),
     "no room on a worker": (ALL, looked({}, free=4), "w1 has 4 MiB free"),
     "no room for the state": (ALL, looked({}, data_on="m2", free=5), "m2 has 5 MiB free"),
 }
@@ -151,6 +152,7 @@ def test_a_stopped_stack_keeps_nobody_from_keeping_the_rest() -> None:
     plan = plan_backup(ALL, looked({}, data_on=""), [DATA], "now", force=True)
     assert (plan.errors, plan.copied_from) == ([], "m2")
     assert "shop_data is not kept" in plan.notices[0]
+    assert "force" not in plan.notices[0]
     assert plan.steps == ["copies the state of m2"]
     assert plan.manifest["lacks"] == ["shop_data"]
 
