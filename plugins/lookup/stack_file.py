@@ -77,6 +77,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     asked_stack,
     content_of,
+    has_definition,
     listed_stacks,
     mistake_in,
 )
@@ -139,7 +140,10 @@ class LookupModule(LookupBase):
         if _state(file) and not _state(former):
             return file
         if not _state(file) and (other := _misnamed(file)):
-            raise AnsibleOptionsError(f"{other} would not be read. Rename it to {FILE}.")
+            raise AnsibleOptionsError(
+                f"{other} would not be read. Rename it to {FILE} if its settings are to count, "
+                "else move it out of that folder."
+            )
         stacks = file.parent.parent
         if not _state(former):
             if self._without_host or stack_names([str(stacks)], file.parent.name):
@@ -153,7 +157,7 @@ class LookupModule(LookupBase):
             docker = is_stack_file(self._read(former))
         except AnsibleOptionsError:
             # Docker's files may have more than YAML that Ansible can read.
-            if _has_definition(former):
+            if has_definition(former):
                 raise
             docker = True
         if docker:
@@ -195,12 +199,7 @@ def _misnamed(file: Path) -> Path | None:
     names = [one.name for one in file.parent.glob("*.y*ml") if one.is_file()]
     alike = (file.with_name(name) for name in difflib.get_close_matches(FILE, names, cutoff=0.8))
     # By its content too: definitions.yml may be a service's config.
-    return next(filter(_has_definition, alike), None)
-
-
-def _has_definition(file: Path) -> bool:
-    """Whether it has a definition's key, also where it is no YAML that Ansible can read."""
-    return os.access(file, os.R_OK) and b"\nstack_definition:" in b"\n" + file.read_bytes()
+    return next(filter(has_definition, alike), None)
 
 
 def _state(file: Path) -> tuple[int, ...]:

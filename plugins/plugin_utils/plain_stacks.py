@@ -5,17 +5,13 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FORMER_FILE,
-    VARIABLE,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import FORMER_FILE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     error,
@@ -24,6 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpola
     line_of,
     read_dotenv,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import has_definition
 
 VALUES = ".env"
 TAG_VARIABLE = "TAG"
@@ -47,16 +44,8 @@ def files_of(folder: Path) -> list[str]:
     return [
         name
         for name in stack_file.names(folder.name)
-        if (folder / name).is_file() and not (name == FORMER_FILE and _is_definition(folder / name))
+        if (folder / name).is_file() and not (name == FORMER_FILE and has_definition(folder / name))
     ]
-
-
-def _is_definition(file: Path) -> bool:
-    """Whether it is what definition.yml was called before. Its templates may be no YAML yet."""
-    try:
-        return re.search(rf"^{VARIABLE}:", file.read_text("utf-8"), re.MULTILINE) is not None
-    except (OSError, UnicodeDecodeError):
-        return False
 
 
 def values_of(

@@ -67,6 +67,14 @@ def content_of(loader: DataLoader, file: str) -> Any:
     return loader.load_from_file(file, cache="all", unsafe=True, trusted_as_template=True)
 
 
+def has_definition(file: Path) -> bool:
+    """Whether a file has a definition's key, also where it is no YAML or no UTF-8."""
+    try:
+        return f"\n{VARIABLE}:".encode() in b"\n" + file.read_bytes()
+    except OSError:
+        return False
+
+
 def mistake_in(file: Path) -> str:
     """Where a file stops being YAML and why: `line 3: …`; empty where that is not what is wrong."""
     try:

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.plain_stacks import files_of
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.test_refusals import refused_first, run
 
@@ -111,11 +112,15 @@ NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
     ),
     "another ending": (
         {"definition.yaml": "stack_definition: {tag: '1'}"},
-        ["/shop/definition.yaml would not be read. Rename it to definition.yml."],
+        ["/shop/definition.yaml would not be read. Rename it to definition.yml if"],
     ),
     "a misspelt name": (
         {"defintion.yml": "---\nstack_definition: {tag: '1'}"},
-        ["/shop/defintion.yml would not be read. Rename it to definition.yml."],
+        ["/shop/defintion.yml would not be read. Rename it to definition.yml if"],
+    ),
+    "one that was put aside": (
+        {"definition.old.yml": "stack_definition: {tag: '1'}"},
+        ["/shop/definition.old.yml would not be read.", "else move it out of that folder."],
     ),
     "both names": (
         dict.fromkeys(("definition.yml", "stack.yml"), "stack_definition: {tag: '1'}"),
@@ -157,6 +162,12 @@ def test_what_a_stacks_own_file_is_called(
     said = " ".join(done.stdout.split())
     for piece in pieces:
         assert said.count(piece) == 1, done.stdout
+
+
+def test_a_definition_in_another_encoding_is_no_stack_file(tmp_path: Path) -> None:
+    (tmp_path / "stack.yml").write_text("# café\nstack_definition: {tag: '1'}", "latin-1")
+    (tmp_path / "compose.yml").write_text("services: {}")
+    assert files_of(tmp_path) == ["compose.yml"]
 
 
 @pytest.mark.fault("A8")
