@@ -30,6 +30,25 @@ ADDRESS = shared_address()
 HOST = "monsterstack.local"
 MOST_LATE = 2.5  # seconds that an answer may take when a task's node dies
 MOST_GAP = 1.5  # seconds without any answer when the address moves
+# Segments of connections that nobody knows: an acknowledgement, the same one later, and a request.
+STRAY = """
+import random, select, socket, struct, sys
+own, address = sys.argv[1:]
+raw = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP)
+raw.connect((address, 0))
+def send(port, flags, data=b""):
+    segment = struct.pack("!HHIIBBHHH", port, 443, 1, 1, 0x50, flags, 1000, 0, 0) + data
+    whole = socket.inet_aton(own) + socket.inet_aton(address) + struct.pack("!HH", 6, len(segment))
+    check = -sum(word for (word,) in struct.iter_unpack("!H", whole + segment)) % 0xFFFF
+    raw.send(segment[:16] + struct.pack("!H", check) + segment[18:])
+    while select.select([raw], [], [], 1.5)[0]:
+        answer = raw.recv(100)[20:]
+        if answer[2:4] == segment[:2] and answer[13] & 0x04:
+            return "reset"
+    return "silence"
+port = random.randrange(2000, 30000)
+print(send(port, 0x10), send(port, 0x10), send(port + 1, 0x18, b"GET "))
+"""
 
 
 def visitors() -> Visitors:
@@ -84,6 +103,23 @@ def test_the_nodes_port_is_closed_and_opened() -> None:
         assert node.get("/")[0] == 200
     note(SCENARIO, "port of the nodes closed, a canary, port opened", **seen.figures())
     assert seen.report["failed"] == 0, seen.report["failures"]
+
+
+def test_answers_under_way_arrive_when_the_address_moves() -> None:
+    """Twenty times, because only about one move in four falls into an answer."""
+    with visitors() as seen:
+        for _ in range(20):
+            # More than five starts in ten seconds would make systemd give it up.
+            holder().run("systemctl restart keepalived; sleep 2")
+    note(SCENARIO, "the address moved 20 times", **seen.figures())
+    assert seen.report["failed"] == 0, seen.report["failures"]
+
+
+def test_a_connection_that_cannot_go_on_is_reset() -> None:
+    """Only bare acknowledgements are spared, and only for a second."""
+    node = cluster().workers[0]
+    said = node.run(f"python3 - {node.address} {ADDRESS} <<'END'\n{STRAY}END")
+    assert said.split() == ["silence", "reset", "reset"]
 
 
 def test_a_worker_dies() -> None:

@@ -1,19 +1,20 @@
 ---
-- name: Join | keepalived
+- name: Join | keepalived and nftables
   ansible.builtin.apt:
-    name: keepalived
+    name: [keepalived, nftables]
     update_cache: true
     install_recommends: false
   when: not ansible_check_mode
 
 # The check first: without it keepalived would take the node for one that fails.
-- name: Join | The check of this node
+- name: Join | The check of this node, and the rules for answers under way
   ansible.builtin.copy:
     content: "{{ __virtual_address_texts[item.path] }}"
     dest: "{{ item.path }}"
     mode: "{{ item.mode }}"
   loop:
     - {path: "{{ __virtual_address_program }}", mode: "0644"}
+    - {path: "{{ __virtual_address_rules }}", mode: "0644"}
     - {path: "{{ __virtual_address_unit }}", mode: "0644"}
   loop_control:
     label: "{{ item.path }}"

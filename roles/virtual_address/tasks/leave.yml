@@ -14,4 +14,5 @@
     - "{{ __virtual_address_done }}"  # first: what is left of an interrupted run starts nothing
     - "{{ __virtual_address_config }}"
     - "{{ __virtual_address_program }}"
+    - "{{ __virtual_address_rules }}"
     - "{{ __virtual_address_unit }}"

@@ -1,6 +1,7 @@
 ---
 __virtual_address_config: /etc/keepalived/keepalived.conf
 __virtual_address_program: /usr/local/lib/edge_health.py
+__virtual_address_rules: /etc/monsterstack-swarm-address.nft
 __virtual_address_unit: /etc/systemd/system/edge-health.service
 __virtual_address_state: /run/edge-health/state
 
@@ -15,12 +16,16 @@ __virtual_address_unit_text: |
   # Written by monsterstack.swarm: edits are lost with its next run.
   [Unit]
   Description=Whether this node answers visitors
+  After=nftables.service
   Before=keepalived.service
   # keepalived takes a node without its file for a healthy one: the check is never given up.
   StartLimitIntervalSec=0
 
   [Service]
   Type=exec
+  # On a kernel without nftables the address has to move all the same; the journal says why it failed.
+  ExecStartPre=-+/usr/sbin/nft --file {{ __virtual_address_rules }}
+  ExecStopPost=-+/usr/sbin/nft delete table inet monsterstack_address
   ExecStart=/usr/bin/python3 {{ __virtual_address_program }} {{ __virtual_address_state }} \
     {{ virtual_address_health_host }} {{ virtual_address_health_url }} {{ __virtual_address_others | join(' ') }}
   Restart=always
@@ -34,6 +39,7 @@ __virtual_address_unit_text: |
 __virtual_address_texts: "{{ {
   __virtual_address_config: lookup('ansible.builtin.template', role_path ~ '/templates/keepalived.conf.j2'),
   __virtual_address_program: lookup('ansible.builtin.file', role_path ~ '/files/edge_health.py', rstrip=false),
+  __virtual_address_rules: lookup('ansible.builtin.template', role_path ~ '/templates/address.nft.j2'),
   __virtual_address_unit: __virtual_address_unit_text} if __virtual_address_member else {} }}"
 # Whether this host may have the address.
 __virtual_address_member: "{{ __virtual_address_all | length > 0 and inventory_hostname in virtual_address_nodes }}"
