@@ -73,8 +73,8 @@ class Visitors:
 
     Half of them come on connections of their own; afterwards `report` is what they got. They are
     50 a second, and fewer where the lab's machines have few processors to share. Beside them a form
-    a second is sent once, answered or not; `forms` says which were. Without a `ca` they take any
-    certificate.
+    a second is sent once, answered or not; `forms` has the status or the error of each. Without a
+    `ca` they take any certificate.
     """
 
     def __init__(self, address: str, host: str, ca: str) -> None:
@@ -86,7 +86,7 @@ class Visitors:
         )
         self._address = f"https://{address}"
         self._samples: list[probe.Sample] = []
-        self.forms: list[bool] = []
+        self.forms: list[int | str] = []
         self._over = threading.Event()
         self._pulled: list[tuple[float, float]] = []
         self.report: dict[str, Any] = {}
@@ -143,10 +143,10 @@ class Visitors:
             try:
                 connection = self._ways.connect(self._address, 5)
                 connection.request("POST", "/", "name=visitor", headers)
-                self.forms.append(connection.getresponse().status == 200)
+                self.forms.append(connection.getresponse().status)
                 connection.close()
-            except (OSError, http.client.HTTPException):
-                self.forms.append(False)
+            except (OSError, http.client.HTTPException) as error:
+                self.forms.append(type(error).__name__)
 
     def figures(self) -> dict[str, Any]:
         """For a table of a scenario."""
@@ -156,7 +156,7 @@ class Visitors:
         taken = len(self.report["failures"]) - len(self.lost)
         found = {name: self.report[name] for name in names} | times
         found |= {"per_second": self._rate, "repeated": repeated}
-        found |= {"forms": len(self.forms), "forms_lost": self.forms.count(False)}
+        found |= {"forms": len(self.forms), "forms_lost": [x for x in self.forms if x != 200]}
         return {**found, "taken_by_a_dead_node": taken} if self._pulled else found
 
 
