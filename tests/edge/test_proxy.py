@@ -45,7 +45,7 @@ ROUTES: list[dict[str, Any]] = [
 
 @dataclass
 class Shop:
-    """A service behind the proxy. /gone ends the connection without an answer.
+    """A service behind the proxy. /gone ends the connection without an answer, /soon/late waits.
 
     `received` counts the bytes of all forms and files that were sent to it, `connections` are the
     ports by which /kept and /soon were asked: the service would keep these open.
@@ -74,7 +74,9 @@ class Shop:
                     shop.connections.add(self.client_address[1])
                     self.protocol_version = "HTTP/1.1"
                     self.close_connection = False
-                if self.path == "/gone":
+                if self.path == "/soon/late":
+                    time.sleep(1.5)
+                if self.path in ("/gone", "/soon/late"):
                     self.close_connection = True
                     return
                 self.send_response(200)
@@ -241,13 +243,14 @@ def test_what_the_service_hears(edge: Edge) -> None:
     assert "x_forwarded_for" not in edge.shop.headers
 
 
-def test_a_form_is_sent_once(edge: Edge) -> None:
-    """A task that dies with a request may have done what it asked for."""
+@pytest.mark.parametrize(("path", "status"), [("/gone", 502), ("/soon/late", 504)])
+def test_a_form_is_sent_once(edge: Edge, path: str, status: int) -> None:
+    """A task that dies with a request, or is late with it, may have done what it asked for."""
     edge.shop.asked.clear()
-    assert edge.ask("/gone", "POST")[0] == 502
-    assert edge.shop.asked == ["POST /gone"]
+    assert edge.ask(path, "POST")[0] == status
+    assert edge.shop.asked == [f"POST {path}"]
     edge.shop.asked.clear()
-    assert edge.ask("/gone")[0] == 502
+    assert edge.ask(path)[0] == status
     assert len(edge.shop.asked) > 1
 
 
