@@ -12,6 +12,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -37,6 +38,8 @@ ROUTES: list[dict[str, Any]] = [
     {**HERE, "path": "/inside", "allow": ["192.0.2.0/24"]},
     {**HERE, "path": "/api", "strip_path": True},
     {**HERE, "path": "/soon", "answer_within": "1s"},
+    {**HERE, "path": "/soon2", "users": [f"ann:{PASSWORD}"]},
+    {**HERE, "path": "/staff2", "allow": ["192.0.2.0/24"], "answer_within": "1s"},
     {**HERE, "host": f"www.{HOST}", "redirect": HOST},
     {**HERE, "host": "*.Preview.example.com"},
     {**HERE, "host": "a.preview.example.com", "redirect": HOST},
@@ -76,15 +79,16 @@ class Shop:
                     self.close_connection = False
                 if self.path == "/soon/late":
                     time.sleep(1.5)
-                if self.path in ("/gone", "/soon/late"):
+                if self.path == "/gone":
                     self.close_connection = True
                     return
-                self.send_response(200)
-                self.send_header("Content-Length", "2")
-                self.end_headers()
-                self.wfile.write(b"ok")
+                with suppress(ConnectionError):  # the proxy may have stopped waiting
+                    self.send_response(200)
+                    self.send_header("Content-Length", "2")
+                    self.end_headers()
+                    self.wfile.write(b"ok")
 
-            do_POST = do_GET  # noqa: N815
+            do_POST = do_PUT = do_GET  # noqa: N815
 
             def events(self) -> None:
                 """An answer without an end, a line at a time."""
@@ -152,7 +156,8 @@ class Edge:
 @pytest.fixture(scope="module")
 def edge(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Edge]:
     folder = tmp_path_factory.mktemp("edge")
-    blog = labels_of("blog", [{"host": BLOG, "service": "web", "port": SHOP}])
+    there = {**HERE, "host": BLOG}
+    blog = labels_of("blog", [there, {**there, "path": "/soon", "answer_within": "1s"}])
     page = closed("blog", blog, "At 15:00, ü")
     programs = written(folder, [*labels_of("shop", ROUTES).values(), *blog.values(), page])
     running = []
@@ -192,6 +197,7 @@ def test_a_maintenance_page(edge: Edge) -> None:
     status, _headers, body = edge.ask("/x?y=1", Host=BLOG)
     assert status == 503
     assert "<p>At 15:00, &#252;</p>" in body
+    assert [edge.ask("/soon", method, Host=BLOG)[0] for method in ("GET", "POST")] == [503, 503]
 
 
 def test_who_may_come(edge: Edge) -> None:
@@ -243,15 +249,35 @@ def test_what_the_service_hears(edge: Edge) -> None:
     assert "x_forwarded_for" not in edge.shop.headers
 
 
-@pytest.mark.parametrize(("path", "status"), [("/gone", 502), ("/soon/late", 504)])
-def test_a_form_is_sent_once(edge: Edge, path: str, status: int) -> None:
-    """A task that dies with a request, or is late with it, may have done what it asked for."""
+def test_a_form_is_sent_once(edge: Edge) -> None:
+    """A task that dies with a request may have done what it asked for."""
     edge.shop.asked.clear()
-    assert edge.ask(path, "POST")[0] == status
-    assert edge.shop.asked == [f"POST {path}"]
+    assert edge.ask("/gone", "POST")[0] == 502
+    assert edge.shop.asked == ["POST /gone"]
     edge.shop.asked.clear()
-    assert edge.ask(path)[0] == status
+    assert edge.ask("/gone")[0] == 502
     assert len(edge.shop.asked) > 1
+
+
+def test_a_late_page_is_asked_for_again(edge: Edge) -> None:
+    edge.shop.asked.clear()
+    assert edge.ask("/soon/late")[0] == 504
+    assert len(edge.shop.asked) > 1
+
+
+@pytest.mark.parametrize("method", ["POST", "PUT"])
+def test_a_late_form_is_waited_for(edge: Edge, method: str) -> None:
+    """Seen: three forms were lost in good releases, whose new tasks kept the nodes busy."""
+    edge.shop.asked.clear()
+    assert edge.ask("/soon/late", method)[0] == 200
+    assert edge.shop.asked == [f"{method} /soon/late"]
+
+
+@pytest.mark.parametrize("method", ["GET", "POST"])
+def test_a_route_with_a_time_limit_keeps_its_place_and_its_guard(edge: Edge, method: str) -> None:
+    """The longer path counts first, also by one letter, whichever of the two has the limit."""
+    wanted = {"/soon": 200, "/soon2": 401, "/staff": 401, "/staff2": 403}
+    assert {path: edge.ask(path, method)[0] for path in wanted} == wanted
 
 
 @pytest.mark.usefixtures("edge")

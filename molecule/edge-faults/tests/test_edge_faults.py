@@ -242,3 +242,4 @@ def test_the_address_stays_where_all_is_calm() -> None:
     assert before.run(command) == moves
     note(SCENARIO, "a release, and a calm minute", **seen.figures())
     assert seen.report["failed"] == 0, seen.report["failures"]
+    assert set(seen.forms) == {200}

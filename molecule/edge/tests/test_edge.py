@@ -148,6 +148,7 @@ def test_a_release_through_the_edge() -> None:
     assert run.code == 0, run.output
     note(SCENARIO, "good release", **visitors.figures())
     assert visitors.report["failed"] == 0, visitors.report["failures"]
+    assert set(visitors.forms) == {200}
 
 
 def test_a_release_of_the_edge_itself() -> None:

@@ -210,8 +210,9 @@ SCHEMA = Key(
                     ),
                     "answer_within": Key(
                         "text",
-                        "how long it may take until an answer begins; after that another task is "
-                        f"asked. One of {', '.join(WAITS)}; without it nobody is asked again",
+                        "how long it may take until the answer to a GET or HEAD begins; after that "
+                        f"another task is asked. One of {', '.join(WAITS)}; without it, and with "
+                        "other methods, a request waits for its task",
                         like=f"one of {', '.join(WAITS)}",
                         fits=WAITS.__contains__,
                     ),

@@ -28,6 +28,9 @@ ENABLE = "traefik.enable"
 # How long a route can wait for the first byte of an answer before another task is asked: the edge
 # has a transport for each.
 WAITS = ("1s", "2s", "5s", "10s")
+# What has such a limit. A form cannot be sent to another task, so the limit would only lose it.
+_PAGES = "(Method(`GET`) || Method(`HEAD`))"
+_FORMS = "_forms"  # ends the name of the router for all else; no route has a name with "_"
 # Middlewares that let only some visitors through.
 _GUARD = re.compile(
     r"traefik\.http\.middlewares\.[^.]+\."
@@ -161,8 +164,6 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
         f"{router}.service": name,
         f"{service}.server.port": str(route["port"]),
     }
-    if wait := route.get("answer_within"):
-        labels[f"{service}.serverstransport"] = f"answer-{wait}@file"
     if _true(route.get("sticky")):
         labels |= {
             f"{service}.sticky.cookie": "true",
@@ -192,7 +193,39 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
         add("strip", {"stripprefix.prefixes": folder})
     if middlewares:
         labels[f"{router}.middlewares"] = ",".join(middlewares)
-    return labels
+    wait = route.get("answer_within")
+    return _limited(name, labels, str(wait)) if wait else labels
+
+
+def _limited(name: str, labels: Mapping[str, str], wait: str) -> dict[str, str]:
+    """A route as two: pages have a time limit, and all else waits for its task.
+
+    Traefik has the limit for a whole service. No request fits both rules, so both keep the route's
+    priority, and with it its place among the other routes.
+    """
+    router, service = f"traefik.http.routers.{name}", f"traefik.http.services.{name}"
+    rule = labels[f"{router}.rule"]
+    route = {**labels, f"{router}.priority": str(_priority(labels, name))}
+    forms = {
+        f"{part}{_FORMS}{label.removeprefix(part)}": value
+        for part in (router, service)
+        for label, value in route.items()
+        if label.startswith(f"{part}.")
+    }
+    return {
+        **route,
+        **forms,
+        f"{router}.rule": f"{rule} && {_PAGES}",
+        f"{service}.loadbalancer.serverstransport": f"answer-{wait}@file",
+        f"{router}{_FORMS}.rule": f"{rule} && !{_PAGES}",
+        f"{router}{_FORMS}.service": f"{name}{_FORMS}",
+    }
+
+
+def _priority(labels: Mapping[str, str], router: str) -> int:
+    """The highest counts first. Without a label Traefik takes the bytes of the router's rule."""
+    label = f"traefik.http.routers.{router}"
+    return int(labels.get(f"{label}.priority") or len(labels[f"{label}.rule"].encode()))
 
 
 def _true(value: Any) -> bool:
@@ -229,8 +262,7 @@ def closed(
     priorities: dict[str, int] = {}
     for one in routes.values():
         for router, rule in rules_of(one).items():
-            own = one.get(f"traefik.http.routers.{router}.priority") or len(rule)
-            priorities[rule] = int(own) + 1
+            priorities[rule] = _priority(one, router) + 1
     for number, (rule, priority) in enumerate(priorities.items(), 1):
         router = f"traefik.http.routers.{name}" + (f"-{number}" if number > 1 else "")
         but = "".join(f" && !ClientIP(`{network}`)" for network in others)
@@ -351,11 +383,17 @@ def claims(labels: Mapping[str, str]) -> list[str]:
         for name, value in labels.items()
         if _POINTS.fullmatch(name)
     }
-    for router, rule in rules_of(labels).items():
-        plain = re.sub(r"\s*(&&|\|\|)\s*", r" \1 ", rule.strip())
+    rules = rules_of(labels)
+    for router, rule in rules.items():
+        found.append(f"router {router}")
+        # The two routers of a route with a time limit have its one rule between them.
+        if router.endswith(_FORMS) and rule.endswith(f" && !{_PAGES}"):
+            continue
+        whole = rule.removesuffix(f" && {_PAGES}") if f"{router}{_FORMS}" in rules else rule
+        plain = re.sub(r"\s*(&&|\|\|)\s*", r" \1 ", whole.strip())
         plain = re.sub(r"(?<=\bHost\()[^)]*", lambda hosts: hosts[0].lower(), plain)
         own = ", ".join(sorted(points.get(router, set()) - {"web", "websecure"}))
-        found += [f"router {router}", f"rule {plain}{f' at {own}' if own else ''}"]
+        found.append(f"rule {plain}{f' at {own}' if own else ''}")
     parts: dict[str, dict[str, str]] = {}
     for name, value in labels.items():
         if part := _PART.fullmatch(name):

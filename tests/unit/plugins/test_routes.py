@@ -261,6 +261,19 @@ def test_what_two_stacks_cannot_both_have() -> None:
     assert owner_of(auth, {auth: "shop_web"}) is None
 
 
+def test_a_route_with_a_time_limit_claims_its_rule_as_any_other() -> None:
+    limited = claims(labels_of("shop", [{**WEB, "answer_within": "1s"}])["web"])
+    rules = [claim for claim in limited if claim.startswith("rule ")]
+    assert rules == ["rule Host(`shop.example.com`)"]
+
+
+def test_the_page_comes_before_a_path_with_letters_beyond_ascii() -> None:
+    """Traefik counts the bytes of a rule."""
+    routes = labels_of("shop", [{**WEB, "path": "/gr\u00fc\u00dfe"}])
+    page = closed("shop", routes)["traefik.http.routers.shop-maintenance-page.priority"]
+    assert int(page) > len(routes["web"][f"{ROUTER}.rule"].encode())
+
+
 def test_no_two_routes_of_a_stack_have_one_name() -> None:
     """Seen: Traefik drops both routers, and two sites are gone."""
     routes = [WEB, {**WEB, "path": "/a"}, {**WEB, "service": "web-2"}, {**WEB, "service": "web_2"}]
