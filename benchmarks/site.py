@@ -43,6 +43,7 @@ EXPECTED = {
     "compose.yml": "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml",
 }
 LONGEST = 8
+SLOW = 1.0  # seconds
 # Seen: of 12 machines that share two cores, one needed more than Ansible's 12 s for sudo.
 PATIENT = {"ANSIBLE_TIMEOUT": "120"}
 IDLE = 10  # seconds
@@ -198,6 +199,13 @@ def released(inventory: Path) -> dict[str, str]:
         row = f"{seconds:.0f} s, {seconds - rollout:.0f} s without Swarm's rollout"
         builds = sum(took for task, took in all_tasks(run.output) if " Build | " in f" {task}")
         rows[f"`rolling_update.yml` {name}"] = f"{row}, {builds:.0f} s for builds"
+    # Of the last one. The verdict's time is Swarm's.
+    slow = [(task, took) for task, took in all_tasks(run.output) if took >= SLOW]
+    rows[f"in it, tasks of {SLOW:g} s or more"] = "; ".join(
+        f"{task.rpartition(' : ')[2].replace(' |', ':')} {took:.1f} s"
+        for task, took in slow
+        if " Verdict | " not in task
+    )
     return rows
 
 
