@@ -14,6 +14,8 @@ description:
   - This module first rolls those services over to other nodes, new tasks first, of which less than
     half would be left. Then it drains the node and waits until the tasks run elsewhere, healthy,
     and the node has no container of the swarm left.
+  - Tasks that the routing mesh or another network of this manager has forgotten are not counted
+    among those that would be left.
   - A service that may run on this node only stays down as long as the node is drained.
   - Refuses when the other nodes have no room, when a service that is to be moved is not whole, and
     when the managers would lose their quorum without this node.
@@ -188,6 +190,13 @@ def seconds(module: AnsibleModule, services: Sequence[Any], snapshot: Snapshot) 
     return history.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
 
 
+def overlays(engine: Engine) -> list[dict[str, Any]]:
+    """The overlay networks, with the services that this manager knows in them."""
+    listed = engine.get("/networks", filters={"driver": ["overlay"]})
+    found = (engine.find(f"/networks/{one['Id']}", verbose="true") for one in listed)
+    return [one for one in found if one]
+
+
 def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
     """Move the work off."""
     force, name = module.params["force"], node_name(node)
@@ -198,7 +207,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
         raise DrainError(refusal)
     label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
     was = label or availability(node)
-    moves = drain.plan_moves(snapshot, node)
+    moves = drain.plan_moves(snapshot, node, drain.forgotten(snapshot.tasks, overlays(engine)))
     moved = [move.service for move in moves if move.how in ("roll", "drain")]
     here = {move.service_id for move in moves}
     problems = [one for s in snapshot.services if s["ID"] in here for one in drain.unread(s)]

@@ -219,6 +219,32 @@ def test_a_network_between_zones_is_cut() -> None:
     assert begun <= gave_up <= healed + 1
 
 
+def test_a_node_is_drained_whose_task_is_the_only_one_that_visitors_reach() -> None:
+    """Seen after the partition: three tasks ran, and the drain of one closed the page for 38 s."""
+    tasks = cluster().containers("monsterstack_frontend")
+    if len({node.name for node, _container in tasks}) == 1:
+        assert cluster().playbook("playbooks/rebalance.yml").code == 0
+        tasks = cluster().containers("monsterstack_frontend")
+    nodes = [node for node, _container in tasks]
+    last = min(nodes, key=nodes.count)
+    assert 2 * nodes.count(last) <= len(nodes), "by Swarm's list enough of them run elsewhere"
+    for node, container in tasks:
+        for network in ("ingress", "edge") if node != last else ():
+            node.run(f"docker network disconnect {network} {container}")
+    time.sleep(5)  # until all nodes have heard of it
+    doctor = cluster().playbook("playbooks/doctor.yml").text
+    assert f"no node's network knows {len(nodes) - nodes.count(last)} of its running" in doctor
+    assert "docker service update --force monsterstack_frontend" in doctor
+    assert "systemctl restart docker" not in doctor
+    with visitors() as seen:
+        words = ["-e", "do=reboot", "-e", f"node={last.name}"]
+        run = cluster().playbook("playbooks/maintenance.yml", *words, timeout=1200)
+    assert run.code == 0, run.output
+    note(SCENARIO, "the node with the only task that is reached is drained", **seen.figures())
+    assert seen.report["failed"] == 0, seen.report["failures"]
+    assert "that Swarm's network has forgotten" in run.text
+
+
 def test_every_node_is_rebooted() -> None:
     before = holder()
     with visitors() as seen:

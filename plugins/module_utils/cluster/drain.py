@@ -54,9 +54,11 @@ class Move:
     how: str
     here: int
     elsewhere: int
+    forgotten: int = 0  # more of them run elsewhere, but nobody is led there
 
     def __str__(self) -> str:
         tasks = f"{self.here} task{'' if self.here == 1 else 's'}"
+        beside = f" (without {self.forgotten} that Swarm's network has forgotten)"
         return {
             "roll": f"{self.service}: {tasks} of {self.here + self.elsewhere} here, rolled over to "
             "other nodes, new ones first",
@@ -64,7 +66,7 @@ class Move:
             "stays": f"{self.service}: may run on this node only, and is down as long as it is",
             "ends": f"{self.service}: one task per node, the one here ends",
             "job": f"{self.service}: a job, which is stopped and started again elsewhere",
-        }[self.how]
+        }[self.how] + (beside if self.forgotten else "")
 
 
 def constraints_of(service: Api) -> list[Constraint]:
@@ -196,21 +198,51 @@ def without_place(
     return found
 
 
-def plan_moves(snapshot: Snapshot, node: Api) -> list[Move]:
-    """What becomes of each service that has something on this node, by name."""
+def forgotten(tasks: Sequence[Api], networks: Sequence[Api]) -> set[str]:
+    """IDs of the tasks that one of their networks does not list, so that it leads nobody there.
+
+    `networks` are as `docker network inspect --verbose` gives them. One without any service says
+    nothing: a node knows only those of the networks in which it has a task, and of `ingress`.
+    """
+    listed = {
+        network["Id"]: {
+            task["Name"].rpartition(".")[2]
+            for service in network["Services"].values()
+            for task in service.get("Tasks") or []
+        }
+        for network in networks
+        if network.get("Services")
+    }
+    return {
+        task["ID"]
+        for task in tasks
+        for joined in task.get("NetworksAttachments") or []
+        if task["ID"] not in listed.get(joined["Network"]["ID"], [task["ID"]])
+    }
+
+
+def plan_moves(snapshot: Snapshot, node: Api, unreached: Collection[str] = ()) -> list[Move]:
+    """What becomes of each service that has something on this node, by name.
+
+    Tasks with the IDs `unreached` do not count as running elsewhere. Seen after a partition: two of
+    three healthy tasks got no request, and the drain of the third closed the page for 38 s.
+    """
     moves: list[Move] = []
     for service in snapshot.services:
         tasks = [task for task in snapshot.tasks if task["ServiceID"] == service["ID"]]
         here = sum(stays_on(task, node["ID"]) for task in tasks)
-        elsewhere = sum(
-            task.get("NodeID") not in (None, node["ID"])
+        others = [
+            task["ID"]
+            for task in tasks
+            if task.get("NodeID") not in (None, node["ID"])
             and task.get("DesiredState") == "running"
             and task["Status"]["State"] == "running"
-            for task in tasks
-        )
+        ]
+        lost = sum(task in unreached for task in others)
+        elsewhere = len(others) - lost
         how = _how(service, node, snapshot.nodes, here, elsewhere)
         if how:
-            moves.append(Move(name_of(service), service["ID"], how, here, elsewhere))
+            moves.append(Move(name_of(service), service["ID"], how, here, elsewhere, lost))
     return sorted(moves, key=lambda move: move.service)
 
 

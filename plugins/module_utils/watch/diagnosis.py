@@ -542,6 +542,13 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
         for host in case.hosts
     }
     ids = {task["id"] for task in case.status.get("tasks") or [] if task["state"] == "running"}
+    # What no node knows is the fault of none: a restart would stop the tasks that are reached.
+    unknown = {} if explained.nodes else _unknown_tasks(case)
+    for service, lost in unknown.items():
+        ids -= lost
+        text = f"no node's network knows {len(lost)} of its running tasks, so they get no requests"
+        remedy = f"Swarm's network has forgotten it in part. {_forced(service)}"
+        findings.append(error(f"service {service}", text, remedy))
     for name, checkup in case.checkups.items():
         if checkup["error"] and name not in explained.nodes:
             text = f"its engine did not tell its networks: {checkup['error']}"
@@ -563,6 +570,33 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
                 if case.status and not explained.nodes:
                     findings += _check_view(case, where, service, known, ids)
     return findings if explained.nodes else findings + _check_forgotten(case, explained)
+
+
+def _unknown_tasks(case: Case) -> dict[str, set[str]]:
+    """IDs of running tasks, by service, that a network lists on no node, not even on their own.
+
+    Not of services that are being updated: their old tasks leave the network before they end.
+    """
+    still = {task for checkup in case.checkups.values() for task in checkup["tasks"]}
+    calm = {
+        service["full_name"]
+        for service in case.status.get("services") or []
+        if service["update"]["state"] not in ("updating", "rollback_started")
+    }
+    listed: dict[tuple[str, str], set[str]] = {}
+    for checkup in case.checkups.values():
+        for network, seen in checkup["networks"].items():
+            for service, known in seen["services"].items():
+                ids = {task.rsplit(".", 1)[-1] for task in known["tasks"]}
+                listed.setdefault((service, network), set()).update(ids)
+    found: dict[str, set[str]] = {}
+    for task in case.status.get("tasks") or []:
+        service = task["service"]
+        if task["state"] == task["desired"] == "running" and task["id"] in still:
+            lists = [listed[key] for one in task["networks"] if (key := (service, one)) in listed]
+            if service in calm and any(task["id"] not in ids for ids in lists):
+                found.setdefault(service, set()).add(task["id"])
+    return found
 
 
 def _check_forgotten(case: Case, explained: Explained) -> list[Finding]:

@@ -273,6 +273,11 @@ def few_tasks(cluster: Cluster) -> None:
 SERVICE = "checkups/w1/networks/shop_net"
 
 
+def forgets_a_task(cluster: Cluster) -> None:
+    for name in ("w1", "w2"):
+        cluster.checkups[name]["networks"][NET]["services"]["shop_page"]["tasks"].popitem()
+
+
 def as_the_edge(cluster: Cluster) -> None:
     """A second network, and ports of the nodes themselves. Seen of edge_proxy: in its network
     `edge_engine` the name led to its address in `edge`."""
@@ -432,6 +437,14 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     "a service that runs is forgotten": (
         lambda c: [c.checkups[w]["networks"][NET].update(services={}) for w in ("w1", "w2")],
         [("error", ["service shop_page: its name leads nowhere on w1, w2", "--force shop_page"])],
+    ),
+    "one of its tasks is forgotten by all": (
+        forgets_a_task,
+        [("error", ["no node's network knows 1 of its running tasks", "--force shop_page"])],
+    ),
+    "the same while it is updated": (
+        all_of(forgets_a_task, set_in("status/services/0/update/state", "updating")),
+        [("warning", [f"{w}/shop_page", "knows 1 of its 2 running tasks"]) for w in ("w1", "w2")],
     ),
     "its tasks have ended since the managers were asked": (
         lambda c: [
