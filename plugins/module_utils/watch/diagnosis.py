@@ -545,7 +545,6 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
     # What no node knows is the fault of none: a restart would stop the tasks that are reached.
     unknown = {} if explained.nodes else _unknown_tasks(case)
     for service, lost in unknown.items():
-        ids -= lost
         text = f"no node's network knows {len(lost)} of its running tasks, so they get no requests"
         remedy = f"Swarm's network has forgotten it in part. {_forced(service)}"
         findings.append(error(f"service {service}", text, remedy))
@@ -567,7 +566,7 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
                 findings += _check_name(where, service, network, seen["names"][service], right)
                 if not cut:
                     findings += _check_addresses(where, service, network, seen, by_address)
-                if case.status and not explained.nodes:
+                if case.status and not explained.nodes and service not in unknown:
                     findings += _check_view(case, where, service, known, ids)
     return findings if explained.nodes else findings + _check_forgotten(case, explained)
 

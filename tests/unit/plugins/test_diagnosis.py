@@ -442,6 +442,10 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
         forgets_a_task,
         [("error", ["no node's network knows 1 of its running tasks", "--force shop_page"])],
     ),
+    "the same in one of two networks": (
+        all_of(as_the_edge, forgets_a_task),
+        [("error", ["no node's network knows 1 of its running tasks"])],
+    ),
     "the same while it is updated": (
         all_of(forgets_a_task, set_in("status/services/0/update/state", "updating")),
         [("warning", [f"{w}/shop_page", "knows 1 of its 2 running tasks"]) for w in ("w1", "w2")],
