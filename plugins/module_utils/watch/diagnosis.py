@@ -571,12 +571,22 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
     return findings if explained.nodes else findings + _check_forgotten(case, explained)
 
 
+def _running_tasks(case: Case) -> list[Mapping[str, Any]]:
+    """The tasks that their networks have to know: no job, nor one that is told to end."""
+    # The managers were asked first: a task that has ended since then took its name with it.
+    still = {task for checkup in case.checkups.values() for task in checkup["tasks"]}
+    return [
+        task
+        for task in case.status.get("tasks") or []
+        if task["state"] == task["desired"] == "running" and task["id"] in still
+    ]
+
+
 def _unknown_tasks(case: Case) -> dict[str, set[str]]:
     """IDs of running tasks, by service, that a network lists on no node, not even on their own.
 
     Not of services that are being updated: their old tasks leave the network before they end.
     """
-    still = {task for checkup in case.checkups.values() for task in checkup["tasks"]}
     calm = {
         service["full_name"]
         for service in case.status.get("services") or []
@@ -589,12 +599,11 @@ def _unknown_tasks(case: Case) -> dict[str, set[str]]:
                 ids = {task.rsplit(".", 1)[-1] for task in known["tasks"]}
                 listed.setdefault((service, network), set()).update(ids)
     found: dict[str, set[str]] = {}
-    for task in case.status.get("tasks") or []:
+    for task in _running_tasks(case):
         service = task["service"]
-        if task["state"] == task["desired"] == "running" and task["id"] in still:
-            lists = [listed[key] for one in task["networks"] if (key := (service, one)) in listed]
-            if service in calm and any(task["id"] not in ids for ids in lists):
-                found.setdefault(service, set()).add(task["id"])
+        lists = [listed[key] for one in task["networks"] if (key := (service, one)) in listed]
+        if service in calm and any(task["id"] not in ids for ids in lists):
+            found.setdefault(service, set()).add(task["id"])
     return found
 
 
@@ -604,14 +613,8 @@ def _check_forgotten(case: Case, explained: Explained) -> list[Finding]:
     Seen after a partition, on Docker 26.1.5: the name of a healthy Redis led nowhere, also on its
     own node, and that had not healed after nine minutes.
     """
-    # The managers were asked first: a task that has ended since then took its name with it.
-    still = {task for checkup in case.checkups.values() for task in checkup["tasks"]}
     running = {
-        (task["service"], network)
-        for task in case.status.get("tasks") or []
-        if task["state"] == task["desired"] == "running"  # not a job, nor one that is told to end
-        and task["id"] in still
-        for network in task["networks"]
+        (task["service"], network) for task in _running_tasks(case) for network in task["networks"]
     }
     nodes: dict[str, dict[str, None]] = {}
     for service, network in sorted(running):
