@@ -148,6 +148,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     Engine,
     EngineError,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
+    parse_services,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
     CLUSTER_PORT,
     GOSSIP_PORT,
@@ -224,7 +227,7 @@ def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | 
     pid = first_process(engine, container)
     if not (found and pid):
         return None
-    services = inside.parse_services(found)
+    services = parse_services(found)
     addresses = [one["vip"] for one in services.values() if one["vip"]]
     addresses += [t["address"] for one in services.values() for t in one["tasks"].values()]
     try:
@@ -265,7 +268,7 @@ def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
     ingress = engine.get("/networks", filters={"name": ["ingress"], "driver": ["overlay"]})
     if not ingress:
         return {}
-    services = inside.parse_services(engine.get(f"/networks/{ingress[0]['Id']}", verbose="true"))
+    services = parse_services(engine.get(f"/networks/{ingress[0]['Id']}", verbose="true"))
     ports = sorted({str(port) for one in services.values() for port in one["published"]})
     # Three tries meet different tasks: one that has just gone does not count.
     return inside.each_inside(None, lambda port: inside.knock(address, int(port), tries=3), ports)

@@ -15,6 +15,10 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import same_node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
+    parse_services,
+    task_ids,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
     MAINTENANCE,
     node_name,
@@ -206,9 +210,7 @@ def forgotten(tasks: Sequence[Api], networks: Sequence[Api]) -> set[str]:
     """
     listed = {
         network["Id"]: {
-            task["Name"].rpartition(".")[2]
-            for service in network["Services"].values()
-            for task in service.get("Tasks") or []
+            task for service in parse_services(network).values() for task in task_ids(service)
         }
         for network in networks
         if network.get("Services")

@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     warning,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import task_ids
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import mebibytes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
     CLUSTER_PORT,
@@ -34,6 +35,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports imp
     GOSSIP_PORT,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.quorum import votes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import UNDER_WAY
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge, status
 
 GOSSIP, GOSSIP_UDP, CLUSTER = f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{CLUSTER_PORT}/tcp"
@@ -503,10 +505,7 @@ def check_services(case: Case, explained: Explained) -> list[Finding]:
             findings.append(
                 error(where, text, "Correct its constraints, or give a node that label.")
             )
-        if service["running"] < service["desired"] and state not in (
-            "updating",
-            "rollback_started",
-        ):
+        if service["running"] < service["desired"] and state not in UNDER_WAY:
             mine = [task for task in tasks if task["service"] == service["full_name"]]
             said = next((task for task in mine if task["error"]), None)
             text = f"{service['running']} of {service['desired']} tasks run"
@@ -590,14 +589,13 @@ def _unknown_tasks(case: Case) -> dict[str, set[str]]:
     calm = {
         service["full_name"]
         for service in case.status.get("services") or []
-        if service["update"]["state"] not in ("updating", "rollback_started")
+        if service["update"]["state"] not in UNDER_WAY
     }
     listed: dict[tuple[str, str], set[str]] = {}
     for checkup in case.checkups.values():
         for network, seen in checkup["networks"].items():
             for service, known in seen["services"].items():
-                ids = {task.rsplit(".", 1)[-1] for task in known["tasks"]}
-                listed.setdefault((service, network), set()).update(ids)
+                listed.setdefault((service, network), set()).update(task_ids(known))
     found: dict[str, set[str]] = {}
     for task in _running_tasks(case):
         service = task["service"]
@@ -684,7 +682,7 @@ def _check_view(
         for task in case.status["tasks"]
         if task["service"] == service and task["id"] in ids
     }
-    view = {task.rsplit(".", 1)[-1] for task in known["tasks"]}
+    view = task_ids(known)
     if view == running or not running:
         return []
     text = f"this node knows {len(view & running)} of its {len(running)} running tasks"

@@ -11,12 +11,11 @@ from __future__ import annotations
 
 import ctypes
 import os
-import re
 import socket
 import struct
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, TypeVar
+from typing import TypeVar
 
 DNS = ("127.0.0.11", 53)  # the engine's own name server, in every namespace of a network
 CLOSED_PORT = 9  # discard: nobody listens there
@@ -64,34 +63,6 @@ def _skip_name(packet: bytes, at: int) -> int:
             return at + 2
         at += packet[at] + 1
     return at + 1
-
-
-def parse_services(network: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
-    """The services of a network as this node knows them, from `docker network inspect --verbose`.
-
-    {name: {vip, published: [port, …], tasks: {name: {address, host}}}}; `vip` is empty for DNS
-    round robin.
-    """
-    services: dict[str, dict[str, Any]] = {}
-    for name, service in (network.get("Services") or {}).items():
-        if not name:
-            continue  # containers that belong to no service
-        services[name] = {
-            "vip": service.get("VIP") or "",
-            "published": [
-                int(port)
-                for text in service.get("Ports") or []
-                for port in re.findall(r"Publish: (\d+)", text)
-            ],
-            "tasks": {
-                task["Name"]: {
-                    "address": task.get("EndpointIP", ""),
-                    "host": (task.get("Info") or {}).get("Host IP", ""),
-                }
-                for task in service.get("Tasks") or []
-            },
-        }
-    return services
 
 
 # From here on sockets

@@ -1,4 +1,4 @@
-"""DNS by hand, and what an engine says of a network."""
+"""DNS by hand."""
 
 from __future__ import annotations
 
@@ -53,35 +53,6 @@ def test_answers(packet: bytes, expected: list[str] | str) -> None:
 def test_the_question() -> None:
     assert QUERY == b"\0\7\1\0\0\1\0\0\0\0\0\0" + NAME + b"\0\1\0\1"
     assert inside.dns_query("a.bc", 1)[12:-4] == b"\1a\2bc\0"
-
-
-def test_services_of_a_network() -> None:
-    network = {
-        "Services": {
-            "": {"VIP": "<nil>", "Tasks": [{"Name": "ingress-endpoint"}]},
-            "shop_page": {
-                "VIP": "10.0.1.2",
-                "Ports": ["Target: 5000, Publish: 80"],
-                "Tasks": [
-                    {
-                        "Name": "shop_page.1.abc",
-                        "EndpointIP": "10.0.1.3",
-                        "Info": {"Host IP": "198.18.7.21"},
-                    }
-                ],
-            },
-            "shop_db": {"VIP": "", "Ports": [], "Tasks": None},
-        }
-    }
-    assert inside.parse_services(network) == {
-        "shop_page": {
-            "vip": "10.0.1.2",
-            "published": [80],
-            "tasks": {"shop_page.1.abc": {"address": "10.0.1.3", "host": "198.18.7.21"}},
-        },
-        "shop_db": {"vip": "", "published": [], "tasks": {}},
-    }
-    assert inside.parse_services({}) == {}
 
 
 def test_knocking() -> None:
