@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -113,6 +115,26 @@ def test_moves(one: dict[str, Any], its_tasks: list[Any], how: str | None) -> No
     moves = drain.plan_moves(snapshot([one], its_tasks, nodes), w1)
     assert [move.how for move in moves] == ([how] if how else [])
     assert all(str(move).startswith("s: ") for move in moves)
+
+
+def test_which_tasks_are_forgotten() -> None:
+    """The manager is not in the network of Redis, so its silence about that one says nothing."""
+    seen = json.loads((Path(__file__).parent / "recorded" / "networks.json").read_text())
+    assert drain.forgotten(seen["tasks"], seen["whole"]) == set()
+    assert drain.forgotten(seen["tasks"], seen["forgotten"]) == {
+        "qf0l9iay5aasemj2x6wwrnfzt",
+        "9u0m9ttdy5rqk54vqab4r8s0b",
+    }
+
+
+def test_forgotten_tasks_are_not_counted_on() -> None:
+    three = tasks("s", "w1", "w2", "w3")
+    (move,) = drain.plan_moves(snapshot([service("s", 3)], three), node("w1"), [three[1]["ID"]])
+    assert (move.how, move.elsewhere) == ("drain", 1)
+    unreached = [task["ID"] for task in three[1:]]
+    (move,) = drain.plan_moves(snapshot([service("s", 3)], three), node("w1"), unreached)
+    assert move.how == "roll"
+    assert str(move).endswith("(without 2 that Swarm's network has forgotten)")
 
 
 BY_HAND = (
