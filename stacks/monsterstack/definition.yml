@@ -69,7 +69,7 @@ stack_definition:
     - service: frontend
       host: "{{ lookup('ansible.builtin.vars', stack | replace('-', '_') ~ '_settings', default={}).hostname | default('monsterstack.local') }}"
       port: 5000
-      answer_within: 1s
+      answer_within: 1s  # for a node that dies; not for a busy stack: docs/known-faults.md
 
   # What a visitor must get from every node after a deploy.
   smoke:

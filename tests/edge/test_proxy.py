@@ -262,7 +262,7 @@ def test_a_form_is_sent_once(edge: Edge) -> None:
 def test_a_late_page_is_asked_for_again(edge: Edge) -> None:
     edge.shop.asked.clear()
     assert edge.ask("/soon/late")[0] == 504
-    assert len(edge.shop.asked) > 1
+    assert len(edge.shop.asked) == 5  # docs/edge.md warns of so many
 
 
 @pytest.mark.parametrize("method", ["POST", "PUT"])

@@ -1,0 +1,83 @@
+"""What `answer_within` does to a service that stalls once: with each limit, and without one.
+
+    python -m benchmarks.late_answers
+
+The service answers one request at a time and has time to spare: visitors use 40 % of it. It stalls
+for two seconds. It sleeps instead of working, so the figures hardly depend on the computer. Run it
+in the environment of `bin/test services`.
+"""
+
+from __future__ import annotations
+
+import sys
+import tempfile
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from benchmarks.services.harness import Process, wait_until
+from tests.edge.loopback import HOST, SECURE, written
+
+SERVICE = 15190  # port
+RATE = 8  # requests a second
+WORK, STALL, STALL_AT, WHOLE = 0.05, 2.0, 3.0, 30.0  # seconds
+
+
+def measure(limit: str | None) -> str:
+    """One row of the table."""
+    worker = ThreadPoolExecutor(1)
+    asked: list[str] = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            asked.append(self.path)
+            # As most servers do, it also works on requests for which nobody waits any more.
+            with suppress(Exception):  # the proxy has stopped waiting, or the round is over
+                worker.submit(time.sleep, WORK).result()
+                self.send_response(200)
+                self.end_headers()
+
+        def log_message(self, *_args: object) -> None: ...
+
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        route = {"host": HOST, "service": "web", "port": SERVICE, "answer_within": limit}
+        programs = written(folder, labels_of("shop", [route]).values())
+        server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", SERVICE), Handler))
+        threading.Thread(target=server.serve_forever).start()
+        stack.callback(server.shutdown)
+        stack.callback(worker.shutdown, cancel_futures=True)
+        stack.callback(Process(programs.proxy).stop)
+        edge = f"https://127.0.0.1:{SECURE}"
+        ways = Ways(0, {"addresses": [], "host": HOST, "ca": programs.ca})
+        visitors = probe.Visitors(ways, {}, timeout=5)
+        stack.callback(visitors.close)
+        wait_until(lambda: visitors.shoot(probe.Shot(0, edge, False)).kind == "ok", "an answer")
+        asked.clear()
+        threading.Timer(STALL_AT, worker.submit, (time.sleep, STALL)).start()
+        samples: list[probe.Sample] = []
+        probe.run(
+            probe.schedule(RATE, WHOLE, [edge]), visitors.shoot, samples.append, lambda: False
+        )
+    report = probe.summarise(samples)
+    cells = (report["requests"], report["failed"], report["longest_gap"], len(asked))
+    return f"| {limit or 'none'} | {' | '.join(map(str, cells))} |"
+
+
+def main() -> None:
+    print("| `answer_within` | requests | lost | longest gap, s | the service was asked |")
+    print("|---|---|---|---|---|")
+    for limit in ("1s", "2s", "5s", None):
+        print(measure(limit), flush=True)
+
+
+if __name__ == "__main__":
+    main()
