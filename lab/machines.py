@@ -19,6 +19,7 @@ import time
 import uuid
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
 from lab import build, host, plan
@@ -39,6 +40,7 @@ READY_LINE = b"lab: machine is ready"
 # disk is busy: so only a machine that was not seen so many times in a row is a dead one.
 DEAD_LOOKS = 10
 BOOT_SECONDS = {"fast": 240, "ready": 600}
+_FAVOURED = -10  # a nice value: nine times the weight of another machine
 
 
 def node_dir(lab: Lab, node: Node) -> Path:
@@ -98,6 +100,19 @@ def running(lab: Lab) -> dict[str, int]:
         for argument in names.keys() & set(arguments):
             found.setdefault(names[argument], pid)
     return found
+
+
+def favour(lab: Lab, node: Node, favoured: bool) -> None:
+    """Let a machine have a processor before the others, or make it their equal again.
+
+    Nothing happens to one that is off. Linux weighs either processes or, with autogroups, whole
+    sessions (sched(7)); a machine is one session and one process group.
+    """
+    nice = _FAVOURED if favoured else 0
+    if pid := running(lab).get(node.name):
+        with suppress(ProcessLookupError, FileNotFoundError):  # it has just ended; no autogroups
+            os.setpriority(os.PRIO_PGRP, os.getpgid(pid), nice)
+            Path(f"/proc/{pid}/autogroup").write_text(str(nice), "ascii")
 
 
 def _kill(lab: Lab, which: Iterable[str] | None = None) -> None:

@@ -82,6 +82,11 @@ class Cluster:
         return self.managers + self.workers
 
     @property
+    def machines(self) -> plan.Lab:
+        """The lab that has these nodes."""
+        return plan.read_inventory(_listed(self.inventory), str(self.inventory))
+
+    @property
     def credentials(self) -> Path:
         return self.inventory.parent / "credentials" / self.inventory.name
 

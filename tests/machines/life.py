@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from lab import machines, plan
 from tests.machines.cluster import PROJECT, Node, Run, cluster, environment, until
 from tests.machines.monsterstack import STACK
 
@@ -75,6 +76,10 @@ class Visitors:
     50 a second, and fewer where the lab's machines have few processors to share. Beside them a form
     a second is sent once, answered or not; `forms` has the status or the error of each. Without a
     `ca` they take any certificate.
+
+    Meanwhile the machine with the address has a processor before the others, as a real one has its
+    own. Its proxy needs about half a core, and got less than that while others started tasks:
+    docs/measurements.md, "The edge".
     """
 
     def __init__(self, address: str, host: str, ca: str) -> None:
@@ -115,7 +120,8 @@ class Visitors:
 
     def __enter__(self) -> Visitors:
         self._started = time.time()
-        self._threads = [threading.Thread(target=one) for one in (self._ask, self._send_forms)]
+        works = (self._favour_the_holder, self._ask, self._send_forms)
+        self._threads = [threading.Thread(target=one) for one in works]
         for thread in self._threads:
             thread.start()
         until(lambda: len(self._samples) > 50, 60)
@@ -130,6 +136,21 @@ class Visitors:
         for one in self.report["failures"]:
             clock = time.strftime("%T", time.gmtime(self._started + one["at"]))
             print(f"{clock} UTC {one}")
+
+    def _favour_the_holder(self) -> None:
+        """By this computer's own table of neighbours, which costs the machines nothing."""
+        lab = cluster().machines
+        favoured: set[plan.Node] = set()
+        while True:
+            over = self._over.wait(0.5)
+            rows = [line.split() for line in Path("/proc/net/arp").read_text().splitlines()]
+            macs = {row[3] for row in rows if self._address == f"https://{row[0]}"}
+            wanted = set() if over else {node for node in lab.nodes if node.mac in macs}
+            for node in favoured ^ wanted:
+                machines.favour(lab, node, node in wanted)
+            favoured = wanted
+            if over:
+                return
 
     def _ask(self) -> None:
         people = probe.Visitors(self._ways, {"contains": "<title>MonsterStack"}, timeout=5)
