@@ -9,9 +9,12 @@ virtual_address_addresses: []
 # The addresses by which the nodes that may have it reach each other, by their inventory names.
 virtual_address_nodes: {}
 
-# Of healthy nodes the one with the highest number has the address first. It stays where it is until
-# that node fails or stops.
-virtual_address_priority: 100
+# Of healthy nodes the one with the highest number has the address first, 1 to 254. It stays where it
+# is until that node fails or stops. A node waits 0.8 ms less for each point, and two that wait
+# equally long both take the address. So the numbers are as far apart as they can be, and the first
+# node, which also builds and has the registry, has the lowest.
+virtual_address_priority: "{{ 1 + 253 * (virtual_address_nodes | list).index(inventory_hostname) // ([virtual_address_nodes | length - 1, 1] | max)
+  if inventory_hostname in virtual_address_nodes else 1 }}"
 
 # Two clusters in one network need two numbers (1 to 255).
 virtual_address_id: 51

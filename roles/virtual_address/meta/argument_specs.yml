@@ -19,8 +19,10 @@ argument_specs:
         description: The addresses by which the nodes that may have it reach each other, by inventory name.
       virtual_address_priority:
         type: int
-        default: 100
-        description: Of healthy nodes the one with the highest number has the address first, 1 to 254.
+        description:
+          - Of healthy nodes the one with the highest number has the address first, 1 to 254.
+          - By default the first of O(virtual_address_nodes) has 1, the last 254, and the others are spread evenly.
+          - Two nodes whose numbers are close take the address at the same time.
       virtual_address_id:
         type: int
         default: 51
