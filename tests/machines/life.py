@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import math
 import os
 import subprocess
 import threading
@@ -73,17 +74,17 @@ class Visitors:
     """Requests by HTTPS, as browsers send them, beside whatever happens in its block.
 
     Half of them come on connections of their own; afterwards `report` is what they got. They are
-    50 a second, and fewer where the lab's machines have few processors to share. Beside them a form
-    a second is sent once, answered or not; `forms` has the status or the error of each. Without a
-    `ca` they take any certificate.
+    `share` of 50 a second, and fewer where the lab's machines have few processors. Beside them a
+    form a second is sent once, answered or not; `forms` has the status or the error of each.
+    Without a `ca` they take any certificate.
 
     Meanwhile the machine with the address has a processor before the others, as a real one has its
     own. Its proxy needs about half a core, and got less than that while others started tasks:
     docs/measurements.md, "The edge".
     """
 
-    def __init__(self, address: str, host: str, ca: str) -> None:
-        self._rate = min(50, 4 * len(os.sched_getaffinity(0)))
+    def __init__(self, address: str, host: str, ca: str, share: float = 1) -> None:
+        self._rate = math.ceil(share * min(50, 4 * len(os.sched_getaffinity(0))))
         edge = {"addresses": [address], "host": host, "ca": ca, "verify": bool(ca)}
         self._ways = Ways(0, edge)
         self._shots = probe.schedule(

@@ -51,8 +51,8 @@ print(send(port, 0x10), send(port, 0x10), send(port + 1, 0x18, b"GET "))
 """
 
 
-def visitors() -> Visitors:
-    return Visitors(ADDRESS, HOST, (cluster().credentials / "edge_ca.pem").read_text())
+def visitors(share: float = 1) -> Visitors:
+    return Visitors(ADDRESS, HOST, (cluster().credentials / "edge_ca.pem").read_text(), share)
 
 
 def holder() -> Node:
@@ -75,6 +75,12 @@ def last_time(node: Node, words: str) -> float:
     """When keepalived said this last, in seconds since 1970; 0 for never."""
     log = f"journalctl -u keepalived --no-pager -o short-unix | grep '{words}' | tail -n 1"
     return float((node.run(log).split() or ["0"])[0])
+
+
+def times_taken(*nodes: Node) -> int:
+    """How often these nodes have taken the address."""
+    log = "journalctl -u keepalived --no-pager -o cat"
+    return sum(node.run(log).count("MASTER STATE") for node in nodes)
 
 
 def proxy_of(node: Node) -> str:
@@ -107,12 +113,17 @@ def test_the_nodes_port_is_closed_and_opened() -> None:
 
 def test_answers_under_way_arrive_when_the_address_moves() -> None:
     """Twenty times, because only about one move in four falls into an answer."""
+    before = times_taken(*cluster().managers)
     with visitors() as seen:
         for _ in range(20):
             # More than five starts in ten seconds would make systemd give it up.
             holder().run("systemctl restart keepalived; sleep 2")
-    note(SCENARIO, "the address moved 20 times", **seen.figures())
+    taken = times_taken(*cluster().managers) - before
+    note(SCENARIO, "the address moved 20 times", **seen.figures(), taken=taken)
     assert seen.report["failed"] == 0, seen.report["failures"]
+    # With equal priorities two nodes took it at 4 to 10 of the moves. They still do if the first
+    # one stalls for a tenth of a second.
+    assert taken in (20, 21)
 
 
 def test_a_connection_that_cannot_go_on_is_reset() -> None:
@@ -236,8 +247,9 @@ def test_a_node_is_drained_whose_task_is_the_only_one_that_visitors_reach() -> N
     assert f"no node's network knows {len(nodes) - nodes.count(last)} of its running" in doctor
     assert "docker service update --force monsterstack_frontend" in doctor
     assert "systemctl restart docker" not in doctor
-    with visitors() as seen:
-        words = ["-e", "do=reboot", "-e", f"node={last.name}"]
+    # One task answers for three. All requests would overload it, with or without a drain.
+    with visitors(share=1 / 3) as seen:
+        words = ["-e", "do=reboot", "-e", f"node={last.name}", "-e", "probe_rate=2"]
         run = cluster().playbook("playbooks/maintenance.yml", *words, timeout=1200)
     assert run.code == 0, run.output
     note(SCENARIO, "the node with the only task that is reached is drained", **seen.figures())
@@ -257,15 +269,14 @@ def test_every_node_is_rebooted() -> None:
 
 def test_the_address_stays_where_all_is_calm() -> None:
     before = holder()
-    command = "journalctl -u keepalived --no-pager -o cat | grep -c 'MASTER STATE'"
-    moves = before.run(command)
+    moves = times_taken(before)
     with visitors() as seen:
         run = cluster().playbook("rolling_update.yml", "-e", "stack=monsterstack", "-e", "tag=1.0")
         time.sleep(60)
     assert run.code == 0, run.output
     assert run.changed
     assert holder() == before
-    assert before.run(command) == moves
+    assert times_taken(before) == moves
     note(SCENARIO, "a release, and a calm minute", **seen.figures())
     assert seen.report["failed"] == 0, seen.report["failures"]
     assert set(seen.forms) == {200}
