@@ -44,6 +44,10 @@ RENEW_SECONDS = 20.0
 # before our eyes: the clock of one manager may be wrong.
 WATCH_SECONDS = 45.0
 OLD_SECONDS = 7200
+# A run's locks are believed to be gone only when they are missing for this long. A leader answers
+# from its election on, also while it still applies its log, so its lists may lack what is new. Read
+# in swarmkit's raft.go (only writes wait for caughtUp); no such list has been recorded.
+MISSING_SECONDS = 10.0
 
 
 class LockLostError(Exception):
@@ -339,7 +343,17 @@ def find_all(engine: Any) -> list[Lock]:
 
 
 def renew(engine: Any, owner: Mapping[str, Any]) -> list[str]:
-    """Renew every lock of this owner; their names. Raises EngineError."""
+    """Renew every lock of this owner; their names. Raises EngineError.
+
+    Where there is none, it takes MISSING_SECONDS to say so.
+    """
+    end = time.monotonic() + MISSING_SECONDS
+    while not (names := _renew_listed(engine, owner)) and time.monotonic() < end:
+        time.sleep(1)
+    return names
+
+
+def _renew_listed(engine: Any, owner: Mapping[str, Any]) -> list[str]:
     names = []
 
     def renewed(spec: dict[str, Any]) -> dict[str, Any]:

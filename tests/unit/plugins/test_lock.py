@@ -604,6 +604,25 @@ def test_a_module_that_waits_renews_and_notices(swarm: Swarm) -> None:
 
 
 @pytest.mark.fault("A4")
+@pytest.mark.parametrize("who", ["keeper", "module"])
+def test_a_lock_that_a_new_leader_does_not_list_yet_is_not_lost(
+    swarm: Swarm, monkeypatch: pytest.MonkeyPatch, who: str
+) -> None:
+    take(swarm, ANN)
+    renewal = lock.Renewal(swarm, dataclasses.asdict(ANN))
+    swarm.now += lock.RENEW_SECONDS
+    caught_up, get = swarm.now + 5, swarm.get
+    monkeypatch.setattr(
+        swarm, "get", lambda path, **query: get(path, **query) if swarm.now >= caught_up else []
+    )
+    if who == "keeper":
+        assert call(swarm, stack_lock.renewed, ANN)["names"] == ["shop_lock"]
+    else:
+        renewal.keep()
+    assert lock.find_all(swarm)[0].renewed == pytest.approx(caught_up, abs=1)
+
+
+@pytest.mark.fault("A4")
 def test_the_keeper_lives_as_long_as_the_run(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
