@@ -43,10 +43,8 @@ def identities(text: str) -> list[Any]:
             return [pyrage.ssh.Identity.from_buffer(f"{text.strip()}\n".encode())]
         except pyrage.IdentityError as error:
             raise ValueError(f"an SSH key that cannot be used: {error}") from None
-    lines = [line.strip() for line in text.splitlines()]
-    secrets = [line for line in lines if line and not line.startswith("#")]
     try:
-        found = [pyrage.x25519.Identity.from_str(secret) for secret in secrets]
+        found = [pyrage.x25519.Identity.from_str(secret) for secret in _key_lines(text)]
     except pyrage.IdentityError:
         found = []
     if not found:
@@ -57,20 +55,32 @@ def identities(text: str) -> list[Any]:
 def recipients(texts: Iterable[str]) -> list[Any]:
     """Public keys: `age1…`, or `ssh-ed25519 …` as it stands in a file `.pub`.
 
+    A text may have several, one a line, and comments, as a recipients file of age has.
     Raises ValueError for anything else, with a text that begins in the middle of a sentence.
     """
     found = []
     for number, text in enumerate(texts, 1):
-        words = text.split()
         try:
-            if text.startswith("ssh-"):
-                found.append(pyrage.ssh.Recipient.from_str(" ".join(words[:2])))
-            else:
-                found.append(pyrage.x25519.Recipient.from_str(text.strip()))
+            found += [_recipient(line) for line in _key_lines(text) or [""]]
         except pyrage.RecipientError:
             # Its text is not shown: it may be the secret key, taken for the public one.
-            raise ValueError(f"entry {number} is no public key age1… or ssh-ed25519 …") from None
+            raise ValueError(
+                f"entry {number} is no public key age1… or ssh-ed25519 …, or several, one a line"
+            ) from None
     return found
+
+
+def _recipient(line: str) -> Any:
+    words = line.split()
+    # YAML folds lines into one, and the next key would pass for the comment of an SSH key.
+    if line.startswith("ssh-") and not any(word.startswith(("AAAA", "age1")) for word in words[2:]):
+        return pyrage.ssh.Recipient.from_str(" ".join(words[:2]))
+    return pyrage.x25519.Recipient.from_str(line)
+
+
+def _key_lines(text: str) -> list[str]:
+    lines = [line.strip() for line in text.splitlines()]
+    return [line for line in lines if line and not line.startswith("#")]
 
 
 def _beside(work: Callable[[], None], pipe: io.FileIO) -> Future[None]:

@@ -149,6 +149,18 @@ def test_keys_of_ssh(ssh: Path) -> None:
     assert unseal(sealed, *identities(ssh.read_text().strip())) == b"x"
 
 
+@pytest.mark.fault("A12")
+def test_every_key_of_an_entry_opens_the_file(ssh: Path) -> None:
+    """Seen: what followed the first SSH key passed for its comment, and opened no backup."""
+    public = ssh.with_suffix(".pub").read_text().strip()
+    sealed = seal(b"x", *recipients([f"{public}\n# the others\n\n{OTHER.to_public()}\n"]))
+    for identity in (OTHER, *identities(ssh.read_text())):
+        assert unseal(sealed, identity) == b"x"
+    for folded in (f"{public} {public}", f"{public} {OTHER.to_public()}"):
+        with pytest.raises(ValueError, match="one a line"):
+            recipients([folded])
+
+
 def test_an_identity_file_of_age() -> None:
     text = f"# created: today\n# public key: {OTHER.to_public()}\n{OTHER}\n\n{MINE}\n"
     assert unseal(TWENTY, *identities(text)) == unseal(TWENTY)
