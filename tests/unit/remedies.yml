@@ -38,7 +38,7 @@ docker node update --label-add:
   where: [docs/nodes.md, plugins/module_utils/cluster/pins.py]
 docker node update --label-rm:
   test: "molecule/nodes/tests/test_nodes.py::test_data_are_moved_to_another_node"
-  where: [docs/nodes.md]
+  where: [docs/nodes.md, plugins/module_utils/cluster/pins.py]
 docker save: {test: "molecule/single/tests/test_single.py::test_loaded_from_an_archive"}
 docker secret create: {test: "molecule/stacks/tests/test_plain.py::test_what_is_missing_in_the_swarm_is_created_as_advised"}
 docker config create: {test: "molecule/stacks/tests/test_plain.py::test_what_is_missing_in_the_swarm_is_created_as_advised"}

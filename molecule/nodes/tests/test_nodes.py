@@ -240,6 +240,21 @@ def test_a_pin_that_somebody_took_off_is_not_given_to_another_node() -> None:
     assert node_of(f"{STACK}_redis").name == holder
 
 
+@pytest.mark.fault("A11")
+def test_a_pin_that_somebody_gave_to_a_second_node_moves_nothing() -> None:
+    holder, manager = node_of(f"{STACK}_redis").name, cluster().managers[0]
+    empty = next(one for one in cluster().nodes if "redis" not in one.run("docker volume ls -q"))
+    manager.run(f"docker node update --label-add {STACK}.redis=true {empty.name}")
+    refused = cluster().playbook("playbooks/restart.yml")
+    assert (refused.code, refused.changed) == (2, 0), refused.output
+    advised = re.search(rf"Only {holder} has the data, so run '(.+?)' on a manager", refused.text)
+    assert advised, refused.output
+    manager.run(advised[1])
+    run = cluster().playbook("site.yml")
+    assert (run.code, run.changed) == (0, 0), run.output
+    assert node_of(f"{STACK}_redis").name == holder
+
+
 def roles_seen() -> dict[str, str]:
     """Host name and role of each node."""
     form = "{{.Description.Hostname}} {{.Spec.Role}}"

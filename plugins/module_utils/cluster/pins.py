@@ -86,6 +86,38 @@ def older_copies(
     return found
 
 
+def doubled_pins(
+    named: Iterable[str],
+    bound: Bound,
+    nodes: Sequence[Mapping[str, Any]],
+    machines: Sequence[Machine],
+) -> list[str]:
+    """What is said of the pins that several machines carry: the next task may begin empty."""
+    found: list[str] = []
+    for label in sorted(set(named) & set(bound)):
+        # A machine that has joined again is listed twice, both ready for a quarter of a minute.
+        ready = [node for node in holders(label, nodes) if node["status"] == "ready"]
+        if len({node["hostname"] for node in ready}) < 2:
+            continue
+        entry, names = bound[label], {node["id"]: node["hostname"] for node in ready}
+        seen = [one for one in machines if one.node_id in names and one.volumes is not None]
+        have = _having(entry, seen)
+        take = f"docker node update --label-rm {label}"
+        if len(have) == 1 and len(seen) == len(ready):
+            others = "; ".join(f"{take} {one}" for one in names if one != have[0].node_id)
+            remedy = f"Only {have[0].name} has the data, so run '{others}' on a manager."
+        else:
+            remedy = (
+                "Look which of them has the right data, and take the label from the others with "
+                f"'{take} NODE' on a manager."
+            )
+        found.append(
+            f"the label {label} is on {', '.join(sorted(names.values()))}, and stands for data on "
+            f"one disk: {', '.join(entry['services'])} may move and begin empty. {remedy}"
+        )
+    return found
+
+
 def holders(label: str, nodes: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """The nodes, as host_info lists them, that carry a pin's label, up or down."""
     return [node for node in nodes if (node.get("labels") or {}).get(label) == "true"]

@@ -351,6 +351,9 @@ def _plan_pins(
             )
         else:
             (plan.errors if wishes.labels else plan.notices).append(lost.why)
+    plan.errors += pins.doubled_pins(wishes.pins, bound, listed, machines)
+    others = set(wishes.other_pins) - set(wishes.pins)
+    plan.notices += pins.doubled_pins(others, bound, listed, machines)
     plan.notices += pins.older_copies(bound, listed, machines)
     stored = {label: entry["volumes"] for label, entry in bound.items()}
     return replace(wishes, pins=plan.data_labels, volumes={**stored, **wishes.volumes})

@@ -467,6 +467,38 @@ def test_an_older_copy_of_a_pins_data_is_named() -> None:
         assert "another copy" not in str(plan(PIN, HELD, [REDIS], **given).notices)
 
 
+TWICE = {**HELD, "w2": HELD["w1"]}
+# Each row: what lies on the machines, and the end of the refusal.
+DOUBLED = {
+    "one has the data": (
+        {"w1": VOLUME},
+        "Only w1 has the data, so run 'docker node update --label-rm monsterstack.redis id-w2' on "
+        "a manager.",
+    ),
+    "the service has moved already": (
+        {"w1": VOLUME, "w2": VOLUME},
+        "Look which of them has the right data, and take the label from the others with "
+        "'docker node update --label-rm monsterstack.redis NODE' on a manager.",
+    ),
+}
+
+
+@pytest.mark.fault("A11")
+@pytest.mark.parametrize(("volumes", "remedy"), DOUBLED.values(), ids=DOUBLED)
+def test_a_pin_on_two_nodes_is_refused(volumes: dict[str, list[str]], remedy: str) -> None:
+    """Seen: every run said converged, and a restart moved the service to an empty volume."""
+    (text,) = plan(PIN, TWICE, [REDIS], volumes=volumes).errors
+    assert text.startswith("the label monsterstack.redis is on w1, w2")
+    assert text.endswith(remedy)
+    of_another = plan(Wishes(other_pins=PIN.pins), TWICE, [REDIS], volumes=volumes)
+    assert (of_another.errors, text in of_another.notices) == ([], True)
+
+
+def test_a_label_on_two_nodes_that_moves_no_data() -> None:
+    assert plan(Wishes(), TWICE, [REDIS]).errors == [], "no pin, but a choice of nodes"
+    assert plan(PIN, TWICE, [REDIS], away=("w2",)).errors == [], "a node that is down gets no task"
+
+
 @pytest.mark.fault("A11")
 def test_a_pin_that_is_new_or_held_is_not_missed() -> None:
     assert plan(PIN, {}, []).errors == []
