@@ -33,7 +33,7 @@ TURNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
 }
 
 
-def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any]) -> Played:
+def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any], **more: Any) -> Played:
     """The turn of w1 with a file of these tasks; `said` is what the node says after them."""
     answers: Answers = {
         f"{OURS}.stack_lock": [({}, {})],
@@ -56,6 +56,7 @@ def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any]) -> Pl
         "node_turn_through": "m1",
         "node_turn_probe": {"folder": "/x"},
         "node_turn_credentials_dir": str(tmp_path),
+        **more,
     }
     shown = {"ansible.builtin.debug": {"msg": "{{ hostvars.w1.node_turn_cost }}"}}
     return Stage(tmp_path / "stage", answers).play(
@@ -104,3 +105,25 @@ def test_work_is_done_once(tmp_path: Path) -> None:
     done = turn(tmp_path, [{**first, "tags": ["always"]}, second], WELL)
     assert done.code == 0, done.output
     assert log.read_text().split() == ["first", "second"]
+
+
+def test_a_node_is_put_back_after_an_include_that_is_missing(tmp_path: Path) -> None:
+    """Seen: Ansible names no failed task then, the rescue failed, and the node stayed drained."""
+    done = turn(tmp_path, [{"ansible.builtin.include_tasks": "missing.yml"}], WELL)
+    assert done.code == 2, done.output
+    assert [call["args"]["state"] for call in done.of("node_drain")] == ["drained", "restored"]
+    assert "It takes work as before (active)." in " ".join(done.output.split())
+
+
+SLIPS = {
+    "of an input": ({"vars": {"node_turn_od": "reboot"}}, "Did you mean node_turn_do?"),
+    "of the work": ({"node_turn_do": "rebot"}, "Give one of engine, nothing, reboot, upgrade,"),
+}
+
+
+@pytest.mark.parametrize(("given", "told"), SLIPS.values(), ids=SLIPS)
+def test_a_misspelling_drains_no_node(tmp_path: Path, given: dict[str, Any], told: str) -> None:
+    done = turn(tmp_path, [{"ansible.builtin.command": "true"}], WELL, **given)
+    assert done.code == 2, done.output
+    assert told in " ".join(done.output.split())
+    assert done.calls == []

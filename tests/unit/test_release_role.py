@@ -202,6 +202,14 @@ def test_hooks(
     assert bool(done.of("docker_stack")) == (failing != "before")
 
 
+def test_a_hook_whose_include_is_missing_says_what_became_of_the_release(tmp_path: Path) -> None:
+    hook = tmp_path / "before.json"
+    hook.write_text(json.dumps([{"ansible.builtin.include_tasks": "missing.yml"}]))
+    done = released(tmp_path, {}, stack_hooks={"before": str(hook)})
+    assert done.code == 2, done.output
+    assert "was not begun: nothing is changed." in done.output
+
+
 REFUSED = "rpc error: code = InvalidArgument desc = invalid memory value 2097152"
 
 

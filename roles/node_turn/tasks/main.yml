@@ -1,4 +1,19 @@
 ---
+# With a misspelt node_turn_do the node would be drained for nothing.
+- name: Refuse misspelt inputs
+  monsterstack.swarm.role_inputs:
+    role: node_turn
+
+- name: Refuse work that is not known
+  monsterstack.swarm.say:
+    refuse: true
+    lines: >-
+      node_turn_do: {{ node_turn_do }} is no work of the role node_turn. Give one of {{ __node_turn_kinds | join(', ') }},
+      or the path of a file of tasks.
+  vars:
+    __node_turn_kinds: "{{ query('ansible.builtin.fileglob', role_path ~ '/tasks/do/*.yml') | map('basename') | map('splitext') | map('first') | sort }}"
+  when: "'/' not in node_turn_do and node_turn_do not in __node_turn_kinds"
+
 # Ansible ends the run at a file that it cannot parse, past every rescue: after the drain the node
 # would stay drained. The tag leaves the tasks out, because delegate_to is evaluated before a
 # condition. The condition holds back those that are tagged always.

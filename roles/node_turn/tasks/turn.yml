@@ -47,7 +47,8 @@
   rescue:
     - name: Keep what went wrong
       ansible.builtin.set_fact:
-        __node_turn_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg | default('failed') }}"
+        # Ansible sets neither where a file that is to be included is missing.
+        __node_turn_failed: "{{ ansible_failed_task.name | default('Its work') }}: {{ ansible_failed_result.msg | default('failed, as said above.') }}"
 
     - name: Put it back where that is possible
       block:

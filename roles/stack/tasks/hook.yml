@@ -23,8 +23,9 @@
       monsterstack.swarm.say:
         refuse: true
         lines: |-
-          The hook '{{ __stack_hook }}' of the stack {{ stack_name }} failed ({{ stack_hooks[__stack_hook] }}, {{ ansible_failed_task.name }}):
-          {{ ansible_failed_result.msg | default('no reason given', true) }}
+          The hook '{{ __stack_hook }}' of the stack {{ stack_name }} failed ({{ stack_hooks[__stack_hook] }}, {{
+            ansible_failed_task.name | default('an include') }}):
+          {{ ansible_failed_result.msg | default('no reason given, or the one above', true) }}
           Release {{ stack_release_tag }} {{ 'was not begun: nothing is changed.' if __stack_hook == 'before'
             else 'converged, and stays.' if __stack_became == 'converged'
             else 'was bad before that (' ~ __stack_became | replace('_', ' ') ~ '): the lines above say what runs now.' }}
