@@ -111,6 +111,19 @@ def test_a_misspelt_variable_is_refused(tmp_path: Path, call: dict[str, Any]) ->
     assert "guard_stak: the role guard has no such input. Did you mean guard_stack?" in done.output
 
 
+@pytest.mark.fault("A4")
+def test_a_misspelt_key_of_the_work_is_refused(tmp_path: Path) -> None:
+    """Seen: the role's main.yml, a release, began instead."""
+    work = {"name": f"{OURS}.stack", "task_from": "start.yml"}
+    role = {"role": f"{OURS}.guard", "guard_work": work, "guard_stack": "shop"}
+    done = Stage(tmp_path, {f"{OURS}.stack_lock": [({}, {})]}).play(
+        [{"hosts": "managers", "gather_facts": False, "roles": [role]}]
+    )
+    assert done.code == 2, done.output
+    assert "task_from: guard_work and guard_prepare have no such key" in done.output
+    assert done.calls == []
+
+
 def test_a_misspelt_wish_to_the_survey_is_refused(tmp_path: Path) -> None:
     """The operation would go on without the cluster's lock."""
     wish = {"ansible.builtin.import_playbook": "survey.yml", "vars": {"survey_lok": "cluster"}}

@@ -6,6 +6,16 @@
   run_once: true
   tags: [always]
 
+# With a misspelt tasks_from the role's main.yml would run.
+- name: Refuse misspelt keys of the work
+  monsterstack.swarm.say:
+    refuse: true
+    lines: "{{ __guard_unknown | join(', ') }}: guard_work and guard_prepare have no such key. They take name and tasks_from."
+  vars:
+    __guard_unknown: "{{ [guard_work, guard_prepare] | select('mapping') | map('list') | flatten | reject('in', ['name', 'tasks_from']) }}"
+  when: __guard_unknown | length > 0
+  tags: [always]
+
 # The nesting is the order in which things end: the probe, the stack's lock, the cluster's. What was not begun
 # is not ended. Tagged `always`, because the work has tags of its own.
 - name: With the cluster's lock
