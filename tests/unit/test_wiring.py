@@ -333,6 +333,34 @@ def test_the_registrys_name_is_in_what_cloud_init_writes_at_boot(tmp_path: Path)
     assert "kept=True" in done.output
 
 
+# Each row: the lines of a hosts file, and what the run has to make of them.
+RIGHT, OTHERS = f"192.0.2.11 {HOST}", f"192.0.2.9 files {HOST}"
+HOSTS_FILES = {
+    "a wrong line before ours": ([f"192.0.2.9 {HOST}", RIGHT], [RIGHT, RIGHT]),
+    "a line with other names": ([OTHERS], [RIGHT, OTHERS]),
+    "a comment": ([f"# 192.0.2.9 {HOST}"], [f"# 192.0.2.9 {HOST}", RIGHT]),
+}
+
+
+@pytest.mark.fault("C11")
+@pytest.mark.parametrize(("before", "after"), HOSTS_FILES.values(), ids=HOSTS_FILES)
+def test_the_registrys_name_leads_to_this_node_first(
+    tmp_path: Path, before: list[str], after: list[str]
+) -> None:
+    """Seen: the name's last line was corrected, and the resolver takes the first."""
+    file = tmp_path / "hosts"
+    file.write_text("".join(f"{line}\n" for line in before))
+    task = yaml.safe_load((PROJECT / "roles/registry/tasks/trust.yml").read_text())[-1]
+    variables = {"registry_host": HOST, "registry_node_address": "192.0.2.11"}
+    # Another file than this computer's own.
+    tasks = [{**task, "loop": [str(file)], "vars": variables}] * 2
+    done = Stage(tmp_path / "stage", {}).play(
+        [{"hosts": "managers", "gather_facts": False, "tasks": tasks}]
+    )
+    assert done.code == 0, done.output
+    assert file.read_text().splitlines() == after
+
+
 # Each row: a playbook that moves the tasks of all stacks or works on the swarm itself, its words.
 OPERATIONS: dict[str, list[str]] = {
     "backup.yml": [],

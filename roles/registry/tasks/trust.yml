@@ -16,7 +16,10 @@
 - name: Trust | The name leads to this node, the routing mesh leads on
   ansible.builtin.lineinfile:
     path: "{{ item }}"
-    regexp: \s{{ registry_host | regex_escape }}$
+    # The resolver takes a name's first line. One that has other names too is somebody else's, and stays.
+    regexp: ^\s*[^#\s]+\s+{{ registry_host | regex_escape }}\s*(#|$)
+    insertbefore: ^[^#]*\s{{ registry_host | regex_escape }}([#\s]|$)
+    firstmatch: true
     line: "{{ registry_node_address }} {{ registry_host }}"
   # Where cloud-init manages /etc/hosts it writes the file anew at every boot, from its template.
   loop: "{{ ['/etc/hosts'] + registry_host_info.hosts_templates.keys() | list }}"
