@@ -50,6 +50,7 @@ TYPED: dict[str, Faults] = {
             ["without: this word is not read by site.yml", "It belongs to restore.yml"],
         ),
         "the earlier word for it": ({"data": "aside"}, ["data", "lost"]),
+        "a dry run as other tools have it": ({"dry_run": True}, ["dry_run: ", "write --check"]),
         "a truth that is none": ({"canary": "ture"}, ["canary", "true or false"]),
         "seconds that are none": (
             {"canary_seconds": "soon"},

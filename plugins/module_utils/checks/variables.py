@@ -59,6 +59,9 @@ RESULTS = (
     "survey_work",
 )
 
+# How other tools are asked for a dry run.
+DRY_RUN = ("check", "check_mode", "dry", "dry-run", "dry_run", "dryrun", "noop")
+
 # Settings whose 0 means something else than people expect, and what.
 NOT_ZERO = {
     "parallelism": "all tasks at once, so a bad release would meet all of them",
@@ -108,7 +111,10 @@ def check_typed(typed: Iterable[str], known: Iterable[str]) -> list[Finding]:
     known = set(known)
     findings: list[Finding] = []
     for name in sorted(set(typed) - known):
-        if close := _slips(name) & known or difflib.get_close_matches(name, known, 1, 0.75):
+        if name.lower() in DRY_RUN:
+            text = "nothing here reads this word, so the run would be no dry one"
+            findings.append(error(name, text, "For a dry run write --check instead."))
+        elif close := _slips(name) & known or difflib.get_close_matches(name, known, 1, 0.75):
             text = "nothing here reads this word of the command line"
             findings.append(error(name, text, f"Did you mean {min(close)}?"))
     return findings
@@ -120,7 +126,8 @@ def check_inputs(role: str, given: Iterable[str], inputs: Iterable[str]) -> list
     findings: list[Finding] = []
     for name in sorted(set(given) - set(known)):
         if name.startswith(f"{role}_"):
-            close = difflib.get_close_matches(name, known, 1, 0.8)
+            swapped = sorted(_slips(name) & set(known))
+            close = swapped or difflib.get_close_matches(name, known, 1, 0.8)
             remedy = f"Did you mean {close[0]}?" if close else f"It takes {', '.join(known)}."
             findings.append(error(name, f"the role {role} has no such input", remedy))
     return findings

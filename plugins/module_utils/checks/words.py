@@ -119,7 +119,7 @@ def _misread(value: Any, word: Word) -> str | None:
 def _misread_number(value: Any, word: Word) -> str | None:
     good = not isinstance(value, bool) and NUMBER_PATTERN.fullmatch(str(value))
     number = float(str(value)) if good else -1.0
-    whole = word.kind != "whole" or number.is_integer()
+    whole = word.kind != "whole" or "." not in str(value)  # int() takes no "5.0"
     if good and whole and word.least <= number <= word.most:
         return None
     return f"Write a {word.value}."

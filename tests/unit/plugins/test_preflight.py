@@ -313,6 +313,10 @@ WORDS_GIVEN: dict[str, tuple[dict[str, Any], list[str]]] = {
         {"serial": "1.5"},
         ["error serial: '1.5' cannot be its value. Write a whole number from 1 up."],
     ),
+    "whole, but not for int()": (
+        {"serial": "5.0"},
+        ["error serial: '5.0' cannot be its value. Write a whole number from 1 up."],
+    ),
     "a bool for a number": (
         {"serial": True},
         ["error serial: True cannot be its value. Write a whole number from 1 up."],
