@@ -50,7 +50,6 @@ TYPED: dict[str, Faults] = {
             ["without: this word is not read by site.yml", "It belongs to restore.yml"],
         ),
         "the earlier word for it": ({"data": "aside"}, ["data", "lost"]),
-        "a dry run as other tools have it": ({"dry_run": True}, ["dry_run: ", "write --check"]),
         "a truth that is none": ({"canary": "ture"}, ["canary", "true or false"]),
         "seconds that are none": (
             {"canary_seconds": "soon"},
@@ -65,6 +64,7 @@ TYPED: dict[str, Faults] = {
     },
     "a misspelt word": {
         "a misspelt word": ({"cannary": True}, ["cannary", "Did you mean canary?"]),
+        "a dry run as other tools have it": ({"dry_run": True}, ["dry_run: ", "write --check"]),
     },
     "SSH's port and more": {
         "SSH's port": ({"monsterstack_settings": {"port": 22}}, ["22", "SSH"]),
