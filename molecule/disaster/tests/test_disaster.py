@@ -278,6 +278,11 @@ def test_managers_are_locked_and_unlocked() -> None:
     off, seconds = timed("site.yml")
     assert off.code == 0, off.output
     note(SCENARIO, "autolock off", seconds=seconds)
+    # Seen: a manager whose plug was pulled 6 s after the switch came back locked, and its journal
+    # lacked the last 14 s. Each manager writes its key anew by itself.
+    header = "head -4 /var/lib/docker/swarm/certificates/swarm-node.key | grep -c ENCRYPTED || true"
+    until(lambda: cluster().node("m3").run(header).strip() == "0", 30, "m3's key stays encrypted")
+    cluster().node("m3").run("sync")
     cluster().lab("off", "m3")
     cluster().lab("on", "m3")
     until(lambda: cluster().node("m3").run(state).strip() == "active", 60, "m3 is not back")
