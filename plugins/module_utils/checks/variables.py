@@ -114,9 +114,9 @@ def check_typed(typed: Iterable[str], known: Iterable[str]) -> list[Finding]:
         if name.lower() in DRY_RUN:
             text = "nothing here reads this word, so the run would be no dry one"
             findings.append(error(name, text, "For a dry run write --check instead."))
-        elif close := _slips(name) & known or difflib.get_close_matches(name, known, 1, 0.75):
+        elif meant := _meant(name, known, 0.75):
             text = "nothing here reads this word of the command line"
-            findings.append(error(name, text, f"Did you mean {min(close)}?"))
+            findings.append(error(name, text, f"Did you mean {meant}?"))
     return findings
 
 
@@ -126,11 +126,16 @@ def check_inputs(role: str, given: Iterable[str], inputs: Iterable[str]) -> list
     findings: list[Finding] = []
     for name in sorted(set(given) - set(known)):
         if name.startswith(f"{role}_"):
-            swapped = sorted(_slips(name) & set(known))
-            close = swapped or difflib.get_close_matches(name, known, 1, 0.8)
-            remedy = f"Did you mean {close[0]}?" if close else f"It takes {', '.join(known)}."
+            meant = _meant(name, known, 0.8)
+            remedy = f"Did you mean {meant}?" if meant else f"It takes {', '.join(known)}."
             findings.append(error(name, f"the role {role} has no such input", remedy))
     return findings
+
+
+def _meant(name: str, known: Collection[str], likeness: float) -> str | None:
+    """The known name of which this is a slip, else the closest one; `likeness` is from 0 to 1."""
+    close = _slips(name).intersection(known) or difflib.get_close_matches(name, known, 1, likeness)
+    return min(close, default=None)
 
 
 def _slips(name: str) -> set[str]:

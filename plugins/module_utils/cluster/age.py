@@ -61,6 +61,7 @@ def recipients(texts: Iterable[str]) -> list[Any]:
     found = []
     for number, text in enumerate(texts, 1):
         try:
+            # An entry without a key is refused like a wrong one: somebody was meant by it.
             found += [_recipient(line) for line in _key_lines(text) or [""]]
         except pyrage.RecipientError:
             # Its text is not shown: it may be the secret key, taken for the public one.
