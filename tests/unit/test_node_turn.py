@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import refusals
+from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import OURS, Answers, Played, Stage
 
 WELL = {"engine": {"running": True}, "swarm": {"state": "active"}}
@@ -127,3 +129,9 @@ def test_a_misspelling_drains_no_node(tmp_path: Path, given: dict[str, Any], tol
     assert done.code == 2, done.output
     assert told in " ".join(done.output.split())
     assert done.calls == []
+
+
+def test_the_command_line_knows_each_work_of_the_role() -> None:
+    """maintenance.yml would refuse a new file of the folder, or accept one that is gone."""
+    files = (PROJECT / "roles/node_turn/tasks/do").glob("*.yml")
+    assert set(refusals.WORKS) == {file.stem for file in files}
