@@ -267,12 +267,20 @@ def tasks_in_playbooks() -> str:
     return f"{len(modules)} tasks stand in playbooks/, {calls} of them are calls of roles."
 
 
+class Cost(NamedTuple):
+    """Seconds of a run with nothing to do, of the controller's processor in it, and of Ansible's
+    `ping` on the same machines; 0 where none ran."""
+
+    wall: float = 0.0
+    processor: float = 0.0
+    ping: float = 0.0
+
+
 class Measured(NamedTuple):
-    """Rows of the table by name; a run with nothing to do: the median of its seconds (0 where none
-    ran) and its longest tasks."""
+    """Rows of the table by name, and the longest tasks of a run with nothing to do."""
 
     rows: dict[str, str]
-    quiet: float
+    cost: Cost
     longest: list[tuple[str, float]]
 
 
@@ -280,7 +288,7 @@ def measure(count: int, boot_only: bool) -> Measured:
     """What is measured with so many machines."""
     rows: dict[str, str] = {}
     longest: list[tuple[str, float]] = []
-    quiet = 0.0
+    cost = Cost()
     with tempfile.TemporaryDirectory(prefix="bench-") as scratch:
         inventory = Path(scratch) / "inventory"
         write_inventory(inventory, count)
@@ -306,6 +314,7 @@ def measure(count: int, boot_only: bool) -> Measured:
                 rows |= counted(run)
                 floors = [pinged(inventory, hosts) for hosts in ("m1", "all")]
                 rows["Ansible's `ping`: on m1; on all"] = "{:.1f}; {:.1f} s".format(*floors)
+                cost = Cost(quiet, used, floors[-1])
                 rows["`doctor.yml`"] = diagnosed(inventory)
                 longest = all_tasks(timed(site, env=PROFILE)[1].output)[:LONGEST]
                 if count < SEVERAL:
@@ -319,7 +328,7 @@ def measure(count: int, boot_only: bool) -> Measured:
         finally:
             print(json.dumps(rows, indent=2), file=sys.stderr)  # more machines may fail
             subprocess.run([*lab, "down"], cwd=PROJECT, check=True, stdout=subprocess.DEVNULL)
-    return Measured(rows, quiet, longest)
+    return Measured(rows, cost, longest)
 
 
 def main() -> None:
@@ -343,10 +352,17 @@ def main() -> None:
             for task, seconds in one.longest:
                 print(f"* {seconds:.1f} s {task}")
     few, *more = columns
-    further = {count: (columns[count].quiet - columns[few].quiet) / (count - few) for count in more}
-    for count, seconds in further.items():
-        print(f"\n{count} nodes: each machine more than {few} costs {seconds:.2f} s ({FURTHER}).")
-    if max(further.values(), default=0) > FURTHER:
+    most = 0.0
+    for count in more:
+        pairs = zip(columns[count].cost, columns[few].cost, strict=True)
+        each = Cost(*((large - small) / (count - few) for large, small in pairs))
+        print(
+            f"\n{count} nodes: each machine more than {few} costs {each.wall:.2f} s "
+            f"(aim {FURTHER}), and {each.processor:.2f} s of the controller's processor. "
+            f"It costs Ansible's `ping` {each.ping:.2f} s."
+        )
+        most = max(most, each.wall)
+    if most > FURTHER:
         sys.exit(f"A further machine costs more than {FURTHER} s.")
 
 
