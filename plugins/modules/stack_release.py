@@ -184,9 +184,7 @@ client_warnings:
   type: list
   elements: str
 compose_sha256:
-  description:
-    - SHA-256 in hex of RV(text), or else of O(compose_text), as M(monsterstack.swarm.host_info)
-      lists files.
+  description: SHA-256 in hex of RV(text), as M(monsterstack.swarm.host_info) lists files.
   returned: when O(state=read) and O(compose_text) is given
   type: str
 stands:
@@ -198,7 +196,7 @@ given_sha256:
   returned: when O(state=read) and O(compose_text) is given
   type: str
 text:
-  description: The text of O(compose_text) without O(jobs). Null where there are none.
+  description: The compose file to deploy, which is O(compose_text) without O(jobs).
   returned: when O(state=read) and O(compose_text) is given
   type: str
 jobs:
@@ -429,7 +427,7 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         docker = module.get_bin_path("docker", required=True)
         given, result["client_warnings"] = stack_client.normalised(docker, text)
         document, result["jobs"] = jobs.split(given, module.params["jobs"])
-        result["text"] = compose.dump(history.redeployable(document)) if result["jobs"] else None
+        result["text"] = compose.dump(history.redeployable(document)) if result["jobs"] else text
         if result["jobs"] and jobs.is_new(document, result["jobs"], records):
             # Not by what runs: a first try may have left a database that does not start.
             good = (history.current_record(records) or {}).get("images", ())
@@ -439,8 +437,7 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         result["steps"] = steps
         result["compose"] = document
         result["given_sha256"] = history.given_sha256(text, module.params["jobs"])
-        written = result["text"] or text
-        result["compose_sha256"] = hashlib.sha256(written.encode()).hexdigest()
+        result["compose_sha256"] = hashlib.sha256(result["text"].encode()).hexdigest()
     if document is not None:
         good = history.current_record(records)
         entries = history.plan(document, running, good)

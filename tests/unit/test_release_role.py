@@ -13,6 +13,7 @@ from tests.unit.stand_ins import OURS, Answers, Played, Stage, role
 PLAN = {
     "deploy_needed": True,
     "compose": {"services": {"web": {"image": "web:2"}}},
+    "text": "services: {web: {image: 'web:2'}}\n",
     "compose_sha256": "x",
     "given_sha256": "y",
     "plan": {"web": {"action": "changed"}, "old": {"action": "removed"}},
@@ -104,6 +105,24 @@ def test_a_good_release(tmp_path: Path) -> None:
     assert int(judged.get("patience", 0)) == 90
     # An environment may hold what is not for every user of the manager.
     assert [call["seen"]["compose"][0] for call in done.of("docker_stack")] == ["0o600"]
+
+
+def test_a_release_renders_its_template_once(tmp_path: Path) -> None:
+    """A second rendering could give another file than the one that was linted."""
+    count, template = tmp_path / "count", tmp_path / "counted.j2"
+    template.write_text(f"{{{{ lookup('ansible.builtin.pipe', 'echo >>{count}') }}}}services:\n")
+    done = released(tmp_path, stack_template=str(template))
+    assert done.code == 0, done.output
+    assert len(count.read_text()) == 1
+
+
+def test_a_release_asks_for_a_secret_four_times_at_most(tmp_path: Path) -> None:
+    """To check the role's inputs, to name it, to render the compose file, and to store it."""
+    count = tmp_path / "count"
+    value = f"{{{{ lookup('ansible.builtin.pipe', 'echo >>{count}; echo sesame') }}}}"
+    done = released(tmp_path, stack_secrets={"door": value})
+    assert done.code == 0, done.output
+    assert 0 < len(count.read_text()) <= 4
 
 
 STEP = {

@@ -52,7 +52,7 @@
           {% endfor %}
           No other service was changed.
           {% if __stack_step.made %}
-          Made for it, and left for the next run: {{ (__stack_step.made + (__stack_secret_names.values() | map('regex_replace', '^', 'secret ')
+          Made for it, and left for the next run: {{ (__stack_step.made + (__stack_secrets_wanted | map('regex_replace', '^', 'secret ')
             | list if stack_running.current is none else [])) | join(', ') }}.
           {% endif %}
   always:

@@ -9,7 +9,7 @@
   monsterstack.swarm.stack_secrets:
     stack: "{{ stack_name }}"
     state: pruned
-    keep: "{{ __stack_secret_names.values() | list }}"
+    keep: "{{ __stack_secrets_wanted }}"
   # An interrupted run may have left configs that nobody has written down.
   when: __stack_secrets_old | length > 0 or stack_plan.compose.configs | default({}) | length > 0
     or (stack_record | default({})).removed | default([]) | length > 0

@@ -1,5 +1,6 @@
 ---
+# Called by name, for a stack that was adopted: it has no plan.
 - name: Compose file | Leave it on the manager
   monsterstack.swarm.private_file:
     path: "{{ __stack_compose_file }}"
-    text: "{{ (stack_plan | default({})).text | default(none) or __stack_rendered }}"
+    text: "{{ __stack_rendered }}"

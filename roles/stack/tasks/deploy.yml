@@ -15,8 +15,11 @@
     loop_var: __stack_step
     label: "{{ __stack_step.services | join(', ') }}"
 
+# The text that was planned and linted: the stack's files may have been edited since.
 - name: Deploy | Leave the compose file on the manager, for people
-  ansible.builtin.include_tasks: compose_file.yml
+  monsterstack.swarm.private_file:
+    path: "{{ __stack_compose_file }}"
+    text: "{{ stack_plan.text }}"
   # What the survey saw of it may be older than the stack's lock.
   when: stack_plan.deploy_needed or __stack_compose_differs
 

@@ -9,6 +9,8 @@
   when:
     - not stack_plan.stands | default(false)  # first: for the rest all secrets are evaluated
     - __stack_changes or __stack_secrets_old | length > 0 or not stack_plan.settled
+  vars:
+    __stack_secrets_wanted: "{{ __stack_secret_names.values() | list }}"  # plan.yml has not run
 
 - name: Judge | Take what was seen for the verdict
   monsterstack.swarm.stack_verdict:

@@ -1,11 +1,17 @@
 ---
 # Nothing changes here: what is wrong is refused before the first secret is stored.
+
+# Once for all later tasks: each naming reads every value, from a file or from a password manager.
+- name: Plan | Name the secrets
+  ansible.builtin.set_fact:
+    __stack_secrets_planned: "{{ __stack_secret_names }}"
+
 - name: Plan | The recorded release
   monsterstack.swarm.stack_release:
     stack: "{{ stack_name }}"
     state: read
     release: "{{ stack_recorded }}"
-    secret_names: "{{ __stack_secret_names }}"
+    secret_names: "{{ __stack_secrets_planned }}"
     replicas: "{{ __stack_replicas }}"
   register: __stack_recorded
   when: stack_recorded | int > 0

@@ -22,7 +22,7 @@
     given_sha256: "{{ stack_plan.given_sha256 }}"
     verdict: "{{ __stack_verdict }}"
     who: "{{ stack_who }}"
-    secrets: "{{ __stack_secret_names.values() | list }}"
+    secrets: "{{ __stack_secrets_wanted }}"
     scale: "{{ stack_scale }}"
     keep: "{{ stack_releases_kept }}"
   register: stack_record

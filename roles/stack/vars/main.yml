@@ -9,25 +9,28 @@ __stack_config_names: "{{ stack_configs | monsterstack.swarm.secret_names(stack_
 __stack_template_rendered: "{{ lookup('ansible.builtin.template', stack_template, template_vars={'stack_name': stack_name,
   'settings': stack_settings, 'image': stack_images,
   'cluster': stack_cluster, 'release': {'tag': stack_release_tag},
-  'secret_names': __stack_secret_names}) if not stack_document else '' }}"
+  'secret_names': __stack_secret_names}) }}"
 __stack_document_head: |
   # Written by monsterstack.swarm: edits are lost with its next run.
   # The release {{ stack_release_tag }} of the stack {{ stack_name }}. By hand, on a manager:
   #   docker stack deploy --with-registry-auth --resolve-image never -c THIS_FILE {{ stack_name }}
-# Both are evaluated, whichever of them is used.
 __stack_document_text: "{{ __stack_document_head ~ stack_document | monsterstack.swarm.complete_stack(images=stack_images,
   settings=stack_settings, secrets=__stack_secret_names, configs=__stack_config_names,
-  routes=stack_cluster.routes | default(none), as_text=true) if stack_document else '' }}"
+  routes=stack_cluster.routes | default(none), as_text=true) }}"
 # A recorded release is written as it was recorded, not made from today's template.
 __stack_recorded_head: |
   # Written by monsterstack.swarm from its record of an earlier release: edits are lost with its next run.
   #   docker stack deploy --with-registry-auth --resolve-image never -c THIS_FILE {{ stack_name }}
-__stack_rendered: "{{ __stack_recorded_head ~ __stack_recorded.redeployable_text
-  if stack_recorded | int > 0 else __stack_document_text if stack_document else __stack_template_rendered }}"
-__stack_secrets_missing: "{{ __stack_secret_names.values() | reject('in', stack_running.secrets) | list | length > 0 }}"
+__stack_recorded_text: "{{ __stack_recorded_head ~ __stack_recorded.redeployable_text }}"
+# Looked up: Ansible evaluates every variable that a template names, also in a branch that is not taken.
+__stack_rendered: "{{ lookup('ansible.builtin.vars', '__stack_recorded_text' if stack_recorded | int > 0
+  else '__stack_document_text' if stack_document else '__stack_template_rendered') }}"
+# Full names of the release's secrets, as plan.yml has noted them.
+__stack_secrets_wanted: "{{ __stack_secrets_planned.values() | list }}"
+__stack_secrets_missing: "{{ __stack_secrets_wanted | reject('in', stack_running.secrets) | list | length > 0 }}"
 # Secrets that earlier releases of this stack left. What a service still uses is removed by nobody.
 __stack_secrets_old: "{{ stack_running.secrets | select('match', '^' ~ stack_name | regex_escape ~ '_.+_[0-9a-f]{12}$')
-  | reject('in', __stack_secret_names.values() | list) | list }}"
+  | reject('in', __stack_secrets_wanted) | list }}"
 # A service that gets a login gets new tasks, also if it was deployed by hand and nothing else of it changes.
 __stack_needs_login: "{{ '*' in stack_registries or stack_plan.registries | select('in', stack_registries) | length > 0 }}"
 __stack_compose_differs: "{{ stack_host_info.files[__stack_compose_file] | default('') != stack_plan.compose_sha256 }}"
