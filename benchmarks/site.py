@@ -315,8 +315,9 @@ def measure(count: int, boot_only: bool) -> Measured:
                 floors = [pinged(inventory, hosts) for hosts in ("m1", "all")]
                 rows["Ansible's `ping`: on m1; on all"] = "{:.1f}; {:.1f} s".format(*floors)
                 cost = Cost(quiet, used, floors[-1])
-                rows["`doctor.yml`"] = diagnosed(inventory)
                 longest = all_tasks(timed(site, env=PROFILE)[1].output)[:LONGEST]
+                # Seen with 12 machines: the run after the doctor's had something to do.
+                rows["`doctor.yml`"] = diagnosed(inventory)
                 if count < SEVERAL:
                     rows |= asked(inventory)
                     peer = write_peer(Path(scratch), inventory, lab)
