@@ -11,7 +11,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from lab import build, host, machines, plan, recipes
+from lab import build, host, machines, mirror, plan, recipes
 from lab.plan import Lab, LabError, Node
 
 
@@ -60,6 +60,9 @@ def _parser() -> argparse.ArgumentParser:
     forward.add_argument("local", type=_port, metavar="LOCALPORT")
     forward.add_argument("node", metavar="NODE")
     forward.add_argument("port", type=_port, metavar="PORT")
+    verb("mirror", "add container images to the running lab's mirror").add_argument(
+        "images", nargs="+", metavar="NAME:TAG"
+    )
     verb("kernel", "build the fast kernel into the cache")
     verb("image", "build the system and container images into the cache")
     verb("packages", "list the Debian packages that the lab needs").add_argument(
@@ -131,7 +134,9 @@ def _change(lab: Lab, options: argparse.Namespace) -> None:
             host.check_packages(recipes.host_packages("fast", amx=host.has_amx()))
             for node in lab.nodes:
                 build.system_image(node.image, node.disk)
-            build.mirror()
+            mirror.build_images(lab.containers)
+        case "mirror":
+            machines.serve(lab, options.images)
         case _:
             raise AssertionError(options.verb)
 

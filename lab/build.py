@@ -1,20 +1,15 @@
-"""Makes what a lab boots from, once, in the cache: system images, kernels, container images."""
+"""Makes what a lab boots from, once, in the cache: system images and kernels."""
 
 from __future__ import annotations
 
-import gzip
-import hashlib
-import json
 import os
 import shutil
-import tarfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from lab import host, recipes
 from lab.plan import LabError
-from lab.recipes import Container
 
 
 @dataclass(frozen=True)
@@ -29,7 +24,7 @@ class Kernel:
     preload: Path | None = None
 
 
-def _made(target: Path, what: str, make: Callable[[Path], None]) -> Path:
+def made(target: Path, what: str, make: Callable[[Path], None]) -> Path:
     """Make `target` through a neighbour that gets the name when it is complete."""
     if target.exists():
         return target
@@ -63,14 +58,14 @@ def system_folder(image: str) -> Path:
 
 
 def system_image(image: str, gigabytes: int) -> Path:
-    """The disk image `engine` or `bare` of that size; made if it is not there."""
-    folder = _made(
+    """The disk image of one of recipes.SYSTEMS, of that size; made if it is not there."""
+    folder = made(
         system_folder(image),
         f"the system image '{image}', about 2 minutes",
         lambda partial: _make_system(partial, image),
     )
     return (
-        _made(
+        made(
             folder / f"{gigabytes}G",
             f"the system image '{image}' for disks of {gigabytes} GB",
             lambda partial: _make_disk(partial, folder / "system.tar", gigabytes),
@@ -80,7 +75,8 @@ def system_image(image: str, gigabytes: int) -> Path:
 
 
 def _make_system(partial: Path, image: str) -> None:
-    _mmdebstrap(recipes.system_arguments(image), partial / "system.tar", _log(partial))
+    engine = recipes.SYSTEMS[image].engine
+    mmdebstrap(recipes.system_arguments(image), partial / "system.tar", [engine] if engine else [])
 
 
 def _make_disk(partial: Path, system: Path, gigabytes: int) -> None:
@@ -92,8 +88,12 @@ def _make_disk(partial: Path, system: Path, gigabytes: int) -> None:
     shutil.rmtree(tree)
 
 
-def _mmdebstrap(arguments: Sequence[str], target: Path, log: Path) -> None:
-    """arguments end with the suite."""
+def mmdebstrap(arguments: Sequence[str], target: Path, others: Sequence[str] = ()) -> None:
+    """Make a tar archive in a folder of `made`. arguments end with the suite; others: further
+    suites that packages may come from."""
+    suite = arguments[-1]
+    sources = host.apt_sources(suite).splitlines()
+    sources += [host.apt_source(other) for other in others if other != suite]
     host.build(
         [
             "mmdebstrap",
@@ -102,9 +102,9 @@ def _mmdebstrap(arguments: Sequence[str], target: Path, log: Path) -> None:
             *(f"--aptopt={line}" for line in host.apt_proxies()),
             *arguments,
             str(target),
-            *host.apt_sources().splitlines(),
+            *sources,
         ],
-        log,
+        _log(target.parent),
     )
 
 
@@ -126,13 +126,13 @@ def kernel_folder(kind: str) -> Path:
 def kernel(kind: str) -> Kernel:
     """The kernel `fast` or `ready`; made if it is not there."""
     if kind == "fast":
-        folder = _made(
+        folder = made(
             kernel_folder(kind),
             "the fast kernel, about 10 minutes on two cores",
             _make_fast_kernel,
         )
         return Kernel(kind, folder / "linux", folder / "modules.ext4")
-    folder = _made(kernel_folder(kind), "Debian's ready kernel", _make_ready_kernel)
+    folder = made(kernel_folder(kind), "Debian's ready kernel", _make_ready_kernel)
     preload = whole_sets() if host.has_amx() else None
     return Kernel(kind, folder / "linux", folder / "modules.ext4", folder / "lib", preload)
 
@@ -140,8 +140,10 @@ def kernel(kind: str) -> Kernel:
 def whole_sets() -> Path:
     """The library that lets the ready kernel run on a processor with AMX; made if not there."""
     folder = host.cache("kernel", f"preload-{recipes.preload_digest()}")
-    made = _made(folder, "the library with which Debian's ready kernel bears AMX", _make_whole_sets)
-    return made / "whole_sets.so"
+    folder = made(
+        folder, "the library with which Debian's ready kernel bears AMX", _make_whole_sets
+    )
+    return folder / "whole_sets.so"
 
 
 def _make_whole_sets(partial: Path) -> None:
@@ -149,7 +151,7 @@ def _make_whole_sets(partial: Path) -> None:
     host.run(["gcc", *flags, "-o", str(partial / "whole_sets.so"), str(recipes.WHOLE_SETS), "-ldl"])
 
 
-class _Archive:
+class Archive:
     """Debian's archive for suites that this computer does not use, with apt's own signature
     checks, and without a trace in this computer's apt."""
 
@@ -157,8 +159,7 @@ class _Archive:
         for name in ("lists/partial", "cache/archives/partial"):
             (folder / name).mkdir(parents=True)
         (folder / "status").touch()
-        mirror = host.mirrors()["main"]
-        lines = [f"deb [signed-by={host.KEYRING}] {mirror} {suite} main\n" for suite in suites]
+        lines = [host.apt_source(suite, f"signed-by={host.KEYRING}") + "\n" for suite in suites]
         (folder / "sources.list").write_text("".join(lines))
         self._folder = folder
         self._options = [
@@ -186,7 +187,7 @@ class _Archive:
 
 
 def _make_fast_kernel(partial: Path) -> None:
-    archive = _Archive(partial / "apt", [f"{recipes.SUITE}-backports", "sid"])
+    archive = Archive(partial / "apt", [f"{recipes.SUITE}-backports", "sid"])
     package = recipes.pick_kernel_source(archive.names("linux-source-"))
     if package is None:
         raise LabError(
@@ -243,7 +244,7 @@ def _check_options(config: Path) -> None:
 
 
 def _make_ready_kernel(partial: Path) -> None:
-    archive = _Archive(partial / "apt", [recipes.SUITE])
+    archive = Archive(partial / "apt", [recipes.SUITE])
     tree = partial / "tree"
     for package in ("user-mode-linux", "libc6"):
         host.run(["dpkg-deb", "-x", str(archive.fetch(package)), str(tree)])
@@ -267,99 +268,9 @@ def _finish_modules(partial: Path, version: str) -> None:
     shutil.rmtree(tree)
 
 
-# The image mirror
-
-
-def mirror_folder() -> Path:
-    return host.cache("image", f"mirror-{recipes.mirror_digest(host.CA_BUNDLE.read_bytes())}")
-
-
-def mirror() -> Path:
-    """A folder with the registry program and its storage, all images in it; made if not there."""
-    return _made(mirror_folder(), "the container images, about 3 minutes", _make_mirror)
-
-
-def _make_mirror(partial: Path) -> None:
-    # Some differ in their names or commands only.
-    layers: dict[str, Path] = {}
-    for container in recipes.CONTAINERS:
-        host.say(f"container image {container.name}:{container.tag}")
-        made = recipes.digest(container.arguments())
-        layer = layers.setdefault(made, partial / f"{made}.tar")
-        if not layer.exists():
-            _mmdebstrap(container.arguments(), layer, _log(partial))
-        if container.name == "debian-registry":
-            with tarfile.open(layer) as archive:
-                program = archive.extractfile("./usr/bin/docker-registry")
-                if program is None:
-                    raise LabError(f"{layer} has no docker-registry in it.")
-                (partial / "registry").write_bytes(program.read())
-            (partial / "registry").chmod(0o755)
-        _store(partial / "storage", container, layer)
-    for layer in layers.values():
-        layer.unlink()
-
-
-def _store(storage: Path, container: Container, layer: Path) -> None:
-    """Put an image of one layer into a registry's storage folder.
-
-    Formats: Docker image manifest version 2 schema 2; the folder layout is that of the
-    distribution project's file system driver (registry/storage/paths.go).
-    """
-    plain = hashlib.sha256(layer.read_bytes()).hexdigest()
-    packed = gzip.compress(layer.read_bytes(), compresslevel=6, mtime=0)
-    config = json.dumps(
-        {
-            "architecture": "amd64",
-            "os": "linux",
-            "config": container.settings(),
-            "rootfs": {"type": "layers", "diff_ids": [f"sha256:{plain}"]},
-            "history": [{"created_by": f"mmdebstrap {container.packages}"}],
-        }
-    ).encode()
-    blobs = storage / "docker/registry/v2/blobs/sha256"
-    repository = storage / "docker/registry/v2/repositories" / container.name
-
-    def blob(content: bytes) -> str:
-        name = hashlib.sha256(content).hexdigest()
-        path = blobs / name[:2] / name / "data"
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content)
-        return name
-
-    def link(path: Path, name: str) -> None:
-        path.mkdir(parents=True, exist_ok=True)
-        (path / "link").write_text(f"sha256:{name}")
-
-    docker = "application/vnd.docker"
-    layers = {config: f"{docker}.container.image.v1+json"}
-    layers[packed] = f"{docker}.image.rootfs.diff.tar.gzip"
-    described = [
-        {"mediaType": kind, "size": len(content), "digest": f"sha256:{blob(content)}"}
-        for content, kind in layers.items()
-    ]
-    for entry in described:
-        name = str(entry["digest"]).removeprefix("sha256:")
-        link(repository / "_layers/sha256" / name, name)
-    manifest = json.dumps(
-        {
-            "schemaVersion": 2,
-            "mediaType": f"{docker}.distribution.manifest.v2+json",
-            "config": described[0],
-            "layers": described[1:],
-        }
-    ).encode()
-    name = blob(manifest)
-    manifests = repository / "_manifests"
-    link(manifests / "revisions/sha256" / name, name)
-    link(manifests / "tags" / container.tag / "current", name)
-    link(manifests / "tags" / container.tag / "index/sha256" / name, name)
-
-
 def gigabytes_to_build(images: set[str], kernel_kind: str) -> int:
     """GB of disk that building what the cache does not have yet takes at its peak."""
     missing = sum(2 for image in images if not system_folder(image).exists())
-    missing += 0 if mirror_folder().exists() else 1
     if not kernel_folder(kernel_kind).exists():
         missing += 4 if kernel_kind == "fast" else 1
     return missing

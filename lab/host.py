@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import functools
 import os
 import platform
 import re
@@ -15,7 +16,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from lab.plan import Lab, LabError, Node
-from lab.recipes import SUITE, host_packages
+from lab.recipes import NEWER_ENGINE, SUITE, host_packages
 
 CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
@@ -90,6 +91,7 @@ def locked(path: Path, what: str) -> Iterator[None]:
         yield
 
 
+@functools.cache
 def mirrors() -> dict[str, str]:
     """The Debian mirrors of this computer's apt: 'main' and, if it has one, 'security'.
 
@@ -126,12 +128,22 @@ def pick_mirrors(targets: str, codename: str) -> dict[str, str]:
     return found
 
 
-def apt_sources() -> str:
-    """The lines of a sources.list for the machines and images."""
-    found = mirrors()
-    lines = [f"deb {found['main']} {SUITE} main", f"deb {found['main']} {SUITE}-updates main"]
-    if "security" in found:
-        lines.append(f"deb {found['security']} {SUITE}-security main")
+def apt_source(suite: str, *options: str) -> str:
+    """The line of a sources.list for one suite of Debian's main archive."""
+    # A mirror's copy of a suite that changes daily can be older than its few days of validity.
+    if suite in (NEWER_ENGINE, "sid"):
+        options += ("check-valid-until=no",)
+    listed = f"[{' '.join(options)}] " if options else ""
+    return f"deb {listed}{mirrors()['main']} {suite} main"
+
+
+def apt_sources(suite: str = SUITE) -> str:
+    """The lines of a sources.list for machines and images of that suite."""
+    lines = [apt_source(suite)]
+    if suite in (SUITE, "bookworm"):  # the others have no updates of their own
+        lines.append(apt_source(f"{suite}-updates"))
+        if security := mirrors().get("security"):
+            lines.append(f"deb {security} {suite}-security main")
     return "".join(line + "\n" for line in lines)
 
 

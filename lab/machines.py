@@ -17,12 +17,12 @@ import sys
 import tarfile
 import time
 import uuid
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
-from lab import build, host, plan
+from lab import build, host, mirror, plan, recipes
 from lab.plan import Boot, Lab, LabError, Node
 
 # A machine that reboots executes its own argv[0] again, with its files still open: the network
@@ -195,9 +195,10 @@ def _make_network(lab: Lab) -> None:
         _ip("link", "set", interface, "up", netns=ns)
     if lab.link not in _links():
         _ip("link", "add", lab.link, "type", "veth", "peer", "name", "host", "netns", ns)
-    _ip("link", "set", "host", "master", "br0", "up", netns=ns)
+    mtu = ("mtu", str(lab.mtu))
+    _ip("link", "set", "host", *mtu, "master", "br0", "up", netns=ns)
     _ip("address", "replace", f"{lab.host_address}/{prefix}", "dev", lab.link)
-    _ip("link", "set", lab.link, "up")
+    _ip("link", "set", lab.link, *mtu, "up")
     _ip("route", "replace", "default", "via", str(lab.host_address), netns=ns)
     if lab.private and "br1" not in inside:
         # No cable to this computer: what is asked from here comes in by the first network.
@@ -208,7 +209,7 @@ def _make_network(lab: Lab) -> None:
         for cable, bridge in zip(node.cables, ("br0", "br1"), strict=False):
             if cable not in inside:
                 _ip("tuntap", "add", "dev", cable, "mode", "tap", netns=ns)
-            _ip("link", "set", cable, "master", bridge, "up", netns=ns)
+            _ip("link", "set", cable, *mtu, "master", bridge, "up", netns=ns)
     _forwarding(lab)
     host.run(["nft", "-f", "-"], text=_no_table(lab) + plan.host_rules(lab))
 
@@ -287,6 +288,7 @@ def _write_seed(lab: Lab, node: Node, path: Path) -> None:
     to the outside (name servers, proxies, certificates, Debian mirror)."""
     key = node_dir(lab, node) / "ssh_host_ed25519_key"
     public = _key(lab).with_suffix(".pub").read_bytes()
+    suite = recipes.SYSTEMS[node.image].suite
     variables = "".join(f"{name}={value}\n" for name, value in host.proxy_environment().items())
     files: dict[str, tuple[bytes, int]] = {
         "etc/hostname": (f"{node.name}\n".encode(), 0o644),
@@ -294,7 +296,7 @@ def _write_seed(lab: Lab, node: Node, path: Path) -> None:
         "etc/machine-id": (f"{uuid.uuid4().hex}\n".encode(), 0o444),
         "etc/resolv.conf": (host.resolv_conf().encode(), 0o644),
         "etc/environment": (variables.encode(), 0o644),
-        "etc/apt/sources.list": (host.apt_sources().encode(), 0o644),
+        "etc/apt/sources.list": (host.apt_sources(suite).encode(), 0o644),
         "etc/apt/apt.conf.d/90proxy": (
             "".join(line + "\n" for line in host.apt_proxies()).encode(),
             0o644,
@@ -338,12 +340,13 @@ def up(lab: Lab, kind: str) -> None:
             )
     images = {(node.image, node.disk) for node in lab.nodes}
     to_build = build.gigabytes_to_build({image for image, _ in images}, kind)
+    to_build += 0 if mirror.is_built(lab.containers) else 1
     host.check_host(lab, start, to_build, kind)
     if kind == "ready" and start and host.has_amx():
         host.say("this processor has AMX: Debian's ready kernel gets a library for its registers")
     disks = {key: build.system_image(*key) for key in sorted(images)}
     kernel = build.kernel(kind)
-    mirror = build.mirror()
+    mirror.build_images(lab.containers)
 
     if not lab.run_dir.exists() and disk_dir(lab).exists():
         # Left over from before a restart of this computer: nothing has the keys to them.
@@ -353,13 +356,17 @@ def up(lab: Lab, kind: str) -> None:
     chosen.write_text(kind)
     _make_keys(lab)
     _make_network(lab)
-    _start_mirror(lab, mirror)
+    serve(lab, lab.containers)
     boot(lab, start, kernel, disks)
     wait(lab, lab.nodes, start, kind)
 
 
-def _start_mirror(lab: Lab, folder: Path) -> None:
-    program = str(folder / "registry")
+def serve(lab: Lab, references: Collection[str]) -> None:
+    """Put these container images into the lab's mirror, and start it if it does not run."""
+    require_up(lab)
+    storage = disk_dir(lab) / "mirror"
+    mirror.fill(storage, references)
+    program = str(mirror.program())
     if any(program in arguments for arguments in processes(lab).values()):
         return
     config = lab.run_dir / "mirror.yml"
@@ -368,7 +375,7 @@ def _start_mirror(lab: Lab, folder: Path) -> None:
 version: 0.1
 log: {{level: warn, accesslog: {{disabled: true}}}}
 storage:
-  filesystem: {{rootdirectory: {folder}/storage}}
+  filesystem: {{rootdirectory: {storage}}}
   maintenance: {{readonly: {{enabled: true}}}}
 http: {{addr: "{lab.gateway}:{lab.mirror_port}"}}
 """

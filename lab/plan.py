@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from lab.recipes import SYSTEMS
+
 RUN_ROOT = Path("/run/monsterstack-lab")
-IMAGES = ("engine", "bare")
+# How an inventory names an image of the mirror.
+_IN_MIRROR = re.compile(r"\{\{ *lab_mirror *\}\}/([a-z0-9][a-z0-9./_-]*:\w[\w.-]*)")
 # An interface name has at most 15 characters (IFNAMSIZ): "lab-" and these.
 _LAB_NAME = re.compile(r"[a-z][a-z0-9-]{0,10}")
 _NODE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?")
@@ -66,6 +70,9 @@ class Lab:
     mirror_port: int
     nodes: tuple[Node, ...]
     private: ipaddress.IPv4Network | None = None
+    containers: frozenset[str] = frozenset()  # `name:tag` of the images in its mirror
+    mtu: int = 1500
+    repository: bool = False  # whether it serves a package repository like Docker's
 
     @property
     def gateway(self) -> ipaddress.IPv4Address:
@@ -131,6 +138,13 @@ def read_inventory(inventory: Mapping[str, Any], source: str) -> Lab:
     mirror_port = _mirror_port(str(shared.get("lab_mirror", "")), subnet, source, faults)
     private = _private_subnet(shared.get("lab_private_subnet"), subnet, source, faults)
 
+    mtu = shared.get("lab_mtu", 1500)
+    if not isinstance(mtu, int) or not 1280 <= mtu <= 1500:
+        faults.append(f"{source}: lab_mtu is '{mtu}', it must be 1280 to 1500.")
+    listed = shared.get("lab_containers", [])
+    if not isinstance(listed, list):
+        faults.append(f"{source}: lab_containers is '{listed}', it must be a list of NAME:TAG.")
+
     nodes: list[Node] = []
     for host in hosts:
         node = _node(host, hostvars.get(host, {}), subnet, private, source, faults)
@@ -142,7 +156,9 @@ def read_inventory(inventory: Mapping[str, Any], source: str) -> Lab:
         nodes.append(node)
     if faults or subnet is None:
         raise LabError("\n".join(faults))
-    return Lab(name, subnet, mirror_port, tuple(nodes), private)
+    containers = frozenset({*_IN_MIRROR.findall(json.dumps(hostvars)), *map(str, listed)})
+    repository = bool(shared.get("lab_repository"))
+    return Lab(name, subnet, mirror_port, tuple(nodes), private, containers, mtu, repository)
 
 
 def _hosts(inventory: Mapping[str, Any], group: str) -> list[str]:
@@ -259,8 +275,10 @@ def _node(
             "it must be 3G to 1000G, in whole G."
         )
     image = str(variables.get("lab_image", "engine"))
-    if image not in IMAGES:
-        faults.append(f"{source}: lab_image of {host} is '{image}', there are engine and bare.")
+    if image not in SYSTEMS:
+        *others, last = sorted(SYSTEMS, reverse=True)
+        there = f"{', '.join(others)} and {last}"
+        faults.append(f"{source}: lab_image of {host} is '{image}', there are {there}.")
     private = _private(host, variables.get("lab_private"), private_subnet, source, faults)
     if len(faults) > before or address is None or disk is None:
         return None
@@ -323,14 +341,14 @@ def network_batch(lab: Lab, node: Node) -> str:
     batch = (
         "link set vec0 name eth0\n"
         f"address add {node.address}/{lab.subnet.prefixlen} dev eth0\n"
-        "link set eth0 up\n"
+        f"link set eth0 mtu {lab.mtu} up\n"
         f"route add default via {lab.host_address}\n"
     )
     if node.private and lab.private:
         batch += (
             "link set vec1 name eth1\n"
             f"address add {node.private}/{lab.private.prefixlen} dev eth1\n"
-            "link set eth1 up\n"
+            f"link set eth1 mtu {lab.mtu} up\n"
         )
     return batch
 

@@ -27,7 +27,8 @@ def inventory(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
         "workers: {hosts: {}}\n"
     )
     lab = {"lab_name": NAME, "lab_subnet": f"{NET}.0/24", "lab_mirror": f"{NET}.1:5000"}
-    (settings / "lab.yml").write_text(json.dumps(lab))
+    images = [image.partition("/")[2] for image in (PYTHON_IMAGE, REDIS_IMAGE)]
+    (settings / "lab.yml").write_text(json.dumps({**lab, "lab_containers": images}))
     shared = ROOT / "inventory" / "lab" / "group_vars" / "all" / "ssh.yml"
     (settings / "ssh.yml").write_text(shared.read_text())
     lab_command: list[str | Path] = [ROOT / "bin" / "lab", "-i", folder]

@@ -1,6 +1,6 @@
 """Whether public stack files run on a swarm: 20 of those that come up, one after the other.
 
-    bin/lab up
+    bin/lab up && bin/lab mirror amouat/dnmonster:1.0
     CLUSTER_INVENTORY=inventory/lab python -m benchmarks.stack_files.on_a_swarm FOLDER
 
 FOLDER is that of `python -m benchmarks.stack_files`. Which files are taken is decided by a hash of

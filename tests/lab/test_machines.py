@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 
-from lab import build, host, machines, plan, recipes
+from lab import build, host, machines, plan
 
 pytestmark = pytest.mark.machines
 
@@ -32,6 +32,7 @@ class Bench:
             "lab_name": name,
             "lab_subnet": f"{subnet}.0/24",
             "lab_mirror": f"{subnet}.1:5000",
+            "lab_containers": ["debian-python:3.13"],
             "lab_memory": 600,
         }
         entries = {
@@ -163,7 +164,10 @@ def test_large_frames_pass_between_machines_and_from_the_mirror(bench: Bench) ->
 def test_mirror_holds_the_images_and_takes_none(bench: Bench) -> None:
     mirror = f"http://{bench.lab.gateway}:{bench.lab.mirror_port}/v2"
     catalog = json.loads(bench("ssh", "m1", f"curl -sf {mirror}/_catalog"))
-    assert catalog["repositories"] == sorted({made.name for made in recipes.CONTAINERS})
+    assert catalog["repositories"] == ["debian-python"]
+    bench("mirror", "debian-registry:2.8")
+    catalog = json.loads(bench("ssh", "m1", f"curl -sf {mirror}/_catalog"))
+    assert catalog["repositories"] == ["debian-python", "debian-registry"]
     push = f"curl -s -o /dev/null -w '%{{http_code}}' -X POST {mirror}/mine/blobs/uploads/"
     assert bench("ssh", "m1", push) == "405"
 

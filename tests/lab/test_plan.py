@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from lab import host, plan, recipes
+from lab import containers, host, mirror, plan, recipes
 from lab.plan import Boot, LabError
 
 
@@ -76,7 +76,7 @@ def test_a_host_in_two_groups_is_one_machine() -> None:
         pytest.param({"w1__lab_memory": 100}, "256 to 65536 MB", id="memory-small"),
         pytest.param({"w1__lab_disk": "2G"}, "3G to 1000G", id="disk-small"),
         pytest.param({"w1__lab_disk": "8"}, "3G to 1000G", id="disk-no-unit"),
-        pytest.param({"w1__lab_image": "gold"}, "engine and bare", id="image"),
+        pytest.param({"w1__lab_image": "gold"}, "engine, debian12 and bare", id="image"),
         pytest.param({"lab_private_subnet": "ten"}, "like 10.66.0.0/24", id="private-subnet"),
         pytest.param({"lab_private_subnet": "198.18.0.0/16"}, "overlaps", id="private-overlap"),
         pytest.param({"w1__lab_private": "10.6.0.2"}, "no lab_private_subnet", id="private-alone"),
@@ -208,10 +208,20 @@ def test_a_recipe_changes_its_digest(tmp_path: Path) -> None:
     assert len({first, second, third, recipes.tree_digest(tmp_path)}) == 4
 
 
-def test_images_and_mirror_have_their_own_digests() -> None:
+def test_images_and_mirror_have_their_own_digests(monkeypatch: pytest.MonkeyPatch) -> None:
     assert recipes.system_digest("engine") != recipes.system_digest("bare")
-    assert recipes.mirror_digest(b"one authority") != recipes.mirror_digest(b"another")
+    first = mirror._folder(containers.REGISTRY)
+    monkeypatch.setattr(host, "CA_BUNDLE", Path(__file__))
+    assert mirror._folder(containers.REGISTRY) != first
     assert "docker.io" not in " ".join(recipes.system_arguments("bare"))
+
+
+def test_the_mirror_has_the_images_that_the_inventory_names() -> None:
+    named = {"a": "{{ lab_mirror }}/traefik:3.7", "b": "{{ lab_mirror }}"}
+    lab = plan.read_inventory(inventory(shop=named, lab_containers=["library/redis:7-alpine"]), "")
+    assert [one.name for one in containers.named(lab.containers)] == ["traefik", "library/redis"]
+    with pytest.raises(LabError, match=r"nginx:1.*traefik:3.7"):
+        containers.named(["nginx:1"])
 
 
 def test_another_checkout_shares_the_images(tmp_path: Path) -> None:
@@ -257,7 +267,7 @@ def test_mirror_of_the_hosts_apt(lines: list[str], found: dict[str, str]) -> Non
 
 
 def test_container_settings_say_what_they_are() -> None:
-    for container in recipes.CONTAINERS:
+    for container in containers.CONTAINERS:
         labels = copy.deepcopy(container.settings()["Labels"])
         assert isinstance(labels, dict)
         assert "Debian" in labels["org.opencontainers.image.title"]
