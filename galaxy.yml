@@ -36,6 +36,7 @@ build_ignore:
   - bin
   - collections
   - docker-compose.yml
+  - docs/_tools
   - imagebackend/tests
   - inventory/lab
   - lab

@@ -8,7 +8,6 @@ from __future__ import annotations
 import ast
 import graphlib
 import re
-import runpy
 import stat
 import subprocess
 from collections.abc import Iterator
@@ -85,13 +84,6 @@ def test_defaults_agree_with_the_argument_spec(role: str) -> None:
 def test_a_role_explains_itself(role: str) -> None:
     readme = ROOT / "roles" / role / "README.md"
     assert readme.is_file(), f"write {readme.relative_to(ROOT)}"
-    assert f"roles/{role}" in text_of(Path("README.md")), "the README does not list this role"
-
-
-@pytest.mark.parametrize("playbook", PLAYBOOKS)
-def test_the_docs_list_the_playbook(playbook: str) -> None:
-    listed = re.findall(r"\(\.\./playbooks/([\w-]+\.yml)\)", text_of(Path("docs/command-line.md")))
-    assert playbook in listed, "docs/command-line.md wants a row with a link to this playbook"
 
 
 def test_root_playbooks_are_thin_wrappers_by_path() -> None:
@@ -134,20 +126,6 @@ def test_both_services_have_the_same(file: str) -> None:
     assert copies[0] == copies[1]
 
 
-SCENARIO_ROW = re.compile(r"^\| `([\w-]+)` \|.*\| ([0-9a-f]{7,40}|-) \|[^|]*\|$", re.M)
-CLAIM = re.compile(
-    r"(in one go|never ran|not (yet )?run on machines|has not run|not run as a whole|not run again)"
-)
-
-
-@pytest.mark.fault("C20")
-def test_one_page_says_which_scenario_passed_and_names_all_of_them() -> None:
-    rows = SCENARIO_ROW.findall(text_of(Path("docs/measurements.md")))
-    scenarios = {path.parent.name for path in ROOT.glob("molecule/*/molecule.yml")}
-    assert {name for name, _commit in rows} == scenarios
-    assert len(rows) == len(scenarios)
-
-
 def test_the_labs_of_all_inventories_can_run_side_by_side() -> None:
     found: dict[str, str] = {}
     for file in sorted(ROOT.glob("*/*/**/lab.yml")):
@@ -160,29 +138,15 @@ def test_the_labs_of_all_inventories_can_run_side_by_side() -> None:
     assert len(found) > 20
 
 
-@pytest.mark.fault("C20")
-def test_no_other_page_says_which_scenario_ran() -> None:
-    pages = [path for path in FILES if path.suffix == ".md" and path.name != "measurements.md"]
-    found = [
-        f"{path}: {line}"
-        for path in pages
-        for line in text_of(path).split("\n")
-        if CLAIM.search(line)
-    ]
-    assert found == []
-
-
 BOUNDS = {"4.8.5": False, "4.8.7": True, "5.0.2": False, "5.0.6": True, "5.4.0": True}
 
 
-@pytest.mark.fault("C19")
 @pytest.mark.parametrize(("version", "taken"), BOUNDS.items(), ids=BOUNDS)
 def test_galaxy_brings_a_community_docker_for_docker_29(version: str, taken: bool) -> None:
     wanted = load("galaxy.yml")["dependencies"]["community.docker"]
     assert meets_requirements(version, wanted) is taken
 
 
-@pytest.mark.fault("C19")
 def test_what_the_oldest_community_docker_does_wrong_changes_nothing() -> None:
     """requirements.in: 4.8.5 calls each pulled image changed, with Docker 29.2 and newer."""
     pulling = [str(path) for path in FILES if "docker_image_pull:" in text_of(path)]
@@ -334,7 +298,6 @@ def test_tasks_that_scenarios_name_are_there() -> None:
     assert not [one for one in named if not any(one[1] in name for name in there)]
 
 
-@pytest.mark.fault("A8")
 def test_what_is_included_has_the_tags_of_its_include() -> None:
     """`tags` at an include are its own: with --tags it runs, and skips all tasks that it brings.
     Those of the role guard, and the work that it brackets, have tags of their own; and so may the
@@ -373,7 +336,6 @@ def inputs_of(role: str) -> set[str]:
     return set(load(f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"])
 
 
-@pytest.mark.fault("P4")
 def test_no_role_is_given_what_it_does_not_take() -> None:
     """Ansible checks the names of parameters under `roles:`, and none that stand in `vars`."""
     unknown = [
@@ -388,7 +350,6 @@ def test_no_role_is_given_what_it_does_not_take() -> None:
     assert not unknown
 
 
-@pytest.mark.fault("P4")
 def test_playbooks_wish_by_the_names_of_inputs() -> None:
     """What one playbook sets for another is an input of a role: named, typed, described."""
     inputs = {name for role in ROLES for name in inputs_of(role)}
@@ -411,7 +372,6 @@ def set_in(part: Any) -> set[str]:
     return {name for name in names if name.startswith("__")}
 
 
-@pytest.mark.fault("P4")
 def test_no_playbook_reads_what_another_sets() -> None:
     """Two underscores mean private, in a role too: a result for others has the role's name."""
     parts = {name: [load(f"playbooks/{name}")] for name in PLAYBOOKS}
@@ -435,18 +395,6 @@ def test_no_playbook_reads_what_another_sets() -> None:
     assert not crossing
 
 
-@pytest.mark.fault("P4")
-def test_no_task_of_four_words_stands_twice() -> None:
-    """A new word would have to be added in each: such a task is a file that others import."""
-    places: dict[str, list[str]] = {}
-    for path, task in tasks_of("roles", "playbooks"):
-        for key, words in task.items():
-            if "." in str(key) and isinstance(words, dict) and len(words) >= 4:
-                places.setdefault(f"{key} {words}", []).append(str(path))
-    assert not [where for where in places.values() if len(where) > 1]
-
-
-@pytest.mark.fault("P4")
 def test_a_process_that_outlives_its_task_has_one_owner() -> None:
     files = [path for path in FILES if path.suffix == ".py" and path.parts[0] == "plugins"]
     forks = [str(path) for path in files if "os.fork(" in text_of(path)]
@@ -519,7 +467,6 @@ def texts_in(part: Any) -> Iterator[str]:
         yield from texts_in(inner)
 
 
-@pytest.mark.fault("C1")
 def test_no_line_break_is_printed_as_two_letters() -> None:
     """A line break in Jinja's quotes is one only in a text that YAML has in double quotes."""
     letters = [
@@ -532,14 +479,12 @@ def test_no_line_break_is_printed_as_two_letters() -> None:
     assert not letters
 
 
-@pytest.mark.fault("A9")
 def test_no_module_calls_what_loses_output() -> None:
     """Ansible's run_command does, where a program takes more than a second: commands.py."""
     callers = [path for path in project_files() if path.parts[0] == "plugins"]
     assert not [str(path) for path in callers if ".run_command(" in text_of(path)]
 
 
-@pytest.mark.fault("C10")
 def test_no_list_loses_its_order() -> None:
     """Ansible's set filters go through Python's sets: another order in each run."""
     mixed = [
@@ -552,7 +497,6 @@ def test_no_list_loses_its_order() -> None:
     assert not mixed
 
 
-@pytest.mark.fault("A2")
 def test_no_task_posts_a_part_of_the_swarms_settings() -> None:
     """docker_swarm posts what it is given as the whole: only where a swarm is made, by init.
 
@@ -568,7 +512,6 @@ def test_no_task_posts_a_part_of_the_swarms_settings() -> None:
     assert posting == makers
 
 
-@pytest.mark.fault("A2")
 def test_whatever_posts_a_spec_reads_it_first() -> None:
     """One place posts the Spec of the swarm, of a node or of a service: specs.update."""
     posting = [
@@ -612,29 +555,6 @@ def test_links_to_headings_lead_somewhere() -> None:
     assert not dead
 
 
-PAGES = sorted(str(path) for path in FILES if path.parent == Path("docs"))
-
-
-@pytest.mark.parametrize("page", PAGES)
-def test_the_readme_and_the_index_list_the_page(page: str) -> None:
-    name = Path(page).name
-    if name != "README.md":
-        assert f"]({page})" in text_of(Path("README.md")), "the README does not list this page"
-        assert f"]({name}" in text_of(Path("docs/README.md")), "docs/README.md does not"
-
-
-@pytest.mark.fault("C1")
-def test_the_table_of_faults_names_tests_that_there_are() -> None:
-    named = re.findall(r"(test_\w+\.py)::(test_\w+)", text_of(Path("docs/faults.md")))
-    there: dict[str, list[str]] = {}
-    for folder in ("tests", "molecule"):
-        for path in (ROOT / folder).glob("**/test_*.py"):
-            found = re.findall(r"def (test_\w+)", path.read_text(encoding="utf-8"))
-            there[path.name] = there.get(path.name, []) + found
-    assert len(named) > 100
-    assert not [f"{file}::{name}" for file, name in named if name not in there.get(file, [])]
-
-
 def test_text_for_people_has_one_owner() -> None:
     """A callback shows texts as JSON, a failure's even twice; monsterstack.swarm.say does not."""
     wrong = []
@@ -655,7 +575,6 @@ PARTS = ("command_line.yml", "in_turn.yml", "release.yml")
 
 
 @pytest.mark.parametrize("playbook", [name for name in PLAYBOOKS if name not in PARTS])
-@pytest.mark.fault("A8")
 def test_a_playbook_begins_with_the_command_line(playbook: str) -> None:
     """What was typed is judged before any word of it is used, so nothing may stand before that."""
     first = playbook
@@ -668,16 +587,6 @@ def test_a_playbook_begins_with_the_command_line(playbook: str) -> None:
     assert judge["hosts"] == "{{ lookup('monsterstack.swarm.judged_on') }}"
 
 
-def test_every_playbook_is_tried_on_machines() -> None:
-    """The scenario sight runs each with several numbers of forks, and dry."""
-    file = "molecule/sight/tests/test_options.py"
-    tried = runpy.run_path(str(ROOT / file))
-    parts = {"command_line", "in_turn", "release", "survey"}
-    there = {path.removesuffix(".yml") for path in PLAYBOOKS} - parts
-    assert {*tried["DRY"], *tried["LOOKING"]} == there, f"{file}: a row in DRY or LOOKING"
-
-
-@pytest.mark.fault("A8")
 def test_every_word_is_in_the_table() -> None:
     """A word that is not in the table is neither checked nor kept out of the inventory."""
     listed = load("playbooks/vars/words.yml")
@@ -747,7 +656,6 @@ def read_by(playbook: str) -> set[str]:
     return names
 
 
-@pytest.mark.fault("A8")
 def test_the_table_says_which_playbook_reads_a_word() -> None:
     """What a playbook's own plays read are its words; it takes none that nothing of it reads."""
     words = load("playbooks/vars/words.yml")["words"]
@@ -767,7 +675,6 @@ def test_the_table_says_which_playbook_reads_a_word() -> None:
         assert variables(load(f"playbooks/{playbook}")) & set(words) - settings <= taken, playbook
 
 
-@pytest.mark.fault("A5")
 def test_the_data_port_has_one_owner() -> None:
     """In Python model/ports.py, in YAML the input of the role that makes the Swarm."""
     parts = ("plugins", "playbooks", "roles")

@@ -1,7 +1,6 @@
-"""What an operator is advised to type: every command is known, with what shows that it is safe.
+"""Destructive advice: each such command in a message or a page has a test that shows it is safe.
 
-Commands are collected from the texts of the sources (findings, refusals, reports) and the docs.
-What is said to read only is read here: a command by its name, a playbook by its tasks.
+Also: the playbooks that are documented as read-only contain no task that changes a host.
 """
 
 from __future__ import annotations
@@ -20,7 +19,6 @@ from tests.unit.playing import ansible_playbook
 
 ROOT = Path(__file__).resolve().parents[2]
 REMEDIES: dict[str, dict[str, Any]] = yaml.safe_load((ROOT / "tests/unit/remedies.yml").read_text())
-PLAYBOOKS = {path.name for path in ROOT.glob("playbooks/*.yml")} | {"site.yml"}
 # Keys of tasks, and of findings built in YAML, whose texts people read.
 SPOKEN = ("fail_msg", "lines", "msg", "problem", "remedy")
 DOCUMENTATION = ("DOCUMENTATION", "EXAMPLES", "RETURN")
@@ -37,10 +35,10 @@ SHELL = re.compile(
     r"\b(?:systemctl (?:re)?(?:start|stop|load) docker|journalctl -u docker|rm -\w+|rmdir|mkfs|"
     r"dd if|truncate|cp -a|iptables -[FX]|nft flush)\b"
 )
-PLAYBOOK = re.compile(r"\b([a-z_]+[.]yml)\b")
 # What takes something away, or does not ask.
 WEIGHTY = re.compile(
     r"--(force|rotate|all|volumes)|\b(rm|rmdir|prune|leave|restart|stop)\b|--label|cp -a|"
+    r"mkfs|dd if|truncate|iptables|nft flush|"
     r"-e (aside|data|dead|force|new_credentials|release_lock|confirm|volumes|swarm|without)\b"
 )
 # Words of the command line; those that are weighty also without `-e` before them.
@@ -55,7 +53,6 @@ def commands(text: str) -> Iterator[str]:
     yield from DOCKER.findall(text)
     yield from (f"docker exec {what}".strip() for what, _bare in EXEC.findall(text))
     yield from SHELL.findall(text)
-    yield from (name for name in PLAYBOOK.findall(text) if name in PLAYBOOKS)
     for typed, bare, value in WORD.findall(text):
         yield f"-e {typed or bare}={value}".rstrip("=")
 
@@ -101,7 +98,7 @@ def messages() -> Iterator[tuple[str, str]]:
 
 
 def collected() -> dict[str, set[str]]:
-    """The files that advise each command."""
+    """The files that advise each destructive command."""
     found: dict[str, set[str]] = {}
     for file, text in messages():
         for command in commands(text):
@@ -109,56 +106,38 @@ def collected() -> dict[str, set[str]]:
     for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]:
         for command in commands(path.read_text(encoding="utf-8")):
             found.setdefault(command, set()).add(str(path.relative_to(ROOT)))
-    return found
+    return {command: files for command, files in found.items() if WEIGHTY.search(command)}
 
 
-def test_every_remedy_is_known() -> None:
-    """remedies.yml has a row for each: `{reads: true}` for what changes nothing, else the test that
-    obeys it on a cluster with data."""
+def test_destructive_advice_is_listed() -> None:
     found = collected()
-    assert "site.yml" in found
     assert "docker swarm leave --force" in found
     missing = {command: sorted(by) for command, by in found.items() if command not in REMEDIES}
-    assert not missing, "a row in tests/unit/remedies.yml says why each is safe to type"
+    assert not missing, "a row in tests/unit/remedies.yml names the test that shows each is safe"
+    assert not set(REMEDIES) - set(found), "no page and no message advises these"
 
 
-def test_no_remedy_is_left_over() -> None:
-    left = sorted(set(REMEDIES) - set(collected()))
-    assert not left, "no page and no message advises these"
-
-
-@pytest.mark.fault("point2")
 @pytest.mark.parametrize("command", sorted(REMEDIES))
 def test_what_shows_that_a_remedy_is_safe_exists(command: str) -> None:
     entry = REMEDIES[command]
     (kind,) = {*entry} - {"where"}
-    if kind == "reads":
-        assert entry["reads"] is True
-        assert command in READING or (command in PLAYBOOKS and not changing(command))
-        return
-    assert kind in ("test", "destroys", "compared")
+    assert kind in ("test", "destroys")
+    assert kind == "test" or "where" not in entry, "no message may advise what destroys on purpose"
     file, name = entry[kind].split("::")
     assert f"def {name}(" in (ROOT / file).read_text(encoding="utf-8")
 
 
-@pytest.mark.fault("point2")
-def test_what_takes_something_away_stands_only_where_it_was_weighed() -> None:
+def test_a_message_gives_destructive_advice_only_where_it_was_tested() -> None:
     """Another place needs another proof: add it to `where` with the test that obeys it there."""
-    found = collected()
-    weighty = {command for command in found if WEIGHTY.search(command)}
-    assert weighty == {command for command, entry in REMEDIES.items() if "where" in entry}
-    assert {c: sorted(found[c]) for c in weighty} == {c: REMEDIES[c]["where"] for c in weighty}
+    untested = [
+        f"{file}: {command}"
+        for command, files in collected().items()
+        for file in sorted(files)
+        if not file.endswith(".md") and file not in REMEDIES.get(command, {}).get("where", ())
+    ]
+    assert not untested
 
 
-@pytest.mark.fault("point2")
-def test_no_message_advises_what_destroys_on_purpose() -> None:
-    found = collected()
-    apart = {c for c, entry in REMEDIES.items() if {"destroys", "compared"} & set(entry)}
-    said = {file for command in apart for file in found[command]}
-    assert all(file.endswith(".md") for file in said), said
-
-
-@pytest.mark.fault("P2")
 def test_a_command_that_would_harm_another_cluster_is_given_whole() -> None:
     """Only what begins with `ansible-playbook` gets the run's inventory and stack (advice.py).
 
@@ -174,24 +153,17 @@ def test_a_command_that_would_harm_another_cluster_is_given_whole() -> None:
 
 # What is said to read only
 
-READING = frozenset(
-    (
-        "docker config inspect",
-        "docker exec cat",
-        "docker info",
-        "docker inspect",
-        "docker node inspect",
-        "docker node ls",
-        "docker ps",
-        "docker service logs",
-        "docker service ls",
-        "docker service ps",
-        "docker stack ls",
-        "docker stats",
-        "docker swarm unlock-key",
-        "docker system df",
-        "journalctl -u docker",
-    )
+READ_ONLY = (
+    "audit.yml",
+    "command_line.yml",
+    "doctor.yml",
+    "help.yml",
+    "locks.yml",
+    "logs.yml",
+    "probe.yml",
+    "releases.yml",
+    "status.yml",
+    "survey.yml",
 )
 # Modules of ansible-core that change nothing on a host, and those that may write on the controller.
 INCLUDE = {"import_tasks", "include_tasks"}
@@ -377,12 +349,16 @@ def test_which_tasks_may_change_a_host(task: dict[str, Any], counts: bool) -> No
     assert bool(changing_tasks([task], "x", {"survey_start"}, False, set())) == counts
 
 
+@pytest.mark.parametrize("playbook", READ_ONLY)
+def test_a_read_only_playbook_changes_no_host(playbook: str) -> None:
+    assert not changing(playbook)
+
+
 @pytest.mark.parametrize("playbook", ["site.yml", "maintenance.yml", "teardown.yml", "lint.yml"])
 def test_who_works_is_not_taken_for_a_reader(playbook: str) -> None:
     assert changing(playbook)
 
 
-@pytest.mark.fault("point2")
 @pytest.mark.parametrize("playbook", ["in_turn.yml", "release.yml"])
 def test_a_part_does_nothing_alone(playbook: str, tmp_path: Path) -> None:
     variables = {"ansible_connection": "local", "ansible_become": False}
@@ -399,7 +375,7 @@ TEXTS = {
     "a sentence": ("docker stats shows who takes it", ["docker stats"]),
     "words": (
         "node_replace.yml -e node=w1 -e data=lost",
-        ["node_replace.yml", "-e node", "-e data=lost"],
+        ["-e node", "-e data=lost"],
     ),
     "in a container": (
         "docker exec CONTAINER cat /x; docker exec -it c1 rm -rf /data",

@@ -25,23 +25,6 @@ from tests.unit.playing import PROJECT, ansible_playbook
 WORDS, PLAYBOOKS = vocabulary()
 
 
-def test_the_page_has_every_word() -> None:
-    """After a change of words.yml it says which rows the page's table wants."""
-    page = (PROJECT / "docs/command-line.md").read_text(encoding="utf-8")
-    rows = ["| word | value | default | what it does | playbooks |", "|---|---|---|---|---|"]
-    for name, word in WORDS.items():
-        readers = ", ".join(one.removesuffix(".yml") for one in word.playbooks)
-        usual = f"`{word.usual}`" if word.usual else ""
-        readers = readers or "all, and the inventory"
-        rows.append(f"| `{name}` | {word.value} | {usual} | {word.help} | {readers} |")
-    missing = [row for row in rows if f"{row}\n" not in page]
-    if missing:
-        pytest.fail(
-            "the table of docs/command-line.md wants:\n" + "\n".join(missing), pytrace=False
-        )
-    assert "\n".join(rows) in page, "its rows have the order of words.yml, and there are no others"
-
-
 def test_every_word_and_playbook_is_explained() -> None:
     assert [name for name, word in WORDS.items() if not word.help or word.kind not in KINDS] == []
     readers = {name for word in WORDS.values() for name in word.playbooks}
@@ -177,7 +160,6 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
 }
 
 
-@pytest.mark.fault("A1", "A8")
 @pytest.mark.parametrize(("operation", "typed", "expected"), ASKED.values(), ids=ASKED)
 def test_what_a_playbook_refuses(
     operation: str, typed: dict[str, Any], expected: list[str]

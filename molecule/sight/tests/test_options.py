@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import vocabulary
 from tests.machines.cluster import Run, cluster, note
 
 pytestmark = [pytest.mark.machines, pytest.mark.fault("B8")]
@@ -88,11 +89,15 @@ def test_looking_says_the_same_with_any_number_of_forks(name: str, tmp_path: Pat
     assert judged(runs[50])[parts] == judged(runs[5])[parts] == judged(runs[1])[parts]
 
 
-@pytest.mark.parametrize("name", sorted(DRY))
+# A playbook without a row in either table gets a dry run without extra variables.
+UNLISTED = {name.removesuffix(".yml") for name in vocabulary()[1]} - {*DRY, *LOOKING}
+
+
+@pytest.mark.parametrize("name", sorted({*DRY, *UNLISTED}))
 def test_a_dry_run_changes_nothing_and_says_the_same_with_one_fork(
     name: str, tmp_path: Path
 ) -> None:
-    words, code = DRY[name]
+    words, code = DRY.get(name, ([], 0))
     before = cluster().managers[0].run("docker config ls -q; docker secret ls -q; docker ps -q")
     files = sorted(path.name for path in cluster().credentials.iterdir())
     many = playbook(name, tmp_path, words, "--check", "--diff", "--forks", "50")
