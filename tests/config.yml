@@ -1,4 +1,4 @@
 ---
 # Read by ansible-test: the Python versions that the hosts may have.
 modules:
-  python_requires: ">=3.11"
+  python_requires: ">=3.9"

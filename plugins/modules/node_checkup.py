@@ -157,6 +157,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports imp
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import inside
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.packets import Exchange
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import PARTIAL_CHAIN
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 TASK_LABEL = "com.docker.swarm.task.id"
@@ -298,7 +299,7 @@ def look_at_registries() -> dict[str, dict[str, str | None]]:
             context = ssl.create_default_context(cafile=path)
             # Docker takes a CA too whose constraints are not marked as critical.
             context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-            context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # and one that another one signed
+            context.verify_flags |= PARTIAL_CHAIN  # and one that another one signed
             with (
                 socket.create_connection((registry, int(port or 443)), timeout=5) as plain,
                 context.wrap_socket(plain, server_hostname=registry) as secure,

@@ -319,7 +319,7 @@ def main() -> None:
     if outcome["verdict"] != "converged" and module.params["fail"] and not module.check_mode:
         bad = [
             line
-            for line, r in zip(outcome["summary"], results.values(), strict=True)
+            for line, r in zip(outcome["summary"], results.values())
             if r.verdict != "converged"
         ]
         became = f"{outcome['verdict'].replace('_', ' ')} after {outcome['seconds']:.0f} s"

@@ -158,7 +158,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     there = [node for node, _problem in found]
     desired = place_pins(inherit(desired, there, nodes), there, nodes, module.params["given_up"])
     results: list[dict[str, Any]] = []
-    for one, (node, _problem) in zip(desired, found, strict=True):
+    for one, (node, _problem) in zip(desired, found):
         before = node["Spec"] if node else {}
         after = wanted_spec(before, one, purge, protected)
         changed = node is None or visible(after) != visible(before)

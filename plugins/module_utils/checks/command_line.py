@@ -28,7 +28,7 @@ def has_braces(value: Any) -> bool:
         return any(brace in value for brace in BRACES)
     if isinstance(value, Mapping):
         return any(has_braces(one) for pair in value.items() for one in pair)
-    if isinstance(value, list | tuple):
+    if isinstance(value, (list, tuple)):
         return any(has_braces(one) for one in value)
     return False
 

@@ -32,7 +32,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement
 
 CLOCK_LIMIT = 5.0
 DISK_MIN = 200 * 2**20  # bytes
-PYTHON_MIN = (3, 11)  # for modules, on the hosts; tests/config.yml says the same to ansible-test
+PYTHON_MIN = (3, 9)  # for modules, on the hosts; tests/config.yml says the same to ansible-test
 
 
 def check_pool(
@@ -120,7 +120,7 @@ def check_hosts(
         if _version(info["python"]) < PYTHON_MIN:
             text = f"its Python is {info['python']}"
             remedy = (
-                "The modules need 3.11 or newer on the hosts: install one there and name it with "
+                "The modules need 3.9 or newer on the hosts: install one there and name it with "
                 "ansible_python_interpreter."
             )
             findings.append(error(host.name, text, remedy))

@@ -159,7 +159,7 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
         findings.append(error(f"{name}/node_labels", text, remedy))
     for variable in ("zone", "node_availability", "ansible_host", "swarm_advertise_address"):
         value = variables.get(variable)
-        if isinstance(value, Mapping | list | tuple):
+        if isinstance(value, (Mapping, list, tuple)):
             text = f"{value!r} is no text"
             findings.append(error(f"{name}/{variable}", text, "Write one value."))
     for variable, most in (("virtual_address_id", 255), ("virtual_address_priority", 254)):
@@ -168,7 +168,7 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
             text, remedy = f"{value} cannot be its value", f"Write a number from 1 to {most}."
             findings.append(error(f"{name}/{variable}", text, remedy))
     networks = variables.get("docker_engine_published_from")
-    if networks and not isinstance(networks, list | tuple):
+    if networks and not isinstance(networks, (list, tuple)):
         text = f"{networks!r} is no list"
         remedy = "Write one, for example [192.0.2.0/24]."
         findings.append(error(f"{name}/docker_engine_published_from", text, remedy))
@@ -297,7 +297,7 @@ def check_tags(tags: Mapping[str, Any]) -> list[Finding]:
     """Tags as Docker takes them, and as people meant them."""
     findings: list[Finding] = []
     for name, value in tags.items():
-        if isinstance(value, bool | int | float):
+        if isinstance(value, (bool, int, float)):
             text = f"the tag came as the number {value}, so a zero at its end may be lost"
             remedy = f'Pass it as text: -e {name}=2.10, or -e \'{{"{name}": "2.10"}}\'.'
             findings.append(error(name, text, remedy))

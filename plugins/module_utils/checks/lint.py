@@ -692,7 +692,7 @@ def same_host_ports(compose: Compose, swarm: Swarm) -> Iterator[Finding]:
         places = [{node.name for node in _places(each, swarm)} for each in (one, other)]
         tasks = [
             len(nodes) if each.mode.startswith("global") else each.replicas
-            for each, nodes in zip((one, other), places, strict=True)
+            for each, nodes in zip((one, other), places)
         ]
         if shared and places[0] & places[1] and sum(tasks) > len(places[0] | places[1]):
             text = f"publishes port {shared[0]} of its node, as does the service {one.name}, and "

@@ -56,7 +56,7 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
     """
     if value is None:
         return [], []
-    if not isinstance(value, list | tuple):
+    if not isinstance(value, (list, tuple)):
         return [], [error(LIST, "it is no list", "Write each stack's name behind a dash.")]
     stacks: list[Listed] = []
     findings: list[Finding] = []

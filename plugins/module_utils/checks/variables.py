@@ -253,7 +253,7 @@ def check_overrides(name: str, given: Any, defaults: Mapping[str, Any]) -> list[
 
 def _no_such_number(key: str, value: Any, default: Any) -> str:
     """Why a number cannot be meant, where the stack's own one is right."""
-    if any(isinstance(one, bool) or not isinstance(one, int | float) for one in (value, default)):
+    if any(isinstance(one, bool) or not isinstance(one, (int, float)) for one in (value, default)):
         return ""
     if value < 0 <= default:
         return f"{value} is below 0"
@@ -268,7 +268,7 @@ def check_texts(variables: Mapping[str, Any]) -> list[Finding]:
     return [
         error(name, "it is no text", "Write its value in quotes.")
         for name, value in variables.items()
-        if isinstance(value, bool | int | float | Mapping | list | tuple)
+        if isinstance(value, (bool, int, float, Mapping, list, tuple))
     ]
 
 

@@ -98,7 +98,7 @@ def _misread(value: Any, word: Word) -> str | None:
     if word.kind in ("number", "whole"):
         return _misread_number(value, word)
     text = str(value)
-    if isinstance(value, bool) or not isinstance(value, str | int | float):
+    if isinstance(value, bool) or not isinstance(value, (str, int, float)):
         return "Write a text."
     # A tag may come as a number: what that does to it is said where tags are checked.
     if not isinstance(value, str) and word.kind != "text":

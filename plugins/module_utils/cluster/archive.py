@@ -181,9 +181,11 @@ def _digests(folder: Path, names: Iterable[str]) -> dict[str, dict[str, Any]]:
     """Bytes and SHA-256 of files, by path in the folder."""
     found = {}
     for name in names:
+        digest = hashlib.sha256()
         with (folder / name).open("rb") as file:
-            digest = hashlib.file_digest(file, "sha256").hexdigest()
-        found[name] = {"bytes": (folder / name).stat().st_size, "sha256": digest}
+            while piece := file.read(2**20):
+                digest.update(piece)
+        found[name] = {"bytes": (folder / name).stat().st_size, "sha256": digest.hexdigest()}
     return found
 
 

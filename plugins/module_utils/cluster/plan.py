@@ -449,7 +449,7 @@ def second_leader(one: Host, other: Host) -> bool:
         return False
     return all(
         (nodes.get(str(leader)) or {}).get("reachability") != "reachable"
-        for nodes, leader in zip(lists, reversed(leaders), strict=True)
+        for nodes, leader in zip(lists, reversed(leaders))
     )
 
 

@@ -182,8 +182,8 @@ class Engine:
                 if time.monotonic() >= end:
                     raise TimeoutError
                 wire.settimeout(end - time.monotonic())
-        except TimeoutError:
-            raise
+        except (TimeoutError, socket.timeout) as error:  # one class from Python 3.10 on
+            raise TimeoutError from error
         except (OSError, http.client.HTTPException) as error:
             raise EngineError(0, f"the answer of the Docker Engine broke off ({error})") from error
         finally:
@@ -230,8 +230,9 @@ def epoch(text: str) -> float:
     """The engine's RFC 3339 times (nanoseconds, Z) in seconds since 1970; 0 for none."""
     if not text or text.startswith("0001-"):
         return 0.0
-    # More than six digits of a second are too much for datetime.
-    return datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", text)).timestamp()
+    # Before Python 3.11 datetime reads exactly six digits of a second, and no Z.
+    text = re.sub(r"\.(\d+)", lambda digits: f".{digits[1]:0<6.6}", text)
+    return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
 
 
 def stack_filter(stack: str) -> dict[str, list[str]]:

@@ -309,7 +309,7 @@ def _mapping(value: Any, where: str) -> Mapping[str, Any]:
 
 def _items(value: Any, where: str) -> Sequence[Any]:
     """The items of a list, or the names of a mapping. Raises ComposeError."""
-    if isinstance(value, list | tuple | Mapping):
+    if isinstance(value, (list, tuple, Mapping)):
         return tuple(value)
     if value:
         raise ComposeError(f"{where}: {_kind(value)} stands here; write a list.")
@@ -323,7 +323,7 @@ def _section(document: Mapping[str, Any], name: str) -> dict[str, Mapping[str, A
 
 def seconds(value: Any, where: str = "duration") -> float:
     """'1m30s' as 90.0; a bare number counts as seconds. Raises ComposeError."""
-    if isinstance(value, int | float):
+    if isinstance(value, (int, float)):
         return _number(value, where)
     text = str(value).strip()
     parts = DURATION.findall(text)
@@ -334,7 +334,7 @@ def seconds(value: Any, where: str = "duration") -> float:
 
 def size(value: Any, where: str = "memory") -> int:
     """'256M' as bytes, units of 1024 as Docker counts them. Raises ComposeError."""
-    if isinstance(value, int | float):
+    if isinstance(value, (int, float)):
         return int(_number(value, where))
     match = SIZE.fullmatch(str(value).strip())
     if not match:
@@ -448,7 +448,7 @@ def _policy(restart: Any, where: str) -> dict[str, Any]:
 
 def _words(value: Any) -> str:
     """A command, which may be a text or a list, as one text."""
-    return " ".join(map(str, value)) if isinstance(value, list | tuple) else str(value or "")
+    return " ".join(map(str, value)) if isinstance(value, (list, tuple)) else str(value or "")
 
 
 def _sources(items: Any, where: str) -> tuple[str, ...]:
@@ -484,7 +484,7 @@ def _ports(item: Any, where: str) -> Iterable[Port]:
         targets *= len(publish)
     if len(publish) != len(targets):
         raise ComposeError(f"{where}: the port ranges of {item!r} have different lengths.")
-    pairs = zip(publish, targets, strict=True)
+    pairs = zip(publish, targets)
     return [Port(number, target, protocol or "tcp", address=address) for number, target in pairs]
 
 

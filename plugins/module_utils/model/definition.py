@@ -440,10 +440,10 @@ def _no_rule(where: str, name: str, key: Key) -> Finding:
 def _kind_of(value: Any) -> str:
     if isinstance(value, bool):
         return "true or false"
-    if isinstance(value, int | float):
+    if isinstance(value, (int, float)):
         return "a number"
     if isinstance(value, datetime.date):
         return "a date"
     if isinstance(value, Mapping):
         return "a dictionary"
-    return "a list" if isinstance(value, list | tuple) else "a text"
+    return "a list" if isinstance(value, (list, tuple)) else "a text"

@@ -67,7 +67,7 @@ def _published_from(variables: Mapping[str, Any]) -> tuple[str, ...]:
     if not boolean(variables.get("docker_engine_firewall") or False, strict=False):
         return ()
     networks = variables.get("docker_engine_published_from") or ()
-    return tuple(str(one) for one in networks) if isinstance(networks, list | tuple) else ()
+    return tuple(str(one) for one in networks) if isinstance(networks, (list, tuple)) else ()
 
 
 def ssh_port(variables: Mapping[str, Any]) -> int:

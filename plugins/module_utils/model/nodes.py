@@ -133,7 +133,7 @@ def inherit(
     """
     specs = {node["ID"]: node.get("Spec") or {} for node in nodes}
     result: list[Desired] = []
-    for one, node in zip(desired, found, strict=True):
+    for one, node in zip(desired, found):
         spec = specs.get(one.inherits or "")
         if spec:
             own = left_to((node or {}).get("Spec") or {}, spec)
@@ -185,12 +185,12 @@ def place_pins(
         for label, value in ((node.get("Spec") or {}).get("Labels") or {}).items()
         if value == "true"
     }
-    for one, node in zip(desired, found, strict=True):
+    for one, node in zip(desired, found):
         for label, value in one.labels.items():
             if value == "true":
                 holders.setdefault(label, node["ID"] if node else one.name)
     placed: list[Desired] = []
-    for one, node in zip(desired, found, strict=True):
+    for one, node in zip(desired, found):
         own = node["ID"] if node else one.name
         labels = {pin: "true" for pin in one.pins if holders.setdefault(pin, own) == own}
         placed.append(replace(one, labels={**one.labels, **labels}))
@@ -239,7 +239,7 @@ def as_wanted(
     placed = place_pins(inherit(desired, there, nodes), there, nodes)
     return all(
         visible(wanted_spec(node["Spec"], one, purge_labels, protected)) == visible(node["Spec"])
-        for one, node in zip(placed, there, strict=True)
+        for one, node in zip(placed, there)
     )
 
 

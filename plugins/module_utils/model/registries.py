@@ -52,7 +52,7 @@ def read_logins(given: Any, own: str = "") -> tuple[list[dict[str, str]], list[F
     `own` is the address of the cluster's registry, whose login has variables of its own. What has
     an error is left out. Values are never part of an error.
     """
-    if not isinstance(given, list | tuple):
+    if not isinstance(given, (list, tuple)):
         text = "it is no list"
         remedy = "Write '- {address: ghcr.io, username: …, password: …}' for each registry."
         return [], [error("registries", text, remedy)]

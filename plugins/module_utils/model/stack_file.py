@@ -379,7 +379,7 @@ class _Reader:
                 return {}
             return [self._take(where, inner, shape) for inner in value]
         if not isinstance(value, str):
-            number = isinstance(value, int | float) and not isinstance(value, bool)
+            number = isinstance(value, (int, float)) and not isinstance(value, bool)
             if isinstance(value, bool) and shape in (PAIRS, TEXT, TIME):
                 self._find(where, f"{str(value).lower()} is no text", "Write it in quotes.")
                 return str(value).lower()
@@ -437,7 +437,7 @@ def _is_no_list(key: Any, value: Any, known: Mapping[str, Any]) -> bool:
         key in _LISTED
         and known is not SHAPE
         and "*" not in known
-        and not isinstance(value, list | None)
+        and not isinstance(value, (list, type(None)))
     )
 
 
@@ -483,7 +483,7 @@ def _mistakes(value: Any, where: str, shape: Any) -> Iterator[Finding]:
     elif isinstance(value, Mapping) and shape == PAIRS:
         for key, inner in value.items():
             yield from _mistakes(inner, f"{where}.{key}", PAIRS)
-    elif not isinstance(value, Mapping | None):
+    elif not isinstance(value, (Mapping, type(None))):
         kind = shape.get("", ANY) if isinstance(shape, Mapping) else shape
         wanted, types = _KINDS.get(kind, ("", (object,)))
         if not isinstance(value, types) or (
@@ -766,7 +766,7 @@ class _Contents:
         if body.get("template_driver"):
             self._find(where, "no template is filled in what this collection creates", _BY_HAND)
         if "content" in body:
-            if isinstance(body["content"], str | None):
+            if isinstance(body["content"], (str, type(None))):
                 return body["content"] or ""
             remedy = "Write it in quotes, or as a block behind |."
             self._find(where, "its content is no text", remedy)

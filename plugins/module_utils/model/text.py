@@ -18,7 +18,7 @@ def as_lines(text: Any) -> list[str]:
     """
     if isinstance(text, str):
         parts: Iterable[str] = text.splitlines()
-    elif isinstance(text, list | tuple):
+    elif isinstance(text, (list, tuple)):
         parts = [line for one in text for line in (as_lines(one) or [""])]
     else:
         parts = str(text).splitlines()

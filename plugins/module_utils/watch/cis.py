@@ -14,14 +14,14 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any, Optional
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
     parse_reference,
 )
 
 Facts = Mapping[str, Any]
-Verdict: TypeAlias = "list[str] | None"
+Verdict = Optional[list[str]]
 
 API_PORTS = (2375, 2376)
 SENSITIVE = ("/", "/boot", "/dev", "/etc", "/lib", "/proc", "/sys", "/usr")

@@ -15,7 +15,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import (
     parse_certificate,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import PORT
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import (
+    PARTIAL_CHAIN,
+    PORT,
+)
 
 PROXY = "edge_proxy"  # the service that visitors meet
 ACME = "edge_acme"  # the one that gets certificates by ACME
@@ -50,7 +53,7 @@ def shown(address: str, host: str, port: int = PORT) -> dict[str, str | None]:
         found |= {key: read[key] for key in ("not_before", "not_after")}
         # Trusting this certificate and no other leaves its names and its time to be judged.
         strict = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        strict.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+        strict.verify_flags |= PARTIAL_CHAIN
         strict.load_verify_locations(cadata=pem)
         _certificate(strict, address, host, port)
     except ssl.SSLCertVerificationError as error:
@@ -76,7 +79,7 @@ def look(status: Mapping[str, Any]) -> list[dict[str, Any]]:
         answers = pool.map(lambda pair: shown(pair[2], pair[0]), pairs)
         return [
             {"host": host, "node": node, **answer}
-            for (host, node, _at), answer in zip(pairs, answers, strict=True)
+            for (host, node, _at), answer in zip(pairs, answers)
         ]
 
 

@@ -93,7 +93,7 @@ def each_inside(pid: int | None, work: Callable[[str], T], items: Sequence[str])
         return work(item)
 
     with ThreadPoolExecutor(max_workers=min(16, len(items) or 1)) as pool:
-        return dict(zip(items, pool.map(there, items), strict=True))
+        return dict(zip(items, pool.map(there, items)))
 
 
 def resolve(name: str, timeout: float = 2.0, tries: int = 2) -> list[str] | str:
@@ -104,7 +104,7 @@ def resolve(name: str, timeout: float = 2.0, tries: int = 2) -> list[str] | str:
             try:
                 sock.sendto(dns_query(name, attempt + 1), DNS)
                 return dns_answer(sock.recv(4096), attempt + 1)
-            except TimeoutError:
+            except socket.timeout:
                 continue
             except OSError as error:
                 return error.strerror or str(error)
@@ -121,7 +121,7 @@ def knock(address: str, port: int = CLOSED_PORT, timeout: float = 2.0, tries: in
                 sock.connect((address, port))
             except ConnectionRefusedError:
                 return "closed"
-            except TimeoutError:
+            except socket.timeout:
                 problem = "silent"
             except OSError as error:
                 problem = error.strerror or str(error)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import heapq
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
@@ -53,7 +53,7 @@ def _utc(time: str, zone: str) -> str:
     if zone == "Z":
         return f"{time}Z"
     whole, _point, fraction = time.partition(".")
-    moment = datetime.fromisoformat(f"{whole}{zone}").astimezone(UTC)
+    moment = datetime.fromisoformat(f"{whole}{zone}").astimezone(timezone.utc)
     return f"{moment:%Y-%m-%dT%H:%M:%S}.{fraction or 0}Z"
 
 

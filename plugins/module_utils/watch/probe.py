@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import html
 import http.client
-import itertools
+import socket
 import ssl
 import threading
 import time
@@ -107,11 +107,11 @@ def schedule(rate: float, seconds: float, nodes: Sequence[str]) -> Iterator[Shot
 
 def kind_of(error: Exception) -> str:
     """One word for a request that got no answer."""
-    if isinstance(error, TimeoutError):
+    if isinstance(error, (TimeoutError, socket.timeout)):
         return "timeout"
     if isinstance(error, ConnectionRefusedError):
         return "refused"
-    if isinstance(error, ConnectionResetError | BrokenPipeError):
+    if isinstance(error, (ConnectionResetError, BrokenPipeError)):
         return "reset"
     if isinstance(error, ssl.SSLError):
         return "handshake"
@@ -278,7 +278,7 @@ def longest_gap(samples: Iterable[Sample]) -> float:
         return 0.0
     # An outage at either end counts too.
     marks = [ordered[0].at, *good, ordered[-1].at]
-    return max(after - before for before, after in itertools.pairwise(marks))
+    return max(after - before for before, after in zip(marks, marks[1:]))
 
 
 def summarise(samples: Sequence[Sample], started: float = 0.0) -> dict[str, Any]:

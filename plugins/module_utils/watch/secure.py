@@ -23,6 +23,8 @@ OPTIONS: dict[str, Any] = {
     "verify": {"type": "bool", "default": True},
 }
 
+PARTIAL_CHAIN = 0x80000  # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN, which Python names from 3.10 on
+
 
 class SecureConnection(http.client.HTTPConnection):
     """Speaks TLS for `host` with whoever answers at an address."""
@@ -50,7 +52,7 @@ class Ways:
             self._context = ssl.create_default_context(cadata=edge.get("ca") or None)
             # As visitors do: what the company's own CA signed may have no root behind it, and may
             # lack what RFC 5280 wants. Python's defaults differ from version to version.
-            self._context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+            self._context.verify_flags |= PARTIAL_CHAIN
             self._context.verify_flags &= ~ssl.VERIFY_X509_STRICT
             if not edge.get("verify", True):
                 self._context.check_hostname = False

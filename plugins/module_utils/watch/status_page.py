@@ -408,7 +408,7 @@ def _columns(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
     table_rows = [head, *rows]
     widths = [max(len(row[column]) for row in table_rows) for column in range(len(head))]
     return [
-        "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip()
+        "  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip()
         for row in table_rows
     ]
 

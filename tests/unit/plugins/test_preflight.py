@@ -576,8 +576,8 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
         ["warning m1: /etc/docker/daemon.json cannot be read: it is not JSON"],
     ),
     "an old Python": (
-        [seen("m1", python="3.10.12")],
-        ["error m1: its Python is 3.10.12. The modules need 3.11 or newer on the hosts"],
+        [seen("m1", python="3.8.10")],
+        ["error m1: its Python is 3.8.10. The modules need 3.9 or newer on the hosts"],
     ),
     "port taken": (
         [seen("m1", listening_tcp=listens(5000, "nginx"))],
@@ -643,7 +643,7 @@ def test_hosts(hosts: list[InventoryHost], expected: list[str]) -> None:
 
 
 @pytest.mark.fault("C9")
-@pytest.mark.parametrize(("python", "refused"), [("3.9.2", 1), ("3.10.12", 1), ("3.11.2", 0)])
+@pytest.mark.parametrize(("python", "refused"), [("3.8.10", 1), ("3.9.2", 0), ("3.10.12", 0)])
 def test_an_old_python_is_refused_before_anything_is_touched(python: str, refused: int) -> None:
     found = check_hosts([seen("m1", python=python)], WEB, "shop", [], 400 * 2**20)
     assert sum(finding.level == "error" for finding in found) == refused
