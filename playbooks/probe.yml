@@ -5,6 +5,19 @@
   vars:
     survey_operation: probe
 
+- name: Find out whether the controller reaches every port
+  hosts: localhost
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: Connect to each node once
+      monsterstack.swarm.availability_probe:
+        state: scanned
+        probe: "{{ __probe }}"
+      register: __scanned
+      when: __asked_from == 'controller'
+
+# A manager also tells a filtered port from a service that is down.
 # Every node, since nobody else may know the address by which the others reach it.
 - name: Look at the nodes where a manager asks
   hosts: managers:workers
@@ -16,17 +29,16 @@
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
         tasks_from: answering.yml
-      when: __asked_from == 'host'
+      when: __asked_from == 'host' or hostvars.localhost.__scanned.closed | default([]) | length > 0
 
 - name: Ask for the page through every node
   hosts: "{{ __asking }}"
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    # This computer, or the first manager in a running swarm where managers ask. Without one the probe refuses.
+    # The first manager in a running swarm, if the nodes were examined above. Otherwise the controller.
     __asking: "{{ __managers | map('extract', hostvars) | selectattr('survey_host.swarm.state', 'defined')
-      | selectattr('survey_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost')
-      if __asked_from == 'host' else 'localhost' }}"
+      | selectattr('survey_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost') }}"
   tasks:
     - name: Ask until the time is over
       monsterstack.swarm.availability_probe:

@@ -239,6 +239,7 @@ __probe:
   runs: "{{ probe_dir is not defined }}"
   folder: "{{ [__here, probe_dir | default('artifacts/probe/' ~ __stack) | expanduser] | path_join }}"
   addresses: "{{ (hostvars | monsterstack.swarm.node_addresses(__present, known_to=__asked_by)).values() | list }}"
+  inside: "{{ (hostvars | monsterstack.swarm.node_addresses(__present, known_to='nodes')).values() | list }}"
   port: "{{ __stack_port }}"
   check: "{{ __inputs.probe | default({}, true) }}"
   edge: "{{ __edge }}"

@@ -15,7 +15,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, probe
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
     CONTROLLER,
     HOST,
@@ -30,7 +30,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import FROM_A_MANAGER
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import filtered_ports, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe_relay import Relay
 
@@ -52,12 +52,14 @@ class ActionModule(ActionBase):
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC, required_if=REQUIRED_IF)
         groups = (task_vars or {}).get("groups") or {}
-        here = self._task.delegate_to or (task_vars or {}).get("inventory_hostname")
-        if args["probe"]["asked_from"] == HOST and here not in groups.get("all", [here]):
+        if args["probe"]["asked_from"] == HOST and not self._has_host(task_vars or {}):
             return printing.refuse(self, NOBODY.format(", ".join(groups.get("managers", []))))
         if self._task.check_mode:
             return {"changed": False, "skipped": True, "msg": "a probe sends nothing in check mode"}
         try:
+            if args["state"] == "scanned":
+                ports = filtered_ports.scan_here(args["probe"])
+                return {"changed": False, "ports": ports, "closed": filtered.closed(ports)}
             if args["state"] == "started":
                 return self._start(args, task_vars or {})
             if args["state"] == "completed":
@@ -76,6 +78,9 @@ class ActionModule(ActionBase):
         base = Path(asked["folder"])
         folder = new_run(base, owner) if asked["runs"] else ProbeFolder(base)
         folder.prepare()
+        if asked["asked_from"] == CONTROLLER and asked["inside"] and self._has_host(task_vars):
+            asked = self._around_filters(asked, folder, task_vars)
+            args = {**args, "probe": asked}
         if asked["asked_from"] == CONTROLLER:
             detach(lambda: folder.work(asked, owner), folder.note_failure)
         else:
@@ -96,6 +101,25 @@ class ActionModule(ActionBase):
         head = folder.begun()
         return {"changed": False, "pid": head["pid"], "started": head["started"]}
 
+    def _has_host(self, task_vars: Mapping[str, Any]) -> bool:
+        here = self._task.delegate_to or task_vars.get("inventory_hostname")
+        return here in (task_vars.get("groups") or {}).get("all", [here])
+
+    def _around_filters(
+        self, asked: Mapping[str, Any], folder: ProbeFolder, task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
+        """The probe without filtered ports; from the host if the controller reaches no other."""
+        outside, found = filtered_ports.find(self, asked, task_vars)
+        if not found.targets:
+            return dict(asked)
+        filtered_ports.name_once(found, asked["port"], printing.machine(self, task_vars))
+        folder.filtered_file.write_text("\n".join(found.targets) + "\n", encoding="utf-8")
+        if len(filtered.closed(outside)) < len(outside):
+            return filtered.narrowed(asked, (one for one in outside if one not in found.targets))
+        pairs = filtered.inside_targets(outside, asked["addresses"], asked["inside"])
+        there = (inner for outer, inner in pairs.items() if outer not in found.unchecked)
+        return {**filtered.narrowed(asked, there), "asked_from": HOST}
+
     def _complete(self, args: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         begun = self._start({**args, "state": "started"}, task_vars)
         if begun.get("failed"):
@@ -109,7 +133,7 @@ class ActionModule(ActionBase):
         head, _samples = folder.read()
         since = time.time() - head["started"]
         # What a host saw comes later.
-        late = args["probe"]["lease"] / 6 if args["probe"]["asked_from"] == HOST else 0.0
+        late = args["probe"]["lease"] / 6 if _on_host(head) else 0.0
         deadline = time.monotonic() + args["timeout"] + late
         while True:
             _head, samples = folder.read()
@@ -117,7 +141,7 @@ class ActionModule(ActionBase):
             word, why = probe.verdict(
                 recent, args["version"], args["seconds"], args["max_failures"]
             )
-            why += _advice(args, samples)
+            why += _advice(head, samples)
             if word != "waiting":
                 return {"changed": False, "verdict": word, "why": why}
             if time.monotonic() > deadline:
@@ -134,15 +158,16 @@ class ActionModule(ActionBase):
         """End it, or `wait` until its time is over, and report."""
         asked = args["probe"]
         spare = asked["request_timeout"] + SPARE_SECONDS
-        if asked["asked_from"] == HOST:  # which may have to be asked again and again
+        head = folder.begun()
+        if _on_host(head):  # which may have to be asked again and again
             spare = 2 * spare + asked["lease"]
         problem = folder.wait(asked["duration"] + spare) if wait else folder.stop(spare)
         report = folder.report(asked["title"])
         lines = [*probe.lines(report), f"  report: {folder.report_file}, {folder.picture_file}"]
-        if asked["asked_from"] == HOST:
+        if _on_host(head):
             lines.append(f"  asked from {report['asked_from']}")
         _head, samples = folder.read()
-        if advice := _advice(args, samples):
+        if advice := _advice(head, samples):
             lines.append(advice.removeprefix(". "))
         if problem:
             # A report of a part of the time must not pass for one of all of it.
@@ -163,9 +188,14 @@ def _own_folder(args: Mapping[str, Any]) -> ProbeFolder:
     return folder
 
 
-def _advice(args: Mapping[str, Any], samples: list[probe.Sample]) -> str:
+def _on_host(head: Mapping[str, Any]) -> bool:
+    """Whether a host sends the requests: by the task's option, or because of filtered ports."""
+    return bool(head["asked_from"] != CONTROLLER)
+
+
+def _advice(head: Mapping[str, Any], samples: list[probe.Sample]) -> str:
     """What to do where this computer got not one answer."""
-    if args["probe"]["asked_from"] == CONTROLLER and probe.is_unheard(samples):
+    if not _on_host(head) and probe.is_unheard(samples):
         return (
             ". This computer got not one answer. Either no node serves the page: playbooks/"
             "doctor.yml looks for the reason. Or this computer reaches the nodes through another "

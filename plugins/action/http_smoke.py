@@ -4,20 +4,21 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import smoke
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, smoke
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import filtered_ports
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import (
     machine,
     told,
 )
 
-# Seconds for the second look, from the host: what is right there is so at once.
-INSIDE_SECONDS = 15
+PAUSE = 2.0  # seconds between two scans while a port is closed from inside too
+LEAST_SECONDS = 5  # for the requests, however long the ports took to open
 
 
 class ActionModule(ActionBase):
@@ -39,24 +40,25 @@ class ActionModule(ActionBase):
         return told(self, result, task_vars)
 
     def _from_here(self, args: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        result = smoke.look(args)
-        if (
-            not result.get("failed")
-            or not args["inside"]
-            or not smoke.is_unheard(result["results"])
-        ):
-            return result
-        given = {
-            **args,
-            "asked_from": "host",
-            "addresses": args["inside"],
-            "timeout": min(INSIDE_SECONDS, args["timeout"]),
-        }
-        try:
-            other = self._execute_module(module_args=given, task_vars=task_vars)
-        except AnsibleConnectionFailure:
-            return result
+        """Request what the controller reaches from here, and what is filtered from the host."""
+        if not args["inside"]:
+            return smoke.look(args)
+        deadline = time.monotonic() + args["timeout"]
+        while True:
+            outside, found = filtered_ports.find(self, args, task_vars)
+            left = deadline - time.monotonic()
+            if set(filtered.closed(outside)) <= set(found.targets) or left < PAUSE:
+                break
+            time.sleep(PAUSE)
+        args = {**args, "timeout": max(int(left), min(LEAST_SECONDS, args["timeout"]))}
+        if not found.targets:
+            return smoke.look(args)
+        given = {**filtered.narrowed(args, found.inside.values()), "asked_from": "host"}
+        other = self._execute_module(module_args=given, task_vars=task_vars)
         if "results" not in other:
-            return result
-        name = machine(self, task_vars)
-        return smoke.seen_from_inside(result, other, name, args["port"])
+            return dict(other)
+        filtered_ports.name_once(found, args["port"], machine(self, task_vars))
+        rest = [target for target in outside if target not in found.targets]
+        results = [*smoke.look(filtered.narrowed(args, rest))["results"], *other["results"]]
+        more = {"inside": other["results"], "filtered": found.targets}
+        return {**smoke.outcome(results, args["port"]), **more}

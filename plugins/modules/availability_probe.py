@@ -33,9 +33,10 @@ options:
       - V(stopped) ends it and returns the report. Fails, with the report, when the probe ended
         before its time.
       - V(completed) begins, asks until O(probe.duration) is over, and prints the report.
+      - V(scanned) connects to each address once, from the controller, and sends no request.
       - V(read) is how the controller fetches what a probe on a host saw.
     type: str
-    choices: [started, watched, stopped, completed, read]
+    choices: [started, watched, stopped, completed, scanned, read]
     required: true
   probe:
     description: What is asked, of whom and how often. The same in each task of one probe.
@@ -64,6 +65,15 @@ options:
         type: list
         elements: str
         required: true
+      inside:
+        description:
+          - Addresses by which the task's host reaches the nodes of O(probe.addresses), in the same
+            order.
+          - A port that accepts the host's connections and not the controller's is left out, and
+            named once in a run. If the controller reaches no port, the host sends the requests.
+        type: list
+        elements: str
+        default: []
       port:
         description: The published port.
         type: int
@@ -190,6 +200,15 @@ started:
   description: When it began, in seconds since 1970.
   returned: when O(state=started)
   type: float
+ports:
+  description: V(open), V(own) (open, on the same machine), V(dropped) or V(refused), by address.
+  returned: when O(state=scanned)
+  type: dict
+closed:
+  description: The addresses that accepted no connection.
+  returned: when O(state=scanned)
+  type: list
+  elements: str
 verdict:
   description: V(good), V(bad), or V(waiting) when the time was over before that was known.
   returned: when O(state=watched)
@@ -249,6 +268,10 @@ report:
     asked_from:
       description: V(controller), or the name of the host that asked.
       type: str
+    filtered:
+      description: The addresses whose port is filtered for the controller.
+      type: list
+      elements: str
 """
 
 import tempfile
@@ -259,6 +282,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.filtered import scan
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
     HOST,
     REQUIRED_IF,
@@ -267,6 +291,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
     ProbeError,
     ProbeFolder,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 
 
 def start(options: dict[str, Any]) -> dict[str, Any]:
@@ -305,10 +330,13 @@ def read(params: dict[str, Any]) -> dict[str, Any]:
 def main() -> None:
     module = AnsibleModule(argument_spec=SPEC, required_if=REQUIRED_IF, supports_check_mode=True)
     state, options = module.params["state"], module.params["probe"]
-    if options["asked_from"] != HOST or state not in ("started", "read"):
+    if options["asked_from"] != HOST or state not in ("started", "scanned", "read"):
         module.fail_json(
             msg="availability_probe runs on the controller: its action plugin was not found."
         )
+    if state == "scanned":
+        ways = Ways(options["port"], options["edge"])
+        module.exit_json(changed=False, ports=scan(ways, ways.nodes(options["addresses"])))
     try:
         result = start(options) if state == "started" else read(module.params)
     except (ProbeError, OSError) as problem:

@@ -31,8 +31,9 @@ options:
     required: true
   inside:
     description:
-      - Addresses by which the task's host reaches the nodes. Where the controller asks and no node
-        answers it at all, the host asks too, so that a closed way is told from a wrong answer.
+      - Addresses by which the task's host reaches the nodes of O(addresses), in the same order.
+      - The host sends the requests for a port that accepts its connections and not the
+        controller's. Such a filtered port is no failure, and is named once in a run.
     type: list
     elements: str
     default: []
@@ -130,8 +131,7 @@ findings:
 wrong:
   description:
     - Whether it is what answers that is wrong. Not when some nodes let nothing through at all and
-      every other one answered rightly. Where the controller got no answer at all, the host's
-      answers decide.
+      every other one answered rightly. For a filtered port the host's responses decide.
   returned: failed
   type: bool
 results:
@@ -154,9 +154,14 @@ results:
       type: str
 inside:
   description: What the host was answered, in the same form.
-  returned: when the controller reached no node and the host did
+  returned: when a port is filtered for the controller
   type: list
   elements: dict
+filtered:
+  description: The addresses whose port is filtered, those of the edge with C(https://).
+  returned: when a port is filtered for the controller
+  type: list
+  elements: str
 """
 
 from ansible.module_utils.basic import AnsibleModule

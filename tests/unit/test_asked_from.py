@@ -344,8 +344,8 @@ def test_a_relay_that_was_killed_is_not_waited_for(bench: Bench) -> None:
 # The smoke test. Nobody listens at 127.0.0.9.
 
 HERE, NOBODY = "127.0.0.1", "127.0.0.9"
-# Each row: its options; what the result says: wrong (None: nothing failed) and whether the way out
-# is named, and words of the text.
+# Each row: its options; what the result says: wrong (None: nothing failed) and whether a port
+# is filtered, and words of the text.
 SMOKES: dict[str, tuple[dict[str, Any], bool | None, bool, list[str]]] = {
     "from the host": ({"asked_from": "host", "addresses": [HERE]}, None, False, []),
     "from the controller": ({"addresses": [HERE], "inside": [NOBODY]}, None, False, []),
@@ -369,17 +369,29 @@ SMOKES: dict[str, tuple[dict[str, Any], bool | None, bool, list[str]]] = {
         False,
         ["Not every node answers as it should"],
     ),
-    "a closed way": (
-        {"addresses": [NOBODY], "inside": [HERE]},
+    "a filtered port": ({"addresses": [NOBODY], "inside": [HERE]}, None, True, []),
+    "filtered at one node": ({"addresses": [NOBODY, HERE], "inside": [HERE, HERE]}, None, True, []),
+    "filtered, and one node is down": (
+        {"addresses": [NOBODY, "127.0.0.8"], "inside": [HERE, "127.0.0.8"]},
         False,
         True,
-        ["of no node, but m1 does", "Asked from m1 every node answers as it should"],
+        ["http://127.0.0.8:", "no answer"],
     ),
-    "a closed way to a wrong answer": (
+    "filtered, and the edge is down": (
+        {
+            "addresses": [NOBODY],
+            "inside": [HERE],
+            "edge": {"host": "a", "addresses": [f"{HERE}:1"]},
+        },
+        False,
+        True,
+        [f"https://{HERE}:1", "no answer"],
+    ),
+    "a filtered port with a wrong answer": (
         {"addresses": [NOBODY], "inside": [HERE], "path": "/bad"},
         True,
         True,
-        ["of no node, but m1 does", f"http://{HERE}:", "status 500"],
+        [f"http://{HERE}:", "status 500"],
     ),
 }
 
@@ -404,13 +416,50 @@ def test_a_smoke_test_from_either(bench: Bench) -> None:
     copy = {"content": text, "dest": str(file), "mode": "0600"}
     code, said = bench.play(*blocks, {"ansible.builtin.copy": copy})
     assert code == 0, said
+    assert said.count("is filtered for this controller") == 1
     for name, result, (_given, wrong, named, words) in zip(
         SMOKES, json.loads(file.read_text()), SMOKES.values(), strict=True
     ):
         assert result.get("wrong") is wrong, (name, result)
         findings = " ".join(result.get("findings", []))
-        assert ("-e probe_from=manager" in findings) is named, name
+        assert result.get("filtered") == ([NOBODY] if named else None), name
         assert all(word in findings for word in words), (name, findings)
+
+
+# Each row: the controller's addresses, the path; who sent the requests, and the canary's verdict.
+FILTERED = {
+    "the controller reaches another port": ([NOBODY, HERE], "/", "controller", "good"),
+    "it reaches none": ([NOBODY], "/", "m1", "good"),
+    "it reaches none, and the service is broken": ([NOBODY], "/bad", "m1", "bad"),
+}
+
+
+@pytest.mark.parametrize(("addresses", "path", "who", "verdict"), FILTERED.values(), ids=FILTERED)
+def test_a_filtered_port_loses_no_request(
+    bench: Bench, addresses: list[str], path: str, who: str, verdict: str
+) -> None:
+    bench.probe |= {"asked_from": "controller", "addresses": addresses, "check": {"path": path}}
+    bench.probe["inside"] = [HERE] * len(addresses)
+    code, said = bench.play(
+        bench.task("started"),
+        bench.task("watched", version="2", seconds=1, timeout=10),
+        SHOW,
+        bench.task("stopped", fail_on_loss=True),
+    )
+    assert code == (0 if verdict == "good" else 2), said
+    assert f"{verdict}:" in said
+    report = bench.report
+    assert (report["asked_from"], report["filtered"]) == (who, [NOBODY])
+    assert list(report["by_node"]) == [HERE]
+    assert report["failed"] == (0 if verdict == "good" else report["requests"])
+
+
+def test_a_port_that_is_closed_from_inside_too_loses_requests(bench: Bench) -> None:
+    bench.probe |= {"asked_from": "controller", "addresses": [NOBODY, HERE], "duration": 1}
+    bench.probe["inside"] = [NOBODY, HERE]
+    code, said = bench.play(bench.task("completed", fail_on_loss=True))
+    assert code == 2, said
+    assert (bench.report["failed"], bench.report["filtered"]) == (20, [])
 
 
 # The playbook
@@ -456,6 +505,14 @@ def test_a_manager_that_cannot_ask_is_named(
     code, said = play_probe(tmp_path, settings, *words)
     assert code == 2, said
     assert "probe_from=manager: no manager answers from a running swarm (m1)" in said
+
+
+def test_a_closed_port_without_a_manager_is_probed_from_here(tmp_path: Path) -> None:
+    words = {"duration": 1, "probe_dir": str(tmp_path / "probe"), "fail_on_loss": True}
+    code, said = play_probe(tmp_path, {}, "-e", json.dumps(words))
+    assert code == 2, said
+    report = json.loads((tmp_path / "probe/report.json").read_text())
+    assert (report["asked_from"], report["failed"], report["filtered"]) == ("controller", 20, [])
 
 
 def test_a_dry_run_of_the_probe_ends_well(tmp_path: Path) -> None:

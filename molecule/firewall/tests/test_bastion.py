@@ -52,18 +52,14 @@ def left_on_m1() -> int:
     return int(on("m1", "find /tmp -maxdepth 1 -name 'monsterstack-probe-*' | wc -l"))
 
 
-def test_a_closed_way_undoes_nothing_and_names_the_input(closed: list[str]) -> None:
-    """The stack runs already: nothing is deployed, and the smoke test cannot see it."""
+def test_a_filtered_port_fails_no_run(closed: list[str]) -> None:
+    """The stack runs already: nothing is deployed, and a manager sends the smoke test."""
     run = cluster().playbook("site.yml", *closed)
-    assert run.code == 2, run.output
-    assert run.changed == 0, run.output
-    assert f"This computer reaches port {PAGE} of no node, but m1 does" in run.text
-    assert f"-e {FROM_A_MANAGER}" in run.text
-    assert "was put back" not in run.text
+    assert (run.code, run.changed) == (0, 0), run.output
+    assert run.text.count(f"Port {PAGE} is filtered for this controller") == 1
 
 
 def test_a_manager_asks(closed: list[str]) -> None:
-    """What the message advises, typed at once."""
     run = cluster().playbook("site.yml", *closed, "-e", FROM_A_MANAGER)
     assert (run.code, run.changed) == (0, 0), run.output
     assert "leave out this computer" not in run.text
@@ -71,15 +67,14 @@ def test_a_manager_asks(closed: list[str]) -> None:
 
 def test_a_release_that_the_controller_cannot_see_is_kept(tiny: Tiny) -> None:
     run = tiny.release("1", "probe=false")
-    assert run.code == 2, run.output
-    assert "release 1: converged, and it is not what is wrong" in run.text
-    assert f"This computer reaches port {PORT} of no node" in run.text
+    assert run.code == 0, run.output
+    assert f"Port {PORT} is filtered for this controller" in run.text
     assert tiny.recorded() == [1]
 
 
 def test_a_canary_is_watched_from_a_manager(tiny: Tiny, tmp_path: Path) -> None:
     words = ["canary=true", "canary_seconds=8", "fail_on_loss=true"]
-    run = tiny.release("2", *words, FROM_A_MANAGER, f"probe_dir={tmp_path}")
+    run = tiny.release("2", *words, f"probe_dir={tmp_path}")
     assert run.code == 0, run.output
     assert "canary good" in run.text
     seen = report(tmp_path)
@@ -101,8 +96,9 @@ def test_a_bad_canary_is_seen_from_a_manager(tiny: Tiny, tmp_path: Path) -> None
     assert set(report(tmp_path)["failed_by_version"]) == {"3"}
 
 
-def test_the_probe_alone(tmp_path: Path) -> None:
-    given = ["duration=20", f"probe_dir={tmp_path}", FROM_A_MANAGER, "fail_on_loss=true"]
+@pytest.mark.parametrize("who", [FROM_A_MANAGER, "probe_from=controller"])
+def test_the_probe_alone(tmp_path: Path, who: str) -> None:
+    given = ["duration=20", f"probe_dir={tmp_path}", who, "fail_on_loss=true"]
     run = cluster().playbook("playbooks/probe.yml", *(w for one in given for w in ("-e", one)))
     assert run.code == 0, run.output
     seen = report(tmp_path)

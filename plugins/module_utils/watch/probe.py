@@ -79,7 +79,11 @@ def part_of(asked: Mapping[str, Any], part: str, without: Iterable[str] = ()) ->
     if not (addresses and asked["port"]) and not edge.get("addresses"):
         return {}
     folder = f"{asked['folder']}-{part}"
-    return {**asked, "folder": folder, "addresses": addresses, "edge": edge or None}
+    rest = {**asked, "folder": folder, "addresses": addresses, "edge": edge or None}
+    if len(asked.get("inside") or ()) == len(asked["addresses"]):
+        pairs = zip(asked["addresses"], asked.get("inside") or (), strict=True)
+        rest["inside"] = [inner for outer, inner in pairs if outer not in away]
+    return rest
 
 
 def schedule(rate: float, seconds: float, nodes: Sequence[str]) -> Iterator[Shot]:

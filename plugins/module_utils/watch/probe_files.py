@@ -46,7 +46,7 @@ CONTROLLER, HOST = "controller", "host"
 SPEC: dict[str, Any] = {
     "state": {
         "type": "str",
-        "choices": ["started", "watched", "stopped", "completed", "read"],
+        "choices": ["started", "watched", "stopped", "completed", "scanned", "read"],
         "required": True,
     },
     "probe": {
@@ -57,6 +57,7 @@ SPEC: dict[str, Any] = {
             "folder": {"type": "path", "required": True},
             "runs": {"type": "bool", "default": False},
             "addresses": {"type": "list", "elements": "str", "required": True},
+            "inside": {"type": "list", "elements": "str", "default": []},
             "port": {"type": "int", "required": True},
             "check": {"type": "dict", "default": {"path": "/"}},
             "edge": {"type": "dict", "options": secure.OPTIONS},
@@ -93,6 +94,7 @@ class ProbeFolder:
         self.report_file = folder / "report.json"
         self.picture_file = folder / "timeline.svg"
         self.error_file = folder / "error.txt"
+        self.filtered_file = folder / "filtered.txt"
         self._stop = folder / "stop"
         self._done = folder / "done"
         self._lease = folder / "lease"
@@ -107,7 +109,7 @@ class ProbeFolder:
                 "this one another folder with -e probe_dir=…"
             )
         for path in (
-            *(self._stop, self._done, self.samples_file),
+            *(self._stop, self._done, self.samples_file, self.filtered_file),
             *(self.report_file, self.picture_file, self.error_file),
         ):
             path.unlink(missing_ok=True)
@@ -290,6 +292,8 @@ class ProbeFolder:
         head, samples = self.read()
         report = probe.summarise(samples, head["started"])
         report["asked_from"] = head.get("asked_from", CONTROLLER)
+        known = self.filtered_file.exists()
+        report["filtered"] = self.filtered_file.read_text(encoding="utf-8").split() if known else []
         self.report_file.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
         self.picture_file.write_text(probe.svg(samples, title), encoding="utf-8")
         return report

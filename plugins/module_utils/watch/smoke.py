@@ -129,14 +129,6 @@ def _off(first: Mapping[str, str]) -> list[str]:
     return [address for address, problem in first.items() if problem.startswith(NO_ANSWER)]
 
 
-def is_unheard(results: Iterable[Mapping[str, Any]]) -> bool:
-    """Whether no node answered anything at all."""
-    first: dict[str, str] = {}
-    for result in results:
-        first.setdefault(result["address"], result["problem"] or "")
-    return bool(first) and len(_off(first)) == len(first)
-
-
 def is_wrong(results: Iterable[Mapping[str, Any]]) -> bool:
     """Whether what answers is wrong, and not only the way to it through some of the nodes.
 
@@ -195,36 +187,17 @@ def look(params: Mapping[str, Any]) -> dict[str, Any]:
         nodes = ways.nodes(params["addresses"])
         answers = pool.map(lambda node: _ask_node(node, ways, params), nodes)
         results = [result for node in answers for result in node]
-    problems = _problems(results, params["port"])
+    return outcome(results, params["port"])
+
+
+def outcome(results: list[dict[str, Any]], port: int) -> dict[str, Any]:
+    """The result of http_smoke for these entries of its `results`."""
+    problems = _problems(results, port)
     if not problems:
         return {"changed": False, "results": results}
     lines = ["Not every node answers as it should:", *problems]
     lines.append("playbooks/doctor.yml looks for the reason and says what to do.")
     return _failed(lines, results, is_wrong(results))
-
-
-def seen_from_inside(
-    result: Mapping[str, Any], other: Mapping[str, Any], name: str, port: int
-) -> dict[str, Any]:
-    """The result where this computer reached no node; `other` is what the host `name` got.
-
-    What that one was answered tells whether the release is at fault, or only the way from here.
-    """
-    if is_unheard(other["results"]):
-        return dict(result)
-    problems, wrong = _problems(other["results"], port), is_wrong(other["results"])
-    lines = [
-        f"This computer reaches port {port} of no node, but {name} does: {FROM_A_MANAGER}",
-        *_problems(result["results"], port),
-    ]
-    if problems:
-        lines += [f"Asked from {name} not every node answers as it should either:", *problems]
-    else:
-        lines.append(
-            f"Asked from {name} every node answers as it should, so only the way from here is "
-            "closed. If visitors come this way too, open it instead."
-        )
-    return {**_failed(lines, result["results"], wrong), "inside": other["results"]}
 
 
 def _problems(results: Iterable[Mapping[str, Any]], port: int) -> list[str]:

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""For the smoke test and the probe: find filtered ports with the help of the task's host."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+
+
+def scan_here(options: Mapping[str, Any]) -> dict[str, str]:
+    """The state of each target of a smoke test or a probe, as the controller finds it."""
+    ways = Ways(options["port"], options.get("edge"))
+    return filtered.scan(ways, ways.nodes(options["addresses"]))
+
+
+def find(
+    action: ActionBase, options: Mapping[str, Any], task_vars: dict[str, Any]
+) -> tuple[dict[str, str], filtered.Filtered]:
+    """(The controller's scan, what is filtered.) The host is used only if a port is closed."""
+    outside = scan_here(options)
+    pairs = filtered.inside_targets(outside, options["addresses"], options["inside"])
+    if not pairs:
+        return outside, filtered.Filtered()
+    there = filtered.narrowed(options, pairs.values())
+    probe = {key: there[key] for key in ("addresses", "port", "edge")}
+    try:
+        result = action._execute_module(
+            module_name="monsterstack.swarm.availability_probe",
+            module_args={
+                "state": "scanned",
+                "probe": {**probe, "asked_from": "host", "folder": ""},
+            },
+            task_vars=task_vars,
+        )
+    except AnsibleConnectionFailure:
+        result = {}
+    if "ports" not in result:
+        return outside, filtered.Filtered()
+    # Once more: a port that opened meanwhile, after a deploy or a reboot, is not filtered.
+    outside = scan_here(options)
+    return outside, filtered.classify(outside, pairs, result["ports"])
+
+
+def name_once(found: filtered.Filtered, port: int, host: str) -> None:
+    """Print each filtered port once in a run, however many tasks find it."""
+    for name, text in filtered.notices(found, port, host).items():
+        # Each task is a process of its own; they share the run's temporary folder.
+        key = hashlib.sha256(name.encode()).hexdigest()
+        with contextlib.suppress(FileExistsError):
+            (Path(constants.DEFAULT_LOCAL_TMP) / f"monsterstack-{key}").touch(exist_ok=False)
+            printing.say(Display(), text)

@@ -1,0 +1,70 @@
+"""A port that is filtered for the controller, told from a service that is down."""
+
+import socket
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.filtered import (
+    DROPPED,
+    OPEN,
+    OWN,
+    REFUSED,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+
+# The nodes a and b are A and B inside. Each row: both scans; what is filtered, what is unchecked.
+CASES = {
+    "all open": ({"a": OPEN, "b": OPEN}, {}, {}, []),
+    "only 22, 80 and 443": (
+        {"a": DROPPED, "b": DROPPED, "https://a": OPEN},
+        {"A": OWN, "B": OPEN},
+        {"a": "A", "b": "B"},
+        [],
+    ),
+    "only Swarm's ports between the nodes": (
+        {"a": DROPPED, "b": DROPPED, "https://a": OPEN},
+        {"A": OWN, "B": DROPPED},
+        {"a": "A"},
+        ["b"],
+    ),
+    "a node refuses": ({"a": DROPPED, "b": DROPPED}, {"A": OWN, "B": REFUSED}, {"a": "A"}, []),
+    "a node is down": ({"a": OPEN, "b": DROPPED}, {"B": DROPPED}, {}, []),
+    "the service is down": ({"a": DROPPED, "b": DROPPED}, {"A": DROPPED, "B": DROPPED}, {}, []),
+    "the edge and a virtual IP": (
+        {"a": OPEN, "b": OPEN, "https://a": REFUSED, "https://v": DROPPED},
+        {"https://A": OWN, "https://v": OPEN},
+        {"https://a": "https://A", "https://v": "https://v"},
+        [],
+    ),
+    "the edge is down": ({"a": OPEN, "https://a": REFUSED}, {"https://A": REFUSED}, {}, []),
+}
+
+
+@pytest.mark.parametrize(("outside", "inside", "reached", "unchecked"), CASES.values(), ids=CASES)
+def test_what_is_filtered(outside, inside, reached, unchecked):
+    pairs = filtered.inside_targets(outside, ["a", "b"], ["A", "B"])
+    assert set(pairs.values()) == set(inside)
+    found = filtered.classify(outside, pairs, inside)
+    assert (found.inside, list(found.unchecked)) == (reached, unchecked)
+
+
+def test_a_scan_of_real_ports(monkeypatch):
+    monkeypatch.setattr(filtered, "CONNECT_TIMEOUT", 0.5)
+    with socket.create_server(("127.0.0.1", 0)) as own:
+        port = own.getsockname()[1]
+        with (
+            socket.create_server(("127.0.0.2", port)),
+            # Linux drops connection attempts while the backlog is full, as a firewall does.
+            socket.create_server(("127.0.0.3", port), backlog=0),
+            socket.create_connection(("127.0.0.3", port)),
+        ):
+            targets = [*(f"127.0.0.{last}" for last in range(1, 5)), f"https://127.0.0.2:{port}"]
+            states = filtered.scan(Ways(port, {"host": "shop.example"}), targets)
+    assert list(states.values()) == [OWN, OPEN, DROPPED, REFUSED, OPEN]
+
+
+def test_a_node_that_is_away_leaves_both_lists():
+    asked = {"folder": "x", "port": 80, "addresses": ["a", "b"], "inside": ["A", "B"]}
+    part = probe.part_of(asked, "a", without=["a"])
+    assert (part["addresses"], part["inside"]) == (["b"], ["B"])
