@@ -1,0 +1,18 @@
+---
+ancestor: null
+releases:
+  0.1.0:
+    changes:
+      release_summary: >-
+        The first version. It turns bare Linux hosts into a highly available Docker Swarm and runs your stack files on it.
+        If you used a development version, read ``docs/upgrading.md``.
+      major_changes:
+        - Backups - encrypted backups of the cluster's state, volumes and credentials; restore and quorum recovery.
+        - Cluster - ``site.yml`` installs Docker, forms the swarm and runs a private registry, with optional firewall and autolock.
+        - Diagnostics - a status page, merged logs, a doctor that tests the network, and a CIS Docker Benchmark audit.
+        - HTTPS - a Traefik reverse proxy with Let's Encrypt or a private CA, and a virtual IP with failover.
+        - Lab - ``bin/demo`` runs a cluster on virtual machines on one computer.
+        - Nodes - rolling reboots and engine upgrades; adding, removing and replacing nodes without losing the quorum.
+        - Releases - rolling updates with a verdict for each service, canaries, automatic rollback and a count of lost requests.
+        - Stacks - plain stack files, lint, secrets, migration jobs, hooks, preview instances, and adoption of running stacks.
+    release_date: "2026-12-29"

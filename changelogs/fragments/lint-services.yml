@@ -1,3 +1,0 @@
----
-minor_changes:
-  - lint - the last line says how many services the stack has

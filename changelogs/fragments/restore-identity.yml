@@ -1,3 +1,0 @@
----
-bugfixes:
-  - restore.yml - names the identity that did not open an archive.
