@@ -6,8 +6,8 @@ readme: README.md
 authors:
   - The MonsterStack project
 description: >-
-  From bare Debian hosts with SSH to a highly available Docker Swarm that runs an application,
-  and every day after that.
+  Turns bare Linux hosts into a highly available Docker Swarm and runs your stack files on it,
+  with zero-downtime releases, HTTPS, node maintenance and backups.
 license:
   - GPL-3.0-or-later
 tags:
@@ -21,9 +21,8 @@ dependencies:
   community.crypto: ">=3.0.0"
   # Docker 29 needs 4.8.7, or 5.0.6 of the newer line. What requirements.txt has on Python 3.11 is said there.
   community.docker: ">=4.8.7,!=5.0.0,!=5.0.1,!=5.0.2,!=5.0.3,!=5.0.4,!=5.0.5"
-# Addresses of a published copy: reserved names until there is one.
+# Galaxy and ansible-lint require this key. It has a reserved name until the project is published.
 repository: https://example.org/monsterstack/swarm
-issues: https://example.org/monsterstack/swarm/issues
 # The archive holds what `monsterstack.swarm.site` needs on anybody's hosts. What proves it (the
 # lab, the tests) stays in the checkout, and so does whatever tools and runs leave behind.
 build_ignore:
@@ -40,6 +39,7 @@ build_ignore:
   - imagebackend/tests
   - inventory/lab
   - lab
+  - mkdocs.yml
   - molecule
   - "*.pyc"
   - pyproject.toml

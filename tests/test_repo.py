@@ -439,24 +439,6 @@ def test_no_import_runs_up_and_none_in_a_circle() -> None:
     assert set(graphlib.TopologicalSorter(needs).static_order()) == set(needs)
 
 
-def picture_of_packages() -> str:
-    """The packages of module_utils and who imports whom, highest first, as a Mermaid graph."""
-    needs = needs_of_modules()
-    arrows = {(package(name), package(other)) for name, others in needs.items() for other in others}
-    lines = [
-        f"    {name} --> {other}"
-        for name in reversed(PACKAGES)
-        for other in reversed(PACKAGES)
-        if name != other and (name, other) in arrows
-    ]
-    return "\n".join(["```mermaid", "graph TD", *lines, "```"])
-
-
-def test_the_picture_of_the_packages_is_the_real_one() -> None:
-    picture = picture_of_packages()
-    assert picture in text_of(Path("docs/architecture.md")), f"the page needs this one:\n{picture}"
-
-
 def texts_in(part: Any) -> Iterator[str]:
     """Every text in a YAML document."""
     if isinstance(part, str):

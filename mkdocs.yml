@@ -1,0 +1,64 @@
+---
+# The manual as a searchable site: bin/docs site.
+site_name: monsterstack.swarm
+site_description: From bare Linux hosts to a highly available Docker Swarm, with Ansible
+site_dir: artifacts/site
+use_directory_urls: false
+exclude_docs: _tools/
+hooks: [docs/_tools/links.py]
+theme:
+  name: material
+  font: false  # no requests to other hosts
+  features: [navigation.sections, navigation.footer, search.highlight]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate}
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc: {permalink: true}
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+nav:
+  - Overview: README.md
+  - Getting started:
+      - concepts.md
+      - install.md
+      - lab.md
+      - upgrading.md
+  - Stacks:
+      - stacks.md
+      - multiple-stacks.md
+      - adoption.md
+      - edge.md
+      - secrets.md
+      - lint.md
+      - templates.md
+  - Releases:
+      - rollouts.md
+      - health-checks.md
+      - probe.md
+      - hooks.md
+      - services.md
+      - locks.md
+  - Cluster:
+      - nodes.md
+      - bastion.md
+      - credentials.md
+      - security.md
+      - autolock.md
+  - Monitoring and recovery:
+      - looking.md
+      - logs.md
+      - troubleshooting.md
+      - backup.md
+      - disaster.md
+  - Reference:
+      - command-line.md
+      - stack-file.md
+      - known-faults.md
+      - measurements.md
+      - architecture.md
