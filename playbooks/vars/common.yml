@@ -146,6 +146,7 @@ __stack_cluster:
     | selectattr('zone', 'defined') | length == __nodes | length }}"
   # Labels of the stack's routes by service; none without the stack edge, which leads visitors there.
   routes: "{{ __inputs.routes }}"
+  shared_networks: "{{ __inputs.shared_networks }}"
 
 # The nodes that take visitors, by the addresses that they have for each other: the managers, or the group `edge`.
 __edge_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(groups['edge'] | default(__managers), known_to='nodes') }}"

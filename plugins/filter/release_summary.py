@@ -56,6 +56,17 @@ options:
   files:
     description: What M(monsterstack.swarm.stack_inputs) says of the stack, for its files.
     type: dict
+  credentials:
+    description: The credentials folder, which has the passwords of the stack's links.
+    type: str
+  given:
+    description: Names of the secrets that the inventory gives instead.
+    type: list
+    elements: str
+  instance:
+    description: Whether the stack is a further instance of another one.
+    type: bool
+    default: false
   dry:
     description: Whether this is a dry run, of which no line may say that something was released.
     type: bool
@@ -77,16 +88,44 @@ _value:
   elements: str
 """
 
-from collections.abc import Callable
+import os
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import file_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    inventory_variable,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.summary import (
     release_summary,
 )
+
+
+def summary(
+    result: Mapping[str, Any],
+    stack: str,
+    *others: Any,
+    credentials: str = "",
+    given: Collection[str] = (),
+    instance: bool = False,
+    **named: Any,
+) -> list[str]:
+    """The summary, with the places of the passwords on this controller."""
+    passwords: dict[str, str] = {}
+    for link in (named.get("files") or {}).get("links") or ():
+        if not (name := link["secret"]):
+            continue
+        file = os.path.join(credentials, file_of(credentials, name, stack, instance))
+        if name in given:
+            passwords[name] = f"{inventory_variable(stack, 'secrets')}.{name} of the inventory"
+        else:
+            # A definition.yml may take it from a vault instead.
+            passwords[name] = file if os.path.exists(file) else f"the stack's secret {name}"
+    return release_summary(result, stack, *others, passwords=passwords, **named)
 
 
 class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"release_summary": release_summary}
+        return {"release_summary": summary}

@@ -53,6 +53,7 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    ENV,
     inventory_variable,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
@@ -71,11 +72,15 @@ class LookupModule(LookupBase):
         folder, name = terms[0], self.get_option("name")
         if not plain_stacks.is_plain(folder):
             return [{}]
-        file, keys = self.get_option("file"), ("files", "profiles", "tag_variable")
-        definition = defined(self._loader, self._templar, file, keys) if file else {}
         given, _wrong = of_inventory(self._templar, name, ("env",))
         variable = inventory_variable(name, "env")
         values, _findings = plain_stacks.values_of(folder, given.get("env", {}), variable)
+        file = self.get_option("file")
+        keys = ("files", "profiles", "tag_variable", "config_folders")
+        templar = self._templar.copy_with_new_env(
+            available_variables={**self._templar.available_variables, ENV: dict(values)}
+        )
+        definition = defined(self._loader, templar, file, keys) if file else {}
         if (tag := self.get_option("tag")) is not None:
             values[str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)] = tag
         stack = plain_stacks.read(folder, definition, values).read

@@ -188,6 +188,14 @@ stacks:
     recorded:
       description: The recorded release that is made again, with C(number), C(tag) and C(when).
       type: dict
+    links:
+      description: Web interfaces, each with C(name), C(url), C(tunnel), C(user) and C(secret).
+      type: list
+      elements: dict
+    shared_networks:
+      description: Networks that this stack or another listed one shares with all stacks.
+      type: list
+      elements: str
     errors:
       description: What is wrong, each with C(where), C(problem) and C(remedy).
       type: list

@@ -81,7 +81,7 @@ def values_of(
 def read(
     folder: str | Path, definition: Mapping[str, Any], values: Mapping[str, str]
 ) -> PlainStack:
-    """The stack's files as one. `definition` may name them (`files`), and `profiles`."""
+    """The stack's files as one. `definition` has `files`, `profiles`, `config_folders`."""
     there = files_of(Path(folder))
     wanted = [str(name) for name in definition.get("files") or there[:1]]
     result = PlainStack(stack_file.StackFile(), wanted, [one for one in there if one not in wanted])
@@ -112,6 +112,8 @@ def read(
         result.read = stack_file.read(
             texts, values, lambda path: _content(Path(folder), path), profiles
         )
+        for wanted_folder in definition.get("config_folders") or ():
+            _mount_folder(result.read, Path(folder), wanted_folder)
         for service, build in result.read.builds.items():
             file = Path(folder) / build["context"] / build["dockerfile"]
             if "://" not in build["context"] and not file.is_file():
@@ -125,6 +127,32 @@ def read(
                 text = f"{build['dockerfile']} lies outside its context, and only that is sent"
                 result.read.findings.append(error(where, text, "Move it there."))
     return result
+
+
+def _mount_folder(stack: stack_file.StackFile, own: Path, wanted: Mapping[str, Any]) -> None:
+    """One entry of `config_folders`. Hidden files and subfolders are left out."""
+    if not wanted["folder"]:
+        return
+    folder = own / Path(wanted["folder"]).expanduser()
+    endings = tuple(wanted.get("endings") or ("",))
+    try:
+        paths = sorted(one for one in folder.iterdir() if one.name.endswith(endings))
+    except OSError as problem:
+        text = f"this folder cannot be read: {problem.strerror or problem}"
+        stack.findings.append(error(str(folder), text, "Create it, or correct its name."))
+        return
+    files: dict[str, str] = {}
+    for path in paths:
+        if path.name.startswith(".") or path.is_dir():
+            continue
+        try:
+            files[str(path)] = _content(folder, path.name)
+        except UnicodeDecodeError:
+            stack.findings.append(error(str(path), "it is not saved as UTF-8", "Save it so."))
+        except OSError as problem:
+            text = f"it cannot be read: {problem.strerror or problem}"
+            stack.findings.append(error(str(path), text, "Correct that, or remove it."))
+    stack_file.mount_files(stack, files, wanted["services"], str(wanted["target"]))
 
 
 def _content(folder: Path, path: str) -> str:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
@@ -60,6 +61,26 @@ def asked_stack(variables: Mapping[str, Any], default: str, templar: Templar) ->
     for finding in check_typed_words({"stack": name}, WORD):
         raise AnsibleOptionsError(str(finding))
     return next((one for one in listed if one.name == name), Listed(str(name), str(name)))
+
+
+def shared_networks(loader: DataLoader, variables: Mapping[str, Any], templar: Templar) -> set[str]:
+    """The `shared_networks` of all stacks in the inventory's list, whichever the run is about.
+
+    A definition.yml that cannot be read has none; a run about its stack reports it.
+    """
+    roots = [Path(variables.get("playbook_dir") or ".") / "../stacks"]
+    if "stacks_dir" in variables:
+        roots.insert(0, Path(str(templar.template(variables["stacks_dir"]))).expanduser())
+    names: set[str] = set()
+    for stack in listed_stacks(variables, templar):
+        folder = next(
+            (root / stack.folder for root in roots if (root / stack.folder).is_dir()), None
+        )
+        with contextlib.suppress(OSError, AnsibleError, LookupError, TypeError):
+            if folder and b"shared_networks" in (folder / FILE).read_bytes():
+                content = content_of(loader, str((folder / FILE).resolve()))
+                names |= {str(name) for name in content[VARIABLE]["shared_networks"]}
+    return names
 
 
 def content_of(loader: DataLoader, file: str) -> Any:

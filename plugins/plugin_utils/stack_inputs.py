@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variable
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    ENV,
     FILE,
     VARIABLE,
     check_evaluated,
@@ -50,6 +51,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files imp
     content_of,
     defined,
     listed_stacks,
+    shared_networks,
 )
 
 # Of these the names alone are taken: whoever evaluates a value may make a secret.
@@ -104,6 +106,9 @@ def take(
         )
         for one in stacks
     }
+    shared = shared_networks(loader, variables, templar)
+    for one in taken.values():
+        one["shared_networks"] = sorted({*one["shared_networks"], *shared})
     for name, findings in check_pins({name: one["pins"] for name, one in taken.items()}).items():
         taken[name]["errors"] += _as_data(findings)
     return taken
@@ -132,6 +137,10 @@ def describe(
         values = given.get("env")
         findings += check_edge_values(values if isinstance(values, Mapping) else {}, own)
     variable = inventory_variable(name, "env")
+    if definition.get("strict_env") and isinstance(given.get("env"), Mapping):
+        findings += check_overrides(
+            variable, given["env"], plain_stacks.values_of(folder, {}, "")[0]
+        )
     values, wrong = plain_stacks.values_of(folder, given.get("env", {}), variable)
     findings += wrong
     tag_variable = str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)
@@ -186,6 +195,15 @@ def _take_one(
     templar = templar.copy_with_new_env(
         available_variables={**templar.available_variables, VARIABLE: content}
     )
+    if plain_stacks.is_plain(stack["folder"]):
+        # describe() reports what is wrong with these values.
+        env = of_inventory(templar, name, ("env",))[0].get("env", {})
+        templar = templar.copy_with_new_env(
+            available_variables={
+                **templar.available_variables,
+                ENV: plain_stacks.values_of(stack["folder"], env, "")[0],
+            }
+        )
     definition = defined(loader, templar, stack["file"], content.keys() - SECRET)
     for key in SECRET:
         values = content.get(key) or {}

@@ -77,9 +77,11 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
 def without_edge(stacks: Sequence[str]) -> list[str]:
     """Those that a run without a name can be about: the edge only leads to them.
 
-    The edge itself where there is nothing else.
+    The stacks that observe the others do not count either, unless there is nothing else.
     """
-    return [name for name in stacks if name != EDGE] or list(stacks)
+    behind = [name for name in stacks if name != EDGE]
+    own = [name for name in behind if name not in ("map", "monitoring", "portainer")]
+    return own or behind or list(stacks)
 
 
 def check_asked(

@@ -33,6 +33,8 @@ INVENTORY_VARIABLES = (
     "edge_certificates",
     "edge_dns_token",
     "edge_names",
+    "monitoring_heartbeat",
+    "monitoring_receivers",
     "node_availability",
     "node_labels",
     "other_variables",

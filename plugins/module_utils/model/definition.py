@@ -32,6 +32,8 @@ FILE = "definition.yml"
 FORMER_FILE = "stack.yml"
 # The one key of the file; an inventory's settings may use it as a variable.
 VARIABLE = "stack_definition"
+# For its templates: the values of .env, with the inventory's NAME_env over them.
+ENV = "stack_env"
 
 
 def _is_pattern(text: str) -> bool:
@@ -107,6 +109,44 @@ SCHEMA = Key(
         ),
         "profiles": Key("list", "profiles whose services run too", each=TEXT),
         "tag_variable": Key("text", "the variable that `-e tag=` sets; TAG where it is not given"),
+        "strict_env": Key(
+            "truth", "whether a name in the inventory's `NAME_env` that `.env` lacks is an error"
+        ),
+        "config_folders": Key(
+            "list",
+            "folders on the controller whose files are mounted as configs, one for each file",
+            each=Key(
+                "dictionary",
+                keys={
+                    "folder": Key(
+                        "text",
+                        "the folder, relative to the stack's; an empty text means none",
+                        required=True,
+                    ),
+                    "endings": Key(
+                        "list",
+                        "the endings of the files, such as `.yml`; all files without it",
+                        each=TEXT,
+                    ),
+                    "services": Key(
+                        "list", "the services that get the files", required=True, each=TEXT
+                    ),
+                    "target": Key(
+                        "text",
+                        "the folder in their containers",
+                        required=True,
+                        like="a path that begins with /",
+                        fits=lambda path: str(path).startswith("/"),
+                    ),
+                },
+            ),
+        ),
+        "shared_networks": Key(
+            "list",
+            "encrypted overlay networks that are created before any listed stack is released, so "
+            "that all of them can use these as `external`. The names are no templates",
+            each=TEXT,
+        ),
         "images": Key(
             "dictionary",
             "references of images that others build, each pinned to its digest",
@@ -216,6 +256,11 @@ SCHEMA = Key(
                         like=f"one of {', '.join(WAITS)}",
                         fits=WAITS.__contains__,
                     ),
+                    "edge_only": Key(
+                        "truth",
+                        "whether the service stops publishing `port` on the nodes when the edge is "
+                        "in the list of stacks",
+                    ),
                     "sticky": Key("truth", "whether a visitor stays with one task"),
                     "strip_path": Key("truth", "whether the service gets the path without `path`"),
                     "redirect": Key(
@@ -235,6 +280,25 @@ SCHEMA = Key(
                         "who may come with a password: lines of an htpasswd file",
                         filled=True,
                         each=Key("text", like="a line as `htpasswd -nbB` prints it", fits=is_login),
+                    ),
+                },
+            ),
+        ),
+        "links": Key(
+            "list",
+            "web interfaces whose URL and login the summary prints: the service's first route, "
+            "or without the edge an SSH tunnel to its first published port",
+            each=Key(
+                "dictionary",
+                keys={
+                    "name": Key("text", "what people call the interface", required=True),
+                    "service": Key("text", "the service of the stack file", required=True),
+                    "path": ASKED,
+                    "user": Key("text", "the user name of the login"),
+                    "secret": Key(
+                        "text",
+                        "the entry of `secrets` that is the password; the summary prints where it "
+                        "is stored",
                     ),
                 },
             ),

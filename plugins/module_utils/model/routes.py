@@ -25,6 +25,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.reference
 EDGE = "edge"  # the stack and the network
 ANY = "*."  # begins a host that stands for several
 ENABLE = "traefik.enable"
+# Followed by a container port that is reached through the edge alone, and so is not published.
+EDGE_ONLY = "monsterstack.swarm.edge-only."
 # How long a route can wait for the first byte of an answer before another task is asked: the edge
 # has a transport for each.
 WAITS = ("1s", "2s", "5s", "10s")
@@ -134,6 +136,8 @@ def labels_of(stack: str, routes: Iterable[Mapping[str, Any]]) -> dict[str, dict
         name = first[service] if numbers[service] == 1 else free(service, numbers[service])
         labels = result.setdefault(service, {ENABLE: "true", "traefik.swarm.network": EDGE})
         labels |= _route(name, route)
+        if _true(route.get("edge_only")):
+            labels[f"{EDGE_ONLY}{route['port']}"] = "true"
     return {service: balanced(labels) for service, labels in result.items()}
 
 

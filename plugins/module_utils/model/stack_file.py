@@ -8,6 +8,7 @@ Nothing here opens a file: whoever calls says how one is read.
 from __future__ import annotations
 
 import difflib
+import hashlib
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -28,6 +29,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpola
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import label_text
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
     EDGE,
+    EDGE_ONLY,
     balanced,
     beside,
     in_edge,
@@ -283,6 +285,34 @@ def read(
     result.document = merged(documents.values())
     _Contents(next(iter(files)), result, values, content).carry()
     return result
+
+
+def mount_files(
+    stack: StackFile, files: Mapping[str, str], services: Iterable[str], target: str
+) -> None:
+    """Adds files, {path on the controller: text}, as configs in the services' folder `target`.
+
+    Services that a profile leaves out get none. Empty files are left out: Swarm rejects them.
+    """
+    running = _mapping(stack.document.get("services"))
+    takers = [running[name] for name in services if isinstance(running.get(name), dict)]
+    for path, text in files.items() if takers else ():
+        if (size := len(text.encode())) >= CONFIG_LIMIT:
+            problem = f"it has {size} bytes, and Swarm takes less than {CONFIG_LIMIT}"
+            stack.findings.append(error(path, problem, "Shorten it, or split it."))
+        elif text:
+            file = path.rpartition("/")[2]
+            place = f"{target.rstrip('/')}/{file}"
+            # Swarm limits a name to 64 characters, with the stack's name and the content's hash.
+            stem = re.sub(r"[^a-z0-9]", "", file.rpartition(".")[0].lower())[:12] or "file"
+            name = f"{stem}-{hashlib.sha256(place.encode()).hexdigest()[:6]}"
+            stack.configs[name] = text
+            stack.document["configs"] = {
+                **_mapping(stack.document.get("configs")),
+                name: {"file": path},
+            }
+            for body in takers:
+                body["configs"] = [*_list(body.get("configs")), {"source": name, "target": place}]
 
 
 def _resting(documents: Iterable[Mapping[str, Any]], profiles: Collection[str]) -> set[str]:
@@ -588,6 +618,8 @@ def _routed(document: Mapping[str, Any], routes: Mapping[str, Mapping[str, str]]
             for key, value in pairs(deploy.get("labels")).items()
         }
         labels = beside(own, routes[name]) if name in routes else own
+        if any(label.startswith(EDGE_ONLY) for label in labels):
+            body["ports"] = [one for one in _list(body.get("ports")) if _stays_open(one, labels)]
         joined = _networks(body.get("networks"))
         if name in routes and not edges & set(joined):
             # A service that names no network is in the stack's own one.
@@ -601,6 +633,16 @@ def _routed(document: Mapping[str, Any], routes: Mapping[str, Mapping[str, str]]
             labels = {k: v for k, v in labels.items() if not _leads_astray(k, v, edges, networks)}
         services[name] = {**body, "deploy": {**deploy, "labels": labels}} if labels != own else body
     return {**document, "services": services, **({"networks": networks} if networks else {})}
+
+
+def _stays_open(port: Any, labels: Mapping[str, str]) -> bool:
+    """Whether an entry of `ports` is still published: a route with `edge_only` replaces it."""
+    if isinstance(port, Mapping):
+        target, protocol = port.get("target"), port.get("protocol")
+    else:
+        numbers, _slash, protocol = str(port).partition("/")
+        target = numbers.rpartition(":")[2]
+    return (protocol or "tcp") != "tcp" or f"{EDGE_ONLY}{target}" not in labels
 
 
 def _leads_astray(

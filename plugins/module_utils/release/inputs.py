@@ -17,6 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.reference
     parse_reference,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
+    ANY,
     labels_of,
     open_host,
     typed,
@@ -64,7 +65,8 @@ class Inputs:
     services that have a number to change. `port` is 0 for a stack without a page. `recorded` is the
     release that is made again, or empty. `tag_from` is variable_tag's, and `routes` are labels by
     service, None where there is no edge; `hosts` are the names in them, and `open_host` is the one
-    where everybody gets every page, or empty. The rest is as the stack's file has it.
+    where everybody gets every page, or empty. `links` are links_of's. The rest is as the stack's
+    file has it.
     """
 
     name: str
@@ -94,6 +96,8 @@ class Inputs:
     open_host: str
     recorded: dict[str, Any]
     tag_from: dict[str, Any]
+    links: list[dict[str, Any]]
+    shared_networks: list[str]
 
 
 def stack_inputs(
@@ -196,7 +200,45 @@ def stack_inputs(
         open_host=open_host(definition.get("routes") or ()),
         recorded=recorded,
         tag_from=dict(tag_from or {}),
+        links=links_of({**definition, "settings": settings}, images, edge),
+        shared_networks=list(definition.get("shared_networks") or ()),
     )
+
+
+def links_of(
+    definition: Mapping[str, Any], running: Collection[str], edge: bool
+) -> list[dict[str, Any]]:
+    """The `links` of a definition that can be reached: [{name, url, tunnel, user, secret}].
+
+    `tunnel` is the published port behind a URL on localhost, and 0 for a route of the edge.
+    `running` has the services of a plain stack file: a profile may leave one out.
+    """
+    found: list[dict[str, Any]] = []
+    published = definition.get("published")
+    for link in definition.get("links") or ():
+        service = str(link["service"])
+        if published is not None and service not in running:
+            continue
+        routes = (
+            one
+            for one in (definition.get("routes") or () if edge else ())
+            if one["service"] == service
+            and not one.get("redirect")
+            and not str(one["host"]).startswith(ANY)
+        )
+        if route := next(routes, None):
+            host, tunnel = typed(str(route["host"])), 0
+            site = f"https://[{host}]" if ":" in host else f"https://{host}"
+            url = site + str(link.get("path") or route.get("path") or "/")
+        else:
+            # A template has no document to read the ports from.
+            port = _dictionary(definition.get("settings")).get("port")
+            tunnel = _whole(port if published is None else published.get(service))
+            url = f"http://localhost:{tunnel}{link.get('path') or '/'}"
+        if route or tunnel:
+            login = {key: str(link.get(key) or "") for key in ("user", "secret")}
+            found.append({"name": str(link["name"]), "url": url, "tunnel": tunnel, **login})
+    return found
 
 
 def _in_docker(stack: str, volume: Mapping[str, Any]) -> dict[str, Any]:
@@ -224,14 +266,15 @@ def definition_of(
     """What a StackFile tells of what a definition.yml says too: images, build, settings.
 
     Images and replicas stand under the names of the services; `settings.port` is the first
-    published port. `former_repositories` has for each build its name in the registry, and those
-    that earlier versions may have given it. Raises ComposeError.
+    published port, and `published` has the first one of each service. `former_repositories` has
+    for each build its name in the registry, and those that earlier versions may have given it.
+    Raises ComposeError.
     """
     images: dict[str, str] = {}
     build: dict[str, Any] = {}
     former: dict[str, list[str]] = {}
     settings: dict[str, Any] = {}
-    ports: list[int] = []
+    ports: dict[str, int] = {}
     services = compose.parse(document).services
     builders = {services[name].image: name for name in builds if services[name].image}
     # Names such as `web` every stack has; one with a folder is what its registry knows it by.
@@ -256,12 +299,15 @@ def definition_of(
             images[name] = service.image
         if service.mode == "replicated":
             settings[name] = {"replicas": service.replicas}
-        ports += [one.published for one in service.ports if one.published and one.protocol == "tcp"]
+        for one in service.ports:
+            if one.published and one.protocol == "tcp":
+                ports.setdefault(name, one.published)
     return {
         "images": images,
         "build": build,
         "former_repositories": former,
-        "settings": {**settings, "port": [*ports, 0][0]},
+        "settings": {**settings, "port": next(iter(ports.values()), 0)},
+        "published": ports,
     }
 
 

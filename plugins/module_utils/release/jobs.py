@@ -22,6 +22,8 @@ Document = Mapping[str, Any]
 JOB_SECONDS = 3600
 # What a job has of its service; the rest is for what runs on.
 KEPT_OF_DEPLOY = ("labels", "placement", "resources")
+# Label of a job that validates secrets: a new value of one that it mounts is a reason to run it.
+CHECKS_SECRETS = "monsterstack.swarm.checks-secrets"
 NOT_FOR_JOBS = ("depends_on", "healthcheck", "ports", "restart")
 
 
@@ -57,20 +59,28 @@ def _as_job(body: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def is_new(document: Document, names: Collection[str], records: Iterable[history.Record]) -> bool:
-    """Whether no good release had these images and this configuration; `names` are the jobs'.
+def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[history.Record]) -> bool:
+    """Whether no good release had these images and this configuration; `jobs` are split's.
 
     Replicas and values of secrets are no difference: whoever scales, rotates a secret or goes back
-    makes no new release.
+    makes no new release. The secrets of a job with the label CHECKS_SECRETS are the exception.
     """
-    mine = _content(document, names)
+    checked = {
+        secret["source"] if isinstance(secret, Mapping) else secret
+        for job in jobs.values()
+        if (job["deploy"].get("labels") or {}).get(CHECKS_SECRETS) == "true"
+        for secret in job.get("secrets") or ()
+    }
+    mine = _content(document, jobs, checked)
     good = (one["compose"] for one in records if one["verdict"] == "converged" and one["compose"])
-    return all(_content(one, names) != mine for one in good)
+    return all(_content(one, jobs, checked) != mine for one in good)
 
 
-def _content(document: Document, names: Collection[str]) -> dict[str, tuple[Any, str]]:
+def _content(
+    document: Document, names: Collection[str], checked: Collection[str]
+) -> dict[str, tuple[Any, str]]:
     # A secret's name is made from its value.
-    secrets = dict.fromkeys(document.get("secrets") or {})
+    secrets = {k: v if k in checked else None for k, v in (document.get("secrets") or {}).items()}
     hashes = history.config_hashes({**document, "secrets": secrets})
     # A job was a service until somebody named it.
     return {

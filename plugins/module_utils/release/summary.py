@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -44,6 +45,38 @@ def _changes(running: Mapping[str, Any], tag: str, asked: bool, deployed: bool) 
     return f"kept tag {tag}, {'with the changes above' if deployed else 'which the cluster runs'}"
 
 
+def link_lines(
+    links: Iterable[Mapping[str, Any]],
+    passwords: Mapping[str, str],
+    name: str,
+    host: Mapping[str, Any],
+) -> list[str]:
+    """URL and login of each link; `passwords` has the place of each secret, never its value.
+
+    Ports without TLS are reached through one SSH tunnel to the node `name` with the variables
+    `host`, so that no password crosses the network in clear text.
+    """
+    lines: list[str] = []
+    forwards: list[str] = []
+    for link in links:
+        login = [f"user {link['user']}"] if link["user"] else []
+        if place := passwords.get(link["secret"]):
+            login.append(f"password in {place}")
+        lines.append(f"{link['name']}: {link['url']}  {', '.join(login)}".rstrip())
+        if link["tunnel"]:
+            forwards.append(f"{link['tunnel']}:127.0.0.1:{link['tunnel']}")
+    if forwards:
+        command = ["ssh", "-N"]
+        for forward in dict.fromkeys(forwards):
+            command += ["-L", forward]
+        if host.get("ansible_port"):
+            command += ["-p", str(host["ansible_port"])]
+        user = f"{host['ansible_user']}@" if host.get("ansible_user") else ""
+        command.append(f"{user}{host.get('ansible_host') or name}")
+        lines.append(f"  no HTTPS without the edge, so open a tunnel first: {shlex.join(command)}")
+    return lines
+
+
 def release_summary(
     result: Mapping[str, Any],
     stack: str,
@@ -58,12 +91,13 @@ def release_summary(
     dry: bool = False,
     deployed: bool = False,
     files: Mapping[str, Any] | None = None,
+    passwords: Mapping[str, str] | None = None,
 ) -> list[str]:
     """The last lines of a run: services with places and digests, addresses, what was kept. Of a dry
     run they are those of what runs. `deployed`: services were changed, and the run has said
     which. `files` is what stack_inputs says of a plain stack file: it need not have a page behind
-    its port."""
-    files = files or {}
+    its port. `passwords` says where each secret of the stack's links is stored."""
+    files, nodes = files or {}, list(nodes)
     zones: dict[str, str] = {}
     addresses: list[str] = []
     for name in nodes:
@@ -116,4 +150,6 @@ def release_summary(
         lines.append(
             "on every node: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses)
         )
+    if files.get("links") and nodes:
+        lines += link_lines(files["links"], passwords or {}, nodes[0], hostvars[nodes[0]])
     return lines

@@ -39,6 +39,14 @@
   when: not __release_network.exists | default(true)
   tags: [stack]
 
+- name: Create the networks that stacks share
+  ansible.builtin.include_tasks:
+    file: shared_networks.yml
+    apply:
+      tags: [stack]
+  when: __inputs.shared_networks | length > 0 and not ansible_check_mode
+  tags: [stack]
+
 - name: Refuse what is not there, before anybody is locked out
   ansible.builtin.include_tasks:
     file: missing.yml

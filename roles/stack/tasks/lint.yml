@@ -14,7 +14,7 @@
     ignore: "{{ stack_lint_rules.ignore | default({}) }}"
     client_warnings: "{{ stack_plan.client_warnings | default([]) }}"
     # A dry run has not made the network that the edge shares with the stacks.
-    to_come: "{{ __stack_secrets_wanted + __stack_config_names.values() | list
+    to_come: "{{ __stack_secrets_wanted + __stack_config_names.values() | list + stack_cluster.shared_networks | default([])
       + (['edge'] if stack_cluster.routes | default(none) is not none else []) }}"
     ssh_ports: "{{ stack_host_info.ssh.ports | default([]) }}"
     images: "{{ __stack_images.images | default([]) }}"

@@ -199,8 +199,17 @@ RELEASES: dict[str, tuple[list[dict[str, Any]], bool]] = {
 
 @pytest.mark.parametrize(("records", "new"), RELEASES.values(), ids=RELEASES)
 def test_which_release_is_new(records: list[dict[str, Any]], new: bool) -> None:
-    document, _jobs = jobs.split(GIVEN, ["migrate"])
-    assert jobs.is_new(document, ["migrate"], records) == new
+    document, made = jobs.split(GIVEN, ["migrate"])
+    assert jobs.is_new(document, made, records) == new
+
+
+@pytest.mark.parametrize(("labels", "new"), [({jobs.CHECKS_SECRETS: "true"}, True), ({}, False)])
+def test_a_job_that_checks_secrets_runs_for_a_new_value(labels, new) -> None:
+    document, made = jobs.split(given(deploy={"labels": labels}), ["migrate"])
+    records = [{"verdict": "converged", "compose": document}]
+    assert not jobs.is_new(document, made, records)
+    rotated = {**document, "secrets": {"password": {"name": "shop_password_2", "external": True}}}
+    assert jobs.is_new(rotated, made, records) == new
 
 
 class Manager:
