@@ -42,6 +42,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
     Asked,
     definition_of,
     laid_over,
+    services_mentioned,
     services_named,
     stack_inputs,
     variable_tag,
@@ -157,9 +158,13 @@ def describe(
         except ComposeError as problem:
             findings.append(error(f"{folder}/{plain.files[0]}", str(problem), "Correct it."))
         else:
-            named = services_named(definition).items()
-            places = {f"{folder}/{FILE}: {VARIABLE}.{part}": names for part, names in named}
-            findings += check_services(places, plain.read.document["services"])
+            services = list(plain.read.document["services"])
+            for named, known in (
+                (services_named(definition), services),
+                (services_mentioned(definition), [*services, *sorted(plain.read.resting)]),
+            ):
+                places = {f"{folder}/{FILE}: {VARIABLE}.{part}": of for part, of in named.items()}
+                findings += check_services(places, known)
     if (
         asked.tag is not None
         and not findings
@@ -170,6 +175,11 @@ def describe(
         remedy = f"Write it as a variable, for example image: shop/web:${{{tag_variable}}}."
         findings.append(error("tag", text, remedy))
     described = laid_over(derived, definition)
+    # A service that a profile leaves out takes its routes and links with it.
+    for part in {"routes", "links"} & described.keys():
+        described[part] = [
+            one for one in described[part] if one["service"] not in plain.read.resting
+        ]
     tagged: list[str] = []
     if asked.tag is not None and not findings:
         other = plain_stacks.read(folder, definition, {**values, tag_variable: "other"}).read

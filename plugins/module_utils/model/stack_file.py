@@ -222,7 +222,8 @@ class StackFile:
 
     `document` is what Docker's client takes. Contents of secrets and configs that the files give
     are in `secrets` and `configs`, by their short names. `builds` has what images are built from,
-    by service: {context, dockerfile, target, args}. `findings` is all that is wrong.
+    by service: {context, dockerfile, target, args}. `findings` is all that is wrong. `resting` are
+    the services that profiles leave out.
     """
 
     document: dict[str, Any] = field(default_factory=dict)
@@ -230,6 +231,7 @@ class StackFile:
     configs: dict[str, str] = field(default_factory=dict)
     builds: dict[str, dict[str, Any]] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
+    resting: set[str] = field(default_factory=set)
 
 
 def names(stack: str) -> list[str]:
@@ -269,6 +271,7 @@ def read(
         text = "every service belongs to a profile"
         remedy = "Name those that are to run under `profiles` in definition.yml."
         result.findings.append(error(next(iter(files)), text, remedy))
+    result.resting = set(_mapping(together.get("services"))) - running
     known = {one for body in _mapping(together.get("services")).values() for one in _profiles(body)}
     for one in [one for one in profiles if one not in known]:
         close = difflib.get_close_matches(one, known, 1)

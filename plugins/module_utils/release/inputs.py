@@ -200,25 +200,20 @@ def stack_inputs(
         open_host=open_host(definition.get("routes") or ()),
         recorded=recorded,
         tag_from=dict(tag_from or {}),
-        links=links_of({**definition, "settings": settings}, images, edge),
+        links=links_of({**definition, "settings": settings}, edge),
         shared_networks=list(definition.get("shared_networks") or ()),
     )
 
 
-def links_of(
-    definition: Mapping[str, Any], running: Collection[str], edge: bool
-) -> list[dict[str, Any]]:
+def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
     """The `links` of a definition that can be reached: [{name, url, tunnel, user, secret}].
 
     `tunnel` is the published port behind a URL on localhost, and 0 for a route of the edge.
-    `running` has the services of a plain stack file: a profile may leave one out.
     """
     found: list[dict[str, Any]] = []
     published = definition.get("published")
     for link in definition.get("links") or ():
         service = str(link["service"])
-        if published is not None and service not in running:
-            continue
         routes = (
             one
             for one in (definition.get("routes") or () if edge else ())
@@ -320,6 +315,15 @@ def services_named(definition: Mapping[str, Any]) -> dict[str, list[str]]:
             if part != "settings" or isinstance(value, Mapping)
         ]
         for part in ("images", "build", "settings")
+    }
+
+
+def services_mentioned(definition: Mapping[str, Any]) -> dict[str, list[str]]:
+    """As services_named, for the parts that may name a service which a profile leaves out."""
+    folders = definition.get("config_folders") or ()
+    return {
+        "links": [str(link["service"]) for link in definition.get("links") or ()],
+        "config_folders": [str(name) for folder in folders for name in folder["services"]],
     }
 
 

@@ -37,17 +37,12 @@ LINKS = {
         ("http://localhost:81/", 81),
     ),
     "unreachable": ({"published": {}}, False, None),
-    "left out by a profile": (
-        {"links": [{**LINK, "service": "off"}], "routes": [{**ROUTE, "service": "off"}]},
-        True,
-        None,
-    ),
 }
 
 
 @pytest.mark.parametrize(("more", "edge", "expected"), LINKS.values(), ids=LINKS)
 def test_where_a_link_leads(more, edge, expected):
-    found = links_of(DEFINITION | more, ["ui"], edge)
+    found = links_of(DEFINITION | more, edge)
     assert [(one["url"], one["tunnel"]) for one in found] == ([expected] if expected else [])
 
 
@@ -62,7 +57,7 @@ def lines(folder, edge, **more):
         nodes=["m1"],
         port=0,
         cluster={"workers": True, "zones": True},
-        files={"links": links_of(DEFINITION, ["ui"], edge)},
+        files={"links": links_of(DEFINITION, edge)},
         credentials=str(folder),
         **more,
     )[1:]
