@@ -40,7 +40,8 @@
         checks: "{{ node_turn_smoke.checks }}"
         edge: "{{ node_turn_smoke.edge | default(omit, true) }}"
         timeout: 120
-      delegate_to: "{{ node_turn_through }}"
+      # The node itself checks a port that is filtered for the controller: it may be filtered between the nodes too.
+      delegate_to: "{{ node_turn_through if node_turn_smoke.asked_from | default('') == 'host' else inventory_hostname }}"
       become: false
       when: node_turn_smoke | length > 0 and not ansible_check_mode
 
