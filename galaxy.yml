@@ -38,6 +38,7 @@ build_ignore:
   - docs/_tools
   - imagebackend/tests
   - inventory/lab
+  - inventory/lab-monitoring
   - lab
   - mkdocs.yml
   - molecule

@@ -1,0 +1,32 @@
+---
+stacks: [monsterstack, edge, monitoring, map, portainer]
+
+monitoring_env:
+  PROMETHEUS_IMAGE: "{{ lab_mirror }}/debian-prometheus:2.53"
+  ALERTMANAGER_IMAGE: "{{ lab_mirror }}/debian-alertmanager:0.28"
+  NODE_EXPORTER_IMAGE: "{{ lab_mirror }}/debian-node-exporter:1.9"
+  CADVISOR_IMAGE: "{{ lab_mirror }}/debian-cadvisor:0.38"
+  GRAFANA_IMAGE: "{{ lab_mirror }}/stand-in-grafana:1"
+  SOCKET_IMAGE: "{{ lab_mirror }}/debian-haproxy:3.0"
+  PYTHON_IMAGE: "{{ lab_mirror }}/debian-python:3.13"
+  RULES_DIR: "{{ own_rules | default(hostvars.m1.inventory_dir ~ '/../rules') }}"
+  DASHBOARDS_DIR: "{{ own_dashboards | default(hostvars.m1.inventory_dir ~ '/../dashboards') }}"
+# The tests listen there, on the controller.
+monitoring_receivers:
+  webhook_configs: [{url: "http://198.18.30.1:9099/alerts"}]
+monitoring_heartbeat: http://198.18.30.1:9099/heartbeat
+
+map_env:
+  SOCKET_IMAGE: "{{ lab_mirror }}/debian-haproxy:3.0"
+  PYTHON_IMAGE: "{{ lab_mirror }}/debian-python:3.13"
+portainer_env:
+  SERVER_IMAGE: "{{ lab_mirror }}/stand-in-portainer:1"
+  AGENT_IMAGE: "{{ lab_mirror }}/stand-in-portainer-agent:1"
+
+# Faster updates and fewer health checks: two cores carry these machines.
+monsterstack_settings:
+  rollout: {delay: 3s, monitor: 36s}
+  health: {interval: 15s, timeout: 10s, retries: 1}
+  frontend: {replicas: 2, memory: {limit: 128M, reservation: 64M}, cpus: {limit: "0.50", reservation: "0.10"}}
+  imagebackend: {replicas: 1}
+probe_rate: 5

@@ -1,0 +1,119 @@
+"""What the stacks show on a healthy cluster, and to whom."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+
+import pytest
+
+from tests.machines.cluster import cluster, everything_said_on, note, open_ports, until
+from tests.machines.dashboards import queries
+from tests.machines.monitoring import DOMAIN, api, get, home, password, query
+
+PASSWORDS = {
+    "grafana": ("grafana_password", "monitoring"),
+    "prometheus": ("prometheus_password", "monitoring"),
+    "alertmanager": ("prometheus_password", "monitoring"),
+    "map": ("password", "map"),
+    "portainer": ("portainer_password", "portainer"),
+}
+
+
+@pytest.mark.parametrize(
+    ("name", "path"),
+    [("prometheus", "/api/v1/rules"), ("alertmanager", "/api/v2/status"), ("map", "/api/cluster")],
+)
+def test_a_login_is_needed(name, path):
+    logins = (None, "admin", password(*PASSWORDS[name]))
+    assert [get(name, path, login)[0] for login in logins] == [401, 401, 200]
+
+
+@pytest.mark.parametrize("name", ["grafana", "portainer"])
+def test_the_stand_in_found_what_the_real_program_needs(name):
+    """It answers only after it has read its password and written to its volume."""
+    assert get(name) == (200, f"stand-in for {name.title()}\n".encode())
+
+
+def test_with_the_edge_no_port_is_published():
+    ports = [443, 2375, 3000, 8080, 8090, 9000, 9001, 9090, 9093, 9100]
+    assert asyncio.run(open_ports(home().address, ports, 5)) == {443}
+
+
+def test_a_second_run_changes_nothing_and_prints_the_links_without_a_password():
+    run = cluster().playbook("site.yml")
+    assert (run.code, run.changed) == (0, 0), run.output
+    said = run.output + everything_said_on(home())
+    for name, secret in PASSWORDS.items():
+        (line,) = [one for one in run.output.splitlines() if f"https://{name}.{DOMAIN}/" in one]
+        assert line.endswith(str(cluster().secret(*secret)))
+        assert (password(*secret) in said) is False, name
+
+
+def test_each_task_is_one_target():
+    targets = [one["labels"] for one in api("targets", state="active")["activeTargets"]]
+
+    def nodes(**labels):
+        return sorted(one["node"] for one in targets if labels.items() <= one.items())
+
+    for service in ("monsterstack_frontend", "monsterstack_imagebackend"):
+        assert nodes(service=service) == sorted(one["Node"] for one in cluster().tasks(service))
+    for job in ("edge", "node", "cadvisor"):
+        assert nodes(job=job) == ["m1", "m2", "m3"]
+
+
+def test_each_task_has_its_cpu_and_memory():
+    tasks = query("sum(swarm_node_tasks_running)")[0]["value"][1]
+    for name in ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes"):
+        assert query(f'count(count by (task) ({name}{{task!=""}} > 0))')[0]["value"][1] == tasks
+
+
+def test_every_query_of_the_dashboards_returns_data():
+    empty = dict.fromkeys(queries(home().name, "monsterstack"))
+
+    def all_answered():
+        # A rate needs requests in two scrapes.
+        for path in ("/", f"/monster/name-{len(empty)}?size=80"):
+            assert get("", path)[0] == 200
+        for place, text in list(empty):
+            if any(one["value"][1] != "NaN" for one in query(text)):
+                del empty[place, text]
+        assert not empty, [place for place, _text in empty]
+        return True
+
+    until(all_answered, 120, "data in every panel")
+
+
+def test_own_rules_and_dashboards_are_in_place():
+    rules = [rule for group in api("rules")["groups"] for rule in group["rules"]]
+    assert "ManyPictures" in [rule["name"] for rule in rules]
+    assert [rule["name"] for rule in rules if rule["health"] == "err"] == []
+    ((node, container),) = cluster().containers("monitoring_grafana")
+    files = node.run(f"docker exec {container} find /etc/grafana/dashboards -name '*.json'").split()
+    assert len(files) == 6
+    assert "/etc/grafana/dashboards/Custom/shop.json" in files
+
+
+def test_the_heartbeat_arrives(inbox):
+    until(lambda: inbox.heartbeats > 0, 120, "a heartbeat")
+
+
+def test_the_map_shows_every_task():
+    def shown():
+        nodes = json.loads(get("map", "/api/cluster", password("password", "map"))[1])["nodes"]
+        return {
+            node["name"]: sum(task["state"] == "running" for task in node["tasks"])
+            for node in nodes
+        }
+
+    running = {node.name: len(node.run("docker ps -q").split()) for node in cluster().nodes}
+    until(lambda: shown() == running, 60, f"a map with {running}")
+
+
+def test_the_memory_of_monitoring_is_noted():
+    """A figure for the docs: the working set of each service, summed over the nodes."""
+    series = 'container_memory_working_set_bytes{stack="monitoring", service!="monitoring_grafana"}'
+    found = query(f"sum by (service) ({series})")
+    megabytes = {one["metric"]["service"]: round(float(one["value"][1]) / 1e6) for one in found}
+    note("monitoring", "memory in MB", total=sum(megabytes.values()), **megabytes)
+    assert len(megabytes) == 6

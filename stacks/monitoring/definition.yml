@@ -1,0 +1,67 @@
+---
+# docker-stack.yml says what runs, and .env lists the values that an inventory can set with monitoring_env.
+stack_definition:
+  settings: {port: 0}  # no page for smoke tests: everything needs a login
+  strict_env: true
+  lint:
+    ignore:
+      health-missing: the socket proxy exits where it cannot work, and ManagersUnreachable fires when it does not answer
+  profiles: "{{ [] if stack_env.GRAFANA == 'false' else ['grafana'] }}"
+  # The programs validate their new configuration before a running service changes.
+  before: "{{ ['check-rules', 'check-receivers'] + ([] if stack_env.GRAFANA == 'false' else ['check-dashboards']) }}"
+  # Prometheus scrapes the services of other stacks in this network.
+  shared_networks: [monitoring]
+
+  config_folders:
+    - {folder: rules, endings: [.yml], services: [prometheus, check-rules], target: /etc/prometheus/rules/swarm}
+    - folder: "{{ stack_env.RULES_DIR and stack_env.RULES_DIR | expanduser | realpath }}"
+      endings: [.yml, .yaml]
+      services: [prometheus, check-rules]
+      target: /etc/prometheus/rules/custom
+    - {folder: dashboards, endings: [.json], services: [grafana, check-dashboards], target: /etc/grafana/dashboards/Swarm}
+    - folder: "{{ stack_env.DASHBOARDS_DIR and stack_env.DASHBOARDS_DIR | expanduser | realpath }}"
+      endings: [.json]
+      services: [grafana, check-dashboards]
+      target: /etc/grafana/dashboards/Custom
+
+  secrets:
+    prometheus_password: "{{ lookup('monsterstack.swarm.credential', 'prometheus_password', folder=credentials_folder) }}"
+    # Grafana reads it at its first start only.
+    grafana_password: "{{ lookup('monsterstack.swarm.credential', 'grafana_password', folder=credentials_folder) }}"
+  derived_secrets:
+    # The login of Prometheus and Alertmanager.
+    web: |
+      basic_auth_users:
+        {{ 'admin' | monsterstack.swarm.htpasswd(secret.prometheus_password, seed=secret.prometheus_password) | replace(':', ': ') }}
+    # A secret, because receivers have tokens and passwords.
+    alertmanager: |
+      templates: [/etc/alertmanager/messages.tmpl]
+      route:
+        receiver: team
+        group_by: [alertname]
+        group_wait: 5s
+        group_interval: 30s
+        repeat_interval: 4h
+        routes:
+          - {matchers: [alertname = Heartbeat], receiver: heartbeat, repeat_interval: 50s}
+      inhibit_rules:
+        - {source_matchers: [alertname = NodeDown], target_matchers: [severity = warning], equal: [node]}
+      receivers:
+        - name: team
+          <<: {{ monitoring_receivers | default({}, true) | to_json }}
+        - name: heartbeat
+          webhook_configs: {{ ([{'url': monitoring_heartbeat, 'send_resolved': false}] if monitoring_heartbeat | default('') else []) | to_json }}
+
+  # A worker if there is one: alerts about the managers must not depend on a manager.
+  pins:
+    monitoring.data: "{{ groups['workers'] | default(groups['managers'], true) }}"
+  backup: "{{ [] if stack_env.GRAFANA == 'false' else [{'name': 'grafana', 'service': 'grafana'}] }}"
+
+  routes:
+    - {host: "grafana.{{ stack_env.DOMAIN }}", service: grafana, port: 3000, edge_only: true}
+    - {host: "prometheus.{{ stack_env.DOMAIN }}", service: prometheus, port: 9090, edge_only: true}
+    - {host: "alertmanager.{{ stack_env.DOMAIN }}", service: alertmanager, port: 9093, edge_only: true}
+  links:
+    - {name: Grafana, service: grafana, user: admin, secret: grafana_password}
+    - {name: Prometheus, service: prometheus, user: admin, secret: prometheus_password}
+    - {name: Alertmanager, service: alertmanager, user: admin, secret: prometheus_password}

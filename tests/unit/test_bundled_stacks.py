@@ -1,0 +1,43 @@
+"""The stacks monitoring and portainer as lint.yml reads them, without a cluster."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.unit.playing import ansible_playbook
+
+
+def lint(tmp_path, stack, **variables):
+    given = {"stack": stack, "offline": True, "report": str(tmp_path / "lint.json"), **variables}
+    return ansible_playbook(
+        "-i", "inventory/example", "playbooks/lint.yml", "-e", json.dumps(given)
+    )
+
+
+@pytest.mark.parametrize(
+    ("stack", "variables"),
+    [
+        ("monitoring", {"stacks": ["monitoring"]}),
+        ("monitoring", {"stacks": ["edge", "monitoring"], "monitoring_env": {"GRAFANA": False}}),
+        ("portainer", {"stacks": ["portainer"]}),
+    ],
+    ids=["monitoring alone", "with the edge and without Grafana", "portainer"],
+)
+def test_they_have_no_error_and_no_warning(tmp_path, stack, variables):
+    done = lint(tmp_path, stack, **variables)
+    assert done.returncode == 0, done.stdout
+    findings = json.loads((tmp_path / "lint.json").read_text())["findings"]
+    assert [one for one in findings if one["severity"] != "notice"] == []
+
+
+@pytest.mark.parametrize(
+    ("values", "named"),
+    [({"RETENSION": "1d"}, "monitoring_env.RETENTION"), ({"RULES_DIR": "no/such"}, "no/such")],
+    ids=["misspelt", "missing folder"],
+)
+def test_a_wrong_value_is_rejected_by_name(tmp_path, values, named):
+    done = lint(tmp_path, "monitoring", monitoring_env=values)
+    assert done.returncode != 0
+    assert named in done.stdout
