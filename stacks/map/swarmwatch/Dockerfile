@@ -8,6 +8,8 @@ RUN set -- --disable-pip-version-check --require-hashes --only-binary :all: \
     && if ls wheels/*.whl >/dev/null 2>&1; then set -- "$@" --no-index --find-links wheels; fi \
     && python3 -m pip install --no-cache-dir "$@" --target /srv/lib -r wheels/requirements.txt
 COPY *.py /srv/swarmwatch/
+COPY static /srv/swarmwatch/static
+COPY templates /srv/swarmwatch/templates
 # Hash-checked byte code stays valid whatever happens to the files' times.
 RUN python3 -m compileall -q --invalidation-mode unchecked-hash /srv/swarmwatch \
     && mv /srv/swarmwatch/healthcheck.py /srv/ \

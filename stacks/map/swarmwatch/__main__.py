@@ -5,7 +5,7 @@ import os
 import signal
 import sys
 
-from .config import DEFAULTS, Config, ConfigError
+from .config import DEFAULTS, Config, ConfigError, Login
 from .engine import Engine
 from .poller import Poller
 
@@ -23,6 +23,15 @@ def run_metrics(config: Config) -> None:
     server.serve(metrics.create_app(exporter), config, jobs)
 
 
+def run_map(config: Config) -> None:
+    from . import server, web
+
+    login, board = Login.from_env(os.environ), web.Board()
+    poller = Poller(Engine(config.engine), board.show)
+    app = web.create_app(login, board, poller)
+    server.serve(app, config, [lambda: poller.run(config.poll_seconds, idles=True)])
+
+
 def main() -> None:
     # As PID 1 a process ignores SIGTERM until it has a handler.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
@@ -31,7 +40,7 @@ def main() -> None:
         sys.exit("usage: python3 -m swarmwatch metrics|map")
     try:
         config = Config.from_env(sys.argv[1], os.environ)
-        run_metrics(config)
+        {"metrics": run_metrics, "map": run_map}[sys.argv[1]](config)
     except ConfigError as error:
         sys.exit(f"swarmwatch: cannot start: {error}")
 

@@ -9,7 +9,7 @@ import base64
 import json
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property
 
@@ -294,9 +294,12 @@ def read_lock(config: Api) -> Lock:
 
 @dataclass(frozen=True)
 class Cluster:
-    """The Swarm at the time `at`. Nodes and services are by ID, releases oldest first."""
+    """The Swarm at the time `at`. Nodes and services are by ID, releases oldest first.
 
-    at: float
+    Two pictures are equal if nothing but the time differs.
+    """
+
+    at: float = field(compare=False)
     nodes: Mapping[str, Node]
     services: Mapping[str, Service]
     tasks: tuple[Task, ...]

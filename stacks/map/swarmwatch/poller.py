@@ -93,7 +93,8 @@ class Poller:
             releases = before.releases
         else:
             releases = self._releases(now)
-        return Cluster(now, nodes, services, tuple(tasks.values()), releases, locks)
+        ordered = tuple(task for _id, task in sorted(tasks.items()))
+        return Cluster(now, nodes, services, ordered, releases, locks)
 
     def _history(
         self, now: float, before: Cluster | None, wanted: tuple[Task, ...], services: set[str]
