@@ -53,12 +53,15 @@ nodes:
 services:
   description:
     - All services with image, release, running and desired tasks, ports and update state.
+    - A task on a node that is down does not count as running.
     - C(hosts) are the names that the stack C(edge) leads to it.
   returned: always
   type: list
   elements: dict
 tasks:
-  description: Tasks that are to run, then the newest that failed. C(networks) has names.
+  description:
+    - Tasks that are to run, then the newest that failed. C(networks) has names.
+    - The C(state) of one that ran on a node that is down is V(lost).
   returned: always
   type: list
   elements: dict
@@ -121,17 +124,16 @@ def look(engine: Engine) -> dict[str, Any]:
         raise EngineError(0, info.get("Error") or status.NO_MANAGER)
     services = engine.get("/services", status="true")
     names = {service["ID"]: service["Spec"]["Name"] for service in services}
+    nodes, tasks = engine.get("/nodes"), engine.get("/tasks")
+    live = status.live_nodes(nodes)
     networks = engine.get("/networks", filters={"driver": ["overlay"]})
     spec = (info.get("Cluster") or {}).get("Spec") or {}
     found: dict[str, Any] = {
         "node_id": info.get("NodeID") or "",
         "certificate_seconds": ((spec.get("CAConfig") or {}).get("NodeCertExpiry") or 0) // 10**9,
-        "nodes": [host.summarise_node(node) for node in engine.get("/nodes")],
-        "services": sorted(
-            (status.summarise_service(service) for service in services),
-            key=lambda service: (service["stack"], service["name"]),
-        ),
-        "tasks": status.summarise_tasks(engine.get("/tasks"), names),
+        "nodes": [host.summarise_node(node) for node in nodes],
+        "services": status.summarise_services(services, tasks, live),
+        "tasks": status.summarise_tasks(tasks, names, live),
         "networks": sorted(map(status.summarise_network, networks), key=lambda one: one["name"]),
         "locks": [one.describe(time.time()) for one in lock.find_all(engine)],
         "releases": status.summarise_releases(engine.get("/configs")),

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
@@ -26,6 +27,8 @@ MTU_OPTION = "com.docker.network.driver.mtu"
 BAD_STATES = ("failed", "rejected", "orphaned")
 WANTED = ("running", "ready")
 FAILURES = 20  # the newest ones that are told
+# What a task is called that Swarm still calls running, on a node that is down (moby#45922).
+LOST = {"state": "lost", "error": "its node is down"}
 NO_MANAGER = "this host is no manager of a Swarm"
 NO_PLACE = "no node that takes tasks may have it"
 
@@ -33,6 +36,36 @@ NO_PLACE = "no node that takes tasks may have it"
 def has_no_place(service: Mapping[str, Any]) -> bool:
     """Whether an entry of `summarise_service` is a global service that fits no node."""
     return bool(service["mode"] == "global" and not (service["desired"] or service["stopped"]))
+
+
+def live_nodes(nodes: Iterable[Api]) -> set[str]:
+    """IDs of the entries of /nodes that are not down.
+
+    After each election all nodes are `unknown` for some seconds, while their tasks run on.
+    """
+    return {node["ID"] for node in nodes if (node.get("Status") or {}).get("State") != "down"}
+
+
+def _says_running(task: Api) -> bool:
+    return (task.get("Status") or {}).get("State") == "running"
+
+
+def summarise_services(
+    services: Iterable[Api], tasks: Iterable[Api], live: Collection[str]
+) -> list[dict[str, Any]]:
+    """`/services?status=true` by stack and name. Only tasks on `live` nodes count as running."""
+    alive = Counter(
+        task.get("ServiceID")
+        for task in tasks
+        if _says_running(task) and task.get("NodeID") in live
+    )
+    found = []
+    for service in services:
+        status = service.get("ServiceStatus") or {}
+        running = min(status.get("RunningTasks", 0), alive[service["ID"]])
+        counted = {**service, "ServiceStatus": {**status, "RunningTasks": running}}
+        found.append(summarise_service(counted))
+    return sorted(found, key=lambda service: (service["stack"], service["name"]))
 
 
 def _tasks(mode: Api, status: Api) -> tuple[int, int]:
@@ -112,9 +145,15 @@ def summarise_task(task: Api, names: Mapping[str, str]) -> dict[str, Any]:
     }
 
 
-def summarise_tasks(tasks: Iterable[Api], names: Mapping[str, str]) -> list[dict[str, Any]]:
+def summarise_tasks(
+    tasks: Iterable[Api], names: Mapping[str, str], live: Collection[str]
+) -> list[dict[str, Any]]:
     """The tasks that are to run, by service and slot, then the newest failures."""
-    every = [summarise_task(task, names) for task in tasks]
+    every = [
+        summarise_task(task, names)
+        | (LOST if _says_running(task) and task.get("NodeID") not in live else {})
+        for task in tasks
+    ]
     wanted = [task for task in every if task["desired"] in WANTED and task["service"]]
     wanted.sort(key=lambda task: (task["service"], task["slot"] or 0, task["node"]))
     failures = [

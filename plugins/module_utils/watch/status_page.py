@@ -30,7 +30,13 @@ Data = dict[str, Any]
 EVENTS = 30
 VERDICT_LEVELS = {"converged": "good", "rolled_back": "warn", "pending": "warn"}
 # Of swarmkit's task states (docs, "Swarm task states"); all others are on their way.
-TASK_LEVELS = {"running": "good", "failed": "bad", "rejected": "bad", "orphaned": "bad"}
+TASK_LEVELS = {
+    "running": "good",
+    "failed": "bad",
+    "rejected": "bad",
+    "orphaned": "bad",
+    "lost": "bad",
+}
 UPDATE_LEVELS = {"paused": "bad", "rollback_paused": "bad", "rollback_completed": "warn"}
 QUIET_UPDATES = ("", "completed")
 HUES = (212, 152, 28, 282, 190, 338, 92, 250, 52, 312)  # far apart, for chips beside each other
