@@ -33,6 +33,7 @@ action_groups:
     - swarm_settings
     - swarm_twins
     - swarm_unlock
+    - task_stats_info
 
 # Modules without an action of their own take the one that prints why a module fails, as lines, or the one
 # that also renews the run's locks and prints the lines of the result.
@@ -73,4 +74,6 @@ plugin_routing:
     swarm_twins:
       action_plugin: monsterstack.swarm.stack_absent
     swarm_unlock:
+      action_plugin: monsterstack.swarm.stack_absent
+    task_stats_info:
       action_plugin: monsterstack.swarm.stack_absent

@@ -32,6 +32,7 @@ playbooks:
   node_replace.yml: gives a reinstalled machine its old place
   locks.yml: shows who works on the cluster or a stack
   status.yml: shows nodes, services, tasks and releases
+  stats.yml: shows CPU, memory and I/O of every task on all nodes, against its limits
   logs.yml: shows what the tasks of a stack wrote, on all nodes, merged by time
   exec.yml: runs a command in a running task of a service, wherever that is
   doctor.yml: says what is wrong, where, and what to do
@@ -56,6 +57,7 @@ of_all_stacks:
   - recover_quorum.yml
   - rotate_ca.yml
   - site.yml
+  - stats.yml
   - status.yml
 
 words:
@@ -94,7 +96,7 @@ words:
   service:
     kind: name
     help: the service that the run is about; without it all, where that makes sense
-    playbooks: [exec.yml, logs.yml, restart.yml, scale.yml]
+    playbooks: [exec.yml, logs.yml, restart.yml, scale.yml, stats.yml]
   replicas:
     kind: whole
     least: 1
@@ -307,8 +309,8 @@ words:
     playbooks: [status.yml]
   report:
     kind: file
-    help: the file for the findings; without it artifacts/doctor.json or artifacts/lint.json
-    playbooks: [doctor.yml, lint.yml]
+    help: the file for the JSON report; without it artifacts/doctor.json, lint.json or stats.json
+    playbooks: [doctor.yml, lint.yml, stats.yml]
   offline:
     kind: bool
     help: asks no host and compares with the inventory alone; on where this computer has no cluster's credentials

@@ -47,6 +47,7 @@ LOOKING: dict[str, list[str]] = {
     "logs": ["-e", "service=imagebackend", "-e", "grep=nothing has this text"],
     "probe": ["-e", "duration=2", "-e", "probe_dir={tmp}/probe"],
     "releases": [],
+    "stats": ["-e", "service=nothing", "-e", "report={tmp}/stats.json"],
     "status": ["-e", "page={tmp}/status.html"],
 }
 

@@ -1,0 +1,28 @@
+---
+# ansible-playbook playbooks/stats.yml [-e stack=shop] [-e service=frontend] [-e report=FILE]: `docker stats` of all nodes,
+# each task against its limits. Changes nothing.
+- name: Read the command line
+  ansible.builtin.import_playbook: command_line.yml
+
+- name: Measure on every node
+  hosts: managers:workers
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: Sample the containers
+      monsterstack.swarm.task_stats_info:
+        stack: "{{ stack | default('') }}"
+        service: "{{ service | default('') }}"
+      register: __task_stats
+
+- name: Show the table
+  hosts: localhost
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: Tasks against their limits
+      monsterstack.swarm.stats_report:
+        nodes: "{{ __nodes }}"
+        wanted: "{{ [stack | default(''), service | default('')] | select | join('_') }}"
+        report: "{{ [__here, report | default('artifacts/stats.json') | expanduser] | path_join }}"

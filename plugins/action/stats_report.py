@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""stats_report: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import stats
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+
+SPEC: dict[str, Any] = {
+    "nodes": {"type": "list", "elements": "str", "required": True},
+    "wanted": {"type": "str", "default": ""},
+    "report": {"type": "path"},
+}
+
+
+class ActionModule(ActionBase):
+    """Works on the controller alone, from what the nodes' tasks registered."""
+
+    _requires_connection = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        hostvars = (task_vars or {})["hostvars"]
+        found = stats.report(
+            {node: hostvars[node].get(stats.REGISTERED, {}).get("tasks") for node in args["nodes"]}
+        )
+        said = printing.say(self._display, stats.lines(found, args["wanted"]))
+        if args["report"]:
+            path = Path(args["report"])
+            try:
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_text(json.dumps(found, indent=2) + "\n", encoding="utf-8")
+            except OSError as problem:
+                return printing.refuse(self, f"{path} cannot be written: {problem.strerror}.")
+        return {**said, **found}

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `docker stats` shows, for the tasks of all nodes and against their limits.
+
+The formulas are those of Docker's client (cli/command/container/stats_helpers.go): 100 % CPU is one
+core, and memory is counted without inactive file cache.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    epoch,
+    short_name,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.logs import task_name
+
+Api = Mapping[str, Any]
+
+# Where the playbook registers what a node has.
+REGISTERED = "__task_stats"
+SERVICE_LABEL = "com.docker.swarm.service.name"
+NEAR = 0.9  # of a limit
+HEAD = (
+    "TASK",
+    "NODE",
+    "CPU",
+    "OF LIMIT",
+    "MEMORY",
+    "OF LIMIT",
+    "PIDS",
+    "NET IN/OUT",
+    "DISK R/W",
+    "",
+)
+
+
+def identity(container: Api) -> dict[str, str]:
+    """{stack, service, task} of an entry of /containers/json; a plain container keeps its name."""
+    labels = container.get("Labels") or {}
+    service = labels.get(SERVICE_LABEL, "")
+    name = task_name("", labels) if service else container["Names"][0].lstrip("/")
+    return {"stack": labels.get(STACK_LABEL, ""), "service": service, "task": name}
+
+
+def is_wanted(one: Mapping[str, str], stack: str, service: str) -> bool:
+    """Whether an `identity` belongs to a stack and a service, by short or full name; "" is any."""
+    names = ("", one["service"], short_name(one["stack"], one["service"]))
+    return stack in ("", one["stack"]) and service in names
+
+
+def measure(first: Api, second: Api, host_config: Api) -> dict[str, Any] | None:
+    """Two samples of /containers/ID/stats as numbers; None if the container ended meanwhile."""
+    begin, end = epoch(first.get("read", "")), epoch(second.get("read", ""))
+    if not 0 < begin < end:
+        return None
+    used = second["cpu_stats"]["cpu_usage"]["total_usage"]
+    used -= first["cpu_stats"]["cpu_usage"]["total_usage"]
+    memory = second.get("memory_stats") or {}
+    usage, parts = memory.get("usage", 0), memory.get("stats") or {}
+    cache = parts.get("total_inactive_file", parts.get("inactive_file", 0))  # cgroup v1, v2
+    # Swarm sets a quota on some versions, and NanoCpus on others.
+    quota = max(0, host_config.get("CpuQuota") or 0) / (host_config.get("CpuPeriod") or 100_000)
+    networks = (second.get("networks") or {}).values()
+    disk = (second.get("blkio_stats") or {}).get("io_service_bytes_recursive") or ()
+    return {
+        "cpus": round(max(0, used) / 1e9 / (end - begin), 4),
+        "cpus_limit": (host_config.get("NanoCpus") or 0) / 1e9 or quota or None,
+        "memory": usage - cache if cache < usage else usage,
+        "memory_limit": host_config.get("Memory") or None,
+        "pids": (second.get("pids_stats") or {}).get("current", 0),
+        "pids_limit": max(0, host_config.get("PidsLimit") or 0) or None,
+        "net_in": sum(one["rx_bytes"] for one in networks),
+        "net_out": sum(one["tx_bytes"] for one in networks),
+        "disk_read": sum(one["value"] for one in disk if one["op"].lower() == "read"),
+        "disk_written": sum(one["value"] for one in disk if one["op"].lower() == "write"),
+    }
+
+
+def report(answers: Mapping[str, Sequence[Api] | None]) -> dict[str, Any]:
+    """{tasks, missing} of each node's tasks; None stands for a node that gave no answer."""
+    tasks = [
+        {**task, "node": node, "near_limit": _near(task)}
+        for node, own in answers.items()
+        for task in own or ()
+    ]
+    # By length too, so that web.10 follows web.9.
+    tasks.sort(key=lambda one: (one["service"], len(one["task"]), one["task"], one["node"]))
+    return {"tasks": tasks, "missing": [node for node, own in answers.items() if own is None]}
+
+
+def _near(task: Api) -> list[str]:
+    limits = {what: task[f"{what}_limit"] for what in ("cpus", "memory", "pids")}
+    return [what for what, limit in limits.items() if limit and task[what] >= NEAR * limit]
+
+
+def size(count: float) -> str:
+    """Bytes in binary units, with three digits."""
+    for unit in ("B", "KiB", "MiB", "GiB"):
+        if count < 999.5:
+            return f"{count:.3g} {unit}"
+        count /= 1024
+    return f"{count:.3g} TiB"
+
+
+def lines(found: Api, wanted: str = "") -> list[str]:
+    """A `report` as a table; `wanted` says what was asked for, if not everything."""
+    tasks = found["tasks"]
+    notes = [f"! {node} gave no answer, so its tasks are missing." for node in found["missing"]]
+    if not tasks:
+        return [
+            f"No task{f' of {wanted}' if wanted else ''} runs on the nodes that answered.",
+            *notes,
+        ]
+    rows = [HEAD, *map(_row, tasks)]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    table = [
+        "  ".join(
+            cell.rjust(width) if 2 <= place < len(HEAD) - 1 else cell.ljust(width)
+            for place, (cell, width) in enumerate(zip(row, widths, strict=True))
+        ).rstrip()
+        for row in rows
+    ]
+    cpus, memory = (sum(task[what] for task in tasks) for what in ("cpus", "memory"))
+    total = f"Together: {cpus:.1%} CPU (100% is one core) and {size(memory)} of memory."
+    return [*table, "", total, *notes]
+
+
+def _row(task: Api) -> tuple[str, ...]:
+    cpus, memory, pids = task["cpus_limit"], task["memory_limit"], task["pids_limit"]
+    near = ", ".join(task["near_limit"]).replace("cpus", "CPU")
+    return (
+        task["task"],
+        task["node"],
+        f"{task['cpus']:.1%}",
+        f"{task['cpus'] / cpus:.0%} of {cpus:g} CPU" if cpus else "none",
+        size(task["memory"]),
+        f"{task['memory'] / memory:.0%} of {size(memory)}" if memory else "none",
+        f"{task['pids']}/{pids}" if pids else str(task["pids"]),
+        f"{size(task['net_in'])} / {size(task['net_out'])}",
+        f"{size(task['disk_read'])} / {size(task['disk_written'])}",
+        f"! near its limit: {near}" if near else "",
+    )

@@ -1,0 +1,62 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: stats_report
+short_description: The resource use of all nodes' tasks as one table
+version_added: 0.1.0
+description:
+  - Prints what M(monsterstack.swarm.task_stats_info) registered on the nodes as C(__task_stats),
+    and writes it as JSON. Nodes without it are named at the end.
+  - Runs on the controller and contacts no host.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.attributes.controller
+options:
+  nodes:
+    description: Inventory names of the nodes.
+    type: list
+    elements: str
+    required: true
+  wanted:
+    description: The stack or service that was asked for, named if none of its tasks runs.
+    type: str
+    default: ""
+  report:
+    description: File on the controller that the JSON is written to.
+    type: path
+seealso:
+  - module: monsterstack.swarm.task_stats_info
+"""
+
+EXAMPLES = r"""
+- name: Show the table
+  monsterstack.swarm.stats_report:
+    nodes: "{{ groups['managers'] + groups['workers'] }}"
+    report: artifacts/stats.json
+"""
+
+RETURN = r"""
+lines:
+  description: What was printed.
+  returned: success
+  type: list
+  elements: str
+tasks:
+  description:
+    - The tasks of M(monsterstack.swarm.task_stats_info), each with its C(node).
+    - C(near_limit) lists those of V(cpus), V(memory) and V(pids) that are at 90 % of their limit.
+  returned: success
+  type: list
+  elements: dict
+missing:
+  description: Nodes that gave no answer.
+  returned: success
+  type: list
+  elements: str
+"""
