@@ -20,6 +20,7 @@ import uuid
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
 from lab import build, host, mirror, plan, recipes
@@ -344,21 +345,31 @@ def up(lab: Lab, kind: str) -> None:
     host.check_host(lab, start, to_build, kind)
     if kind == "ready" and start and host.has_amx():
         host.say("this processor has AMX: Debian's ready kernel gets a library for its registers")
-    disks = {key: build.system_image(*key) for key in sorted(images)}
-    kernel = build.kernel(kind)
-    mirror.build_images(lab.containers)
+    # Each builder uses one processor. The machines boot while the container images are still being
+    # built. ThreadPool's threads are daemons, so an error or Ctrl-C ends the other builders too.
+    with ThreadPool(max(2, os.cpu_count() or 1)) as pool:
+        systems = {key: pool.apply_async(build.system_image, key) for key in sorted(images)}
+        kernel = pool.apply_async(build.kernel, [kind])
+        layers = [pool.apply_async(builder) for builder in mirror.builders(lab.containers)]
+        disks = {key: system.get() for key, system in systems.items()}
+        _prepare(lab, kernel.get().kind)
+        boot(lab, start, kernel.get(), disks)
+        for layer in layers:
+            layer.get()
+    serve(lab, lab.containers)
+    wait(lab, lab.nodes, start, kind)
 
+
+def _prepare(lab: Lab, kind: str) -> None:
+    """The folders, keys and network that machines need before they boot."""
     if not lab.run_dir.exists() and disk_dir(lab).exists():
         # Left over from before a restart of this computer: nothing has the keys to them.
         shutil.rmtree(disk_dir(lab))
     (lab.run_dir / "uml").mkdir(parents=True, exist_ok=True)
     disk_dir(lab).mkdir(parents=True, exist_ok=True)
-    chosen.write_text(kind)
+    (lab.run_dir / "kernel").write_text(kind)
     _make_keys(lab)
     _make_network(lab)
-    serve(lab, lab.containers)
-    boot(lab, start, kernel, disks)
-    wait(lab, lab.nodes, start, kind)
 
 
 def serve(lab: Lab, references: Collection[str]) -> None:

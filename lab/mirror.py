@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import functools
 import gzip
 import hashlib
 import json
 import tarfile
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from pathlib import Path
 
 from lab import build, containers, host, recipes
@@ -30,10 +31,19 @@ def is_built(references: Collection[str]) -> bool:
     return all(_folder(container).exists() for container in _needed(references))
 
 
+def builders(references: Collection[str]) -> list[Callable[[], Path]]:
+    """One function for each layer of these `name:tag`, which builds it unless the cache has it.
+
+    They may run at the same time. Raises LabError for an unknown image.
+    """
+    layers = {_folder(container): container for container in _needed(references)}
+    return [functools.partial(_layer, container) for container in layers.values()]
+
+
 def build_images(references: Collection[str]) -> None:
     """Build those of these `name:tag` that the cache lacks. Raises LabError for an unknown one."""
-    for container in _needed(references):
-        _layer(container)
+    for builder in builders(references):
+        builder()
 
 
 def program() -> Path:

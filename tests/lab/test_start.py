@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import threading
 import time
 from pathlib import Path
 
 import pytest
 
 from lab import machines, plan
+from lab.build import Kernel
 from lab.plan import LabError
 
 
@@ -64,3 +66,38 @@ def test_where_nothing_can_run_there_is_nothing_to_take_away(
     monkeypatch.setenv("PATH", "/nowhere")
     machines.down(lab)
     assert not lab.run_dir.exists()
+
+
+@pytest.fixture
+def no_host(monkeypatch: pytest.MonkeyPatch) -> None:
+    """`up` without its builders and without any effect on this computer."""
+    monkeypatch.setattr(machines, "running", lambda _lab: {})
+    monkeypatch.setattr(machines.host, "check_host", lambda *_args: None)
+    monkeypatch.setattr(machines.build, "system_image", lambda *_args: Path("disk"))
+    monkeypatch.setattr(machines.build, "kernel", lambda kind: Kernel(kind, Path(), Path()))
+    for name in ("_prepare", "boot", "serve", "wait"):
+        monkeypatch.setattr(machines, name, lambda *_args: None)
+
+
+@pytest.mark.usefixtures("no_host")
+def test_machines_boot_while_images_are_built_and_the_mirror_waits_for_them(
+    lab: plan.Lab, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    booted, order = threading.Event(), []
+    monkeypatch.setattr(machines, "boot", lambda *_args: booted.set())
+    monkeypatch.setattr(machines.mirror, "_layer", lambda _one: order.append(booted.wait(20)))
+    monkeypatch.setattr(machines, "serve", lambda *_args: order.append("served"))
+    machines.up(lab, "fast")
+    assert order == [True, "served"]
+
+
+@pytest.mark.usefixtures("no_host")
+def test_an_image_that_cannot_be_built_fails_the_start(
+    lab: plan.Lab, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def fail(_container):
+        raise LabError("mmdebstrap failed")
+
+    monkeypatch.setattr(machines.mirror, "_layer", fail)
+    with pytest.raises(LabError, match="mmdebstrap failed"):
+        machines.up(lab, "fast")
