@@ -11,12 +11,14 @@ version_added: 0.1.0
 short_description: Why containers ended, for people
 description:
   - Says what the swarm does not know of a task that failed. Only the node knows what the health
-    check said, and whether the kernel ended the process for its memory.
+    check said, whether the kernel ended the process for its memory, and why a pull failed.
 options:
   _input:
     description:
       - What P(community.docker.docker_container_info#module) returned in a loop over
         RV(monsterstack.swarm.stack_verdict#module:ended).
+      - Also what M(ansible.builtin.command) returned in a loop over
+        RV(monsterstack.swarm.stack_verdict#module:unpulled), with the engine's log as its output.
     type: list
     elements: dict
     required: true

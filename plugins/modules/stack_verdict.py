@@ -44,6 +44,7 @@ options:
     description:
       - Five tasks that have failed in one slot are enough to give up, but not before so many
         seconds, as a task may fail until another service is there.
+      - If the last one failed within that time and its successor is starting, that one is awaited.
     type: int
     default: 0
   ill_before:
@@ -148,6 +149,15 @@ ended:
       description: Host name of its node.
       returned: always
       type: str
+unpulled:
+  description:
+    - The tasks that explain what has not converged and that lacked their image, as C(service),
+      C(task) and C(node). Swarm reports only C(No such image); the journal of that node has the
+      error of the pull.
+    - Where the module's own host has that error, it is in RV(services.last_error) instead.
+  returned: always
+  type: list
+  elements: dict
 services:
   description: The verdict by short service name.
   returned: always
@@ -206,9 +216,11 @@ services:
 """
 
 import time
+from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
@@ -224,6 +236,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     headline,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import pull_error
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     look,
     read_log,
@@ -281,6 +294,18 @@ def watch(
         time.sleep(PAUSE)
 
 
+def with_pull_error(result: verdict.Result) -> verdict.Result:
+    """The result with the error of a failed pull, if this host's journal has it."""
+    if not result.unpulled:
+        return result
+    task = result.unpulled[0]
+    journal = ["journalctl", "--identifier=dockerd", "--since=-1h", "--output=cat"]
+    if error := pull_error(commands.run([*journal, f"--grep={task}"])[1], task):
+        text = f"{result.last_error}: the pull failed: {error}"
+        return replace(result, last_error=text, unpulled=None)
+    return result
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -305,6 +330,7 @@ def main() -> None:
         watcher, results, story = watch(module, engine)
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=f"no verdict on the stack {stack}: {error}")
+    results = {name: with_pull_error(result) for name, result in results.items()}
     logs = {
         name: read_log(engine, result.failed_task)
         for name, result in results.items()

@@ -4,19 +4,39 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import mebibytes
 
+# The engine logs as text (key="value", with Go's escapes) or, by `log-format`, as JSON.
+_ERROR = re.compile(r'(?:\berror=|"error":)(?:"((?:[^"\\]|\\.)*)"|(\S+))')
+
 
 def explain(asked: Iterable[Mapping[str, Any]]) -> list[str]:
     """A line for each container of which its node knows more.
 
-    `asked`: results of docker_container_info in a loop over `ended` of stack_verdict. What could
-    not be asked, or is gone, says nothing.
+    `asked`: results of docker_container_info in a loop over `ended` of stack_verdict, and of a
+    command that prints the engine's log in a loop over its `unpulled`. What could not be asked, or
+    is gone, says nothing.
     """
-    return [line for one in asked if one.get("container") for line in _lines(one)]
+    lines: list[str] = []
+    for one in asked:
+        if one.get("container"):
+            lines += _lines(one)
+        elif one.get("stdout") and (error := pull_error(one["stdout"], one["item"]["task"])):
+            lines.append("{service} on {node}: the pull failed: ".format(**one["item"]) + error)
+    return lines
+
+
+def pull_error(log: str, task: str) -> str | None:
+    """Why the pull of a task's image failed, from the log of the engine on that task's node."""
+    for line in reversed(log.splitlines()):
+        if task in line and "pulling image failed" in line and (found := _ERROR.search(line)):
+            text = (found[1] or found[2] or "").replace("\\n", " ")
+            return re.sub(r'\\(["\\])', r"\1", text).strip()
+    return None
 
 
 def _lines(asked: Mapping[str, Any]) -> Iterator[str]:

@@ -38,6 +38,7 @@ VERDICTS = ("failed", "rolled_back", "paused", "pending", "converged")
 # and a lost node's tasks say nothing of the release.
 ENDED_BADLY = ("failed", "rejected")
 GONE = ("complete", "shutdown", "failed", "rejected", "remove", "orphaned")
+ALIVE = ("assigned", "accepted", "preparing", "ready", "starting", "running")
 # An update that is moving now is no old story, whoever began it.
 UNDER_WAY = ("updating", "rollback_started")
 # Seconds that tasks must have been running of which no health check says more than that they run.
@@ -52,6 +53,8 @@ ILL_ENDS, ILL_SECONDS = 2, 600.0
 CLOCK_SKEW = 5.0
 # A service that ends later than that was a server.
 WORK_SECONDS = 86400.0
+# All that Swarm reports of a pull that failed, whatever the cause (moby#33521).
+NO_IMAGE = "No such image"
 TASK_IN_MESSAGE = re.compile(r"\btask ([a-z0-9]{20,})\b")
 
 
@@ -91,6 +94,9 @@ class Result:
     done_task: str | None = None
     # Every task that is missing waits for a place.
     placeless: bool = False
+    # The id of the task that explains it and its node, if that task lacked its image: only that
+    # node's journal has the error of the pull.
+    unpulled: tuple[str, str] | None = None
 
     @property
     def digest(self) -> str | None:
@@ -121,6 +127,7 @@ class Watch:
     max_failures: int = 5
     patience: float = 0.0
     _failures: dict[str, dict[Any, set[str]]] = field(default_factory=dict)
+    _failed_at: dict[str, float] = field(default_factory=dict)
     _reasons: dict[str, str] = field(default_factory=dict)
     _since: dict[str, tuple[str, float]] = field(default_factory=dict)
     _moving: set[str] = field(default_factory=set)
@@ -167,7 +174,9 @@ class Watch:
         since = self._since_deployed(name, service)
         for task in current:
             if _ended_badly(task, service) and epoch(task["CreatedAt"]) >= since:
-                slots.setdefault(_slot(task), set()).add(task["ID"])
+                if task["ID"] not in slots.setdefault(_slot(task), set()):
+                    self._failed_at[name] = snapshot.now
+                slots[_slot(task)].add(task["ID"])
         if status.get("State") == "rollback_started" and status.get("Message"):
             # At the end Swarm says only "rollback completed".
             self._reasons[name] = status["Message"]
@@ -175,7 +184,11 @@ class Watch:
             self._moving.add(name)
         unchanged = self._untouched(name, service)
         worst = max((len(ids) for ids in slots.values()), default=0)
-        gave_up = worst >= self.max_failures and snapshot.now - self.started >= self.patience
+        # The cause of early failures may be gone, and the next task may take minutes to start.
+        alive = {_slot(task) for task in current if task["Status"]["State"] in ALIVE}
+        trying = all(slot in alive for slot, ids in slots.items() if len(ids) >= self.max_failures)
+        evidence = self._failed_at.get(name, 0.0) if trying else snapshot.now
+        gave_up = worst >= self.max_failures and evidence - self.started >= self.patience
         blind = _unhealthy_after(service) == float("inf")
         settle = self.settle
         if worst:
@@ -258,6 +271,7 @@ def judge(
 
     def result(verdict: str, final: bool, message: str, failed: bool = True) -> Result:
         shown = failure if failed and failure else Failure()
+        reached = ready.get(shown.node)
         serving = sum(_runs(task, ready) for task in old)
         if serving and verdict != "converged":
             message += f"; {serving} of the release before it still run"
@@ -274,7 +288,8 @@ def judge(
             update_state=update.get("State"),
             failed_task=shown.task,
             last_error=shown.text,
-            ended=(shown.container, ready[shown.node]) if shown.node in ready else None,
+            ended=(shown.container, reached) if shown.container and reached else None,
+            unpulled=(shown.unpulled, reached) if shown.unpulled and reached else None,
             done_task=max(good, key=_created)["ID"] if job and good else None,
         )
 
@@ -481,6 +496,11 @@ def outcome(
             {"service": name, "container": one.ended[0], "node": one.ended[1]}
             for name, one in results.items()
             if one.ended and one.verdict != "converged"
+        ],
+        "unpulled": [
+            {"service": name, "task": one.unpulled[0], "node": one.unpulled[1]}
+            for name, one in results.items()
+            if one.unpulled and one.verdict != "converged"
         ],
         "verdict": overall(one for name, one in results.items() if name not in spared),
         "ill_before": [
@@ -726,12 +746,13 @@ def _reason(task: Api, service: Api) -> str:
 @dataclass(frozen=True)
 class Failure:
     """The task that explains best what went wrong: its id if it has a log, the reason and where,
-    the container and the node's id."""
+    the container and the node's id. `unpulled`: its id if it lacked its image."""
 
     task: str | None = None
     text: str | None = None
     container: str = ""
     node: str = ""
+    unpulled: str = ""
 
 
 def _last_failure(
@@ -759,7 +780,7 @@ def _last_failure(
     container = (task["Status"].get("ContainerStatus") or {}).get("ContainerID") or ""
     # What never had a container has no log.
     if not container:
-        return Failure(text=text)
+        return Failure(text=text, node=node, unpulled=task["ID"] if NO_IMAGE in text else "")
     return Failure(task["ID"], text, container, node)
 
 

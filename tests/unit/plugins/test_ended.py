@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 import pytest
@@ -56,3 +57,35 @@ def test_what_is_gone_or_cannot_be_asked_says_nothing() -> None:
     assert not explain(
         [{"container": None, "exists": False, "item": item}, {"unreachable": True, "item": item}]
     )
+
+
+TASK = "3khinqb32nwqgd77l4xz3h94x"
+REFUSED = (
+    'Get "https://registry.swarm.internal:5443/v2/": '
+    "dial tcp 198.18.0.21:5443: connect: connection refused"
+)
+PULL = (
+    f'level=error msg="pulling image failed" error={json.dumps(REFUSED)} '
+    f"module=node/agent/taskmanager node.id=cqani083k0hxop9b4nhlayxn3 task.id={TASK}"
+)
+FATAL = f'level=error msg="fatal task error" error="No such image: web:9" task.id={TASK}'
+LOGS = {
+    "text": (f"{PULL}\n{FATAL}", REFUSED),
+    "json": (
+        json.dumps(
+            {"error": REFUSED, "msg": "pulling image failed", "task.id": TASK}, separators=",:"
+        ),
+        REFUSED,
+    ),
+    "one word": (f'msg="pulling image failed" error=EOF task.id={TASK}', "EOF"),
+    "another task": (PULL.replace(TASK, "other"), None),
+    "no pull": (FATAL, None),
+    "no journal": ("", None),
+}
+
+
+@pytest.mark.parametrize(("log", "error"), LOGS.values(), ids=LOGS)
+def test_the_error_of_a_pull_comes_from_the_engines_log(log: str, error: str | None) -> None:
+    item = {"service": "web", "node": "w1", "task": TASK}
+    lines = [f"web on w1: the pull failed: {error}"] if error else []
+    assert explain([{"stdout": log, "item": item}]) == lines

@@ -996,6 +996,23 @@ def test_patience(since: float, patience: float, word: str, final: bool) -> None
     assert (result.verdict, result.final) == (word, final)
 
 
+@pytest.mark.parametrize(
+    ("failed_again", "word", "final"), [(False, "failed", False), (True, "failed", True)]
+)
+def test_early_failures_do_not_end_the_wait_for_a_task_that_is_starting(
+    failed_again: bool, word: str, final: bool
+) -> None:
+    """The registry was away for a minute, and now a slow node pulls."""
+    watch = Watch("shop", {}, started=NOW - 30, patience=90)
+    early = [GOOD[0], *(one | {"Slot": 2} for one in CRASHES)]
+    late = [*early, task("pulling", "preparing", slot=2, age=-100)]
+    late += [task("again", "rejected", slot=2, age=-90)] if failed_again else []
+    for tasks, now in ((early, NOW), (late, NOW + 120)):
+        snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, now)
+        result = watch.look(snapshot)["web"]
+    assert (result.verdict, result.final) == (word, final)
+
+
 def crashing(*ages: float) -> list[dict[str, Any]]:
     return [task(f"e{age}", "failed", slot=2, age=age, created=age + 3) for age in ages]
 
@@ -1057,3 +1074,18 @@ def test_the_verdict_leaves_aside_what_was_ill_before() -> None:
     assert (made["verdict"], made["ill_before"]) == ("converged", ["sick"])
     assert made["services"]["sick"]["verdict"] == "failed"
     assert verdict.outcome(watch, results, {}, [], 1.0)["verdict"] == "failed"
+
+
+@pytest.mark.parametrize(
+    ("error", "on", "unpulled"),
+    [
+        pytest.param("No such image: web:9", "n1", ("f", "host-n1"), id="no image"),
+        pytest.param("No such image: web:9", "away", None, id="its node is not reached"),
+        pytest.param("invalid mount config", "n1", None, id="another cause"),
+    ],
+)
+def test_a_task_without_its_image_is_named_with_its_node(
+    error: str, on: str, unpulled: tuple[str, str] | None
+) -> None:
+    result = look([GOOD[0], task("f", "rejected", err=error, slot=2, node=on)])["web"]
+    assert (result.unpulled, result.ended) == (unpulled, None)
