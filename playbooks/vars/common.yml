@@ -209,6 +209,7 @@ __lock_wait: "{{ lock_wait | default(0) | int }}"
 __cluster_changes: "{{ (survey_plan.join_managers + survey_plan.join_workers + survey_plan.promote + survey_plan.demote
   + survey_plan.replace + survey_plan.zeros | default([])) | length > 0
   or survey_plan.autolock != swarm_autolock | default(false) | bool
+  or swarm_heartbeat_period | default(0) | string not in ['0', survey_plan.heartbeat | default(0) | string]
   or not hostvars | monsterstack.swarm.node_specs(__present, __pins, survey_plan.replace)
     | monsterstack.swarm.nodes_as_wanted(hostvars[survey_plan.primary].survey_host.swarm.nodes, swarm_purge_labels | default(false) | bool,
       survey_plan.data_labels | default([]))

@@ -201,6 +201,10 @@ zeros:
   returned: always
   type: list
   elements: str
+heartbeat:
+  description: The swarm's heartbeat period in seconds; 0 where that is not known.
+  returned: when O(survivor) is not given
+  type: int
 autolock:
   description: Whether the swarm locks managers that restart; null where that is not known.
   returned: when O(survivor) is not given

@@ -127,6 +127,7 @@ swarm:
       the networks that they are cut from.
     - C(autolock) says whether this manager is locked when it restarts; false on workers.
     - C(zeros) names the swarm's own settings that are 0 and must not be; empty on workers.
+    - C(heartbeat) is the swarm's heartbeat period in seconds; 0 on workers.
     - C(nodes) lists all nodes where the host is a manager that the cluster answers. With
       O(services=true) it is missing too where the cluster left a question about them unanswered,
       so that nobody takes an empty list for what is there. C(error) says why.

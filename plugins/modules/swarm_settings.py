@@ -23,6 +23,12 @@ options:
   autolock:
     description: Whether the managers' keys are encrypted at rest. Without it that stays as it is.
     type: bool
+  heartbeat_period:
+    description:
+      - Seconds between two heartbeats of a node. After three periods without one, the managers mark
+        the node as down and replace its tasks. With 0 the period stays as it is.
+    type: int
+    default: 0
   repair:
     description:
       - Give each setting that is 0, and that nobody sets to 0, the value that C(docker swarm init)
@@ -74,11 +80,15 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs im
 
 def run(module: AnsibleModule, engine: Engine) -> None:
     autolock, repair = module.params["autolock"], module.params["repair"]
+    period = module.params["heartbeat_period"]
+    if not 0 <= period <= 3600:
+        module.fail_json(msg=f"the heartbeat period is {period}: use 1 to 3600 seconds.")
     seen: dict[str, Any] = {}
 
     def wanted(spec: dict[str, Any]) -> dict[str, Any]:
         seen.update(before=spec)
         after = swarm_spec.repaired(spec) if repair else spec
+        after = swarm_spec.with_heartbeat(after, period)
         return after if autolock is None else swarm_spec.autolocked(after, autolock)
 
     if module.check_mode:
@@ -103,6 +113,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "autolock": {"type": "bool"},
+            "heartbeat_period": {"type": "int", "default": 0},
             "repair": {"type": "bool", "default": False},
             **ENGINE_OPTIONS,
         },

@@ -137,6 +137,7 @@ class Plan:
     outside: list[str] = field(default_factory=list)  # in no swarm, and this run changes nothing
     autolock: bool | None = None
     zeros: list[str] = field(default_factory=list)  # settings of the swarm that must not be 0
+    heartbeat: int = 0  # the swarm's period in seconds; 0 where it is not known
     unlocks: bool = False
     # Labels that stand for data on one node's disk, of all stacks: no purge takes them away.
     data_labels: list[str] = field(default_factory=list)
@@ -302,6 +303,7 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
     if primary:
         plan.primary = primary.name
         plan.autolock = primary.swarm.get("autolock")
+        plan.heartbeat = primary.swarm.get("heartbeat") or 0
         plan.zeros = list(primary.swarm.get("zeros") or [])
         if plan.zeros:
             plan.notices.append(swarm_spec.complaint(plan.zeros))

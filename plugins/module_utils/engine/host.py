@@ -441,6 +441,7 @@ def summarise_swarm(
             bool(encryption.get("AutoLockManagers")) if cluster else "ENCRYPTED PRIVATE KEY" in key
         ),
         "zeros": swarm_spec.zeros(spec),
+        "heartbeat": swarm_spec.heartbeat(spec),
         "nodes": [],
     }
 

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 HISTORY = "Orchestration.TaskHistoryRetentionLimit"
+HEARTBEAT = "Dispatcher.HeartbeatPeriod"
 # What `docker swarm init` gives a new swarm, by section and key (seen: Docker 26.1; swarmkit's
 # raft.DefaultRaftConfig, dispatcher.DefaultHeartBeatPeriod, ca.DefaultNodeCertExpiration). Of
 # KeepOldSnapshots, labels and a log driver nothing is the default, so nothing is no sign of harm.
@@ -52,6 +53,16 @@ def with_value(spec: Mapping[str, Any], key: str, value: Any) -> dict[str, Any]:
 def autolocked(spec: Mapping[str, Any], wanted: bool) -> dict[str, Any]:
     """The whole Spec with the managers' keys encrypted at rest, or not."""
     return with_value(spec, "EncryptionConfig.AutoLockManagers", wanted)
+
+
+def heartbeat(spec: Mapping[str, Any]) -> int:
+    """Whole seconds between two heartbeats of a node; 0 where the Spec has none."""
+    return int(value_of(spec, HEARTBEAT) or 0) // 10**9
+
+
+def with_heartbeat(spec: Mapping[str, Any], seconds: int) -> dict[str, Any]:
+    """The whole Spec with this heartbeat period; 0 keeps the one that it has."""
+    return with_value(spec, HEARTBEAT, seconds * 10**9) if seconds else dict(spec)
 
 
 def zeros(spec: Mapping[str, Any] | None) -> list[str]:

@@ -20,6 +20,11 @@ swarm_data_path_port: 4789
 swarm_address_pool: [10.201.0.0/16]
 swarm_subnet_size: 24
 
+# Seconds between two heartbeats of a node. After three periods without one, Swarm marks the node as
+# down and replaces its tasks. Raise it if busy nodes are marked as down; failover then takes longer.
+# 0 keeps the cluster's value, which is 5 in a new one.
+swarm_heartbeat_period: 0
+
 # Encrypt the managers' keys at rest. A rebooted manager then waits for the unlock key: `site.yml`
 # gives it. The key is kept on the controller, in this file; it stays there when locking is
 # switched off, because backups made before need it.

@@ -39,6 +39,10 @@ argument_specs:
         type: int
         default: 24
         description: Prefix length of one overlay network; only when the cluster is made.
+      swarm_heartbeat_period:
+        type: int
+        default: 0
+        description: Seconds between two heartbeats of a node, which is down after three missed ones. 0 keeps the cluster's value.
       swarm_autolock:
         type: bool
         default: false

@@ -3,9 +3,11 @@
   ansible.builtin.include_tasks: enter.yml
   when: swarm_plan.init is not none or (swarm_plan.join_managers + swarm_plan.join_workers + __swarm_earlier_managers) | length > 0
 
-- name: Repair the settings of the swarm itself
+- name: Apply the settings of the swarm itself
   ansible.builtin.include_tasks: settings.yml
-  when: swarm_plan.zeros | default([]) | length > 0
+  when:
+    - swarm_plan.zeros | default([]) | length > 0 or swarm_heartbeat_period | int not in [0, swarm_plan.heartbeat | default(0)]
+    - swarm_plan.exists or not ansible_check_mode
 
 - name: Lock the managers, or stop locking them
   ansible.builtin.include_tasks: autolock.yml

@@ -1,13 +1,14 @@
 ---
 # Earlier versions, and whoever else posts a part of the settings, leave the rest at 0.
-- name: Settings | Put back those that are 0
+- name: Settings | Set the heartbeat period, repair settings that are 0
   monsterstack.swarm.swarm_settings:
     repair: true
+    heartbeat_period: "{{ swarm_heartbeat_period }}"
   delegate_to: "{{ swarm_plan.primary }}"
   run_once: true
   register: __swarm_repaired
 
-- name: Settings | Say what was put back
+- name: Settings | Print what changed
   monsterstack.swarm.say:
     lines: "{{ __swarm_repaired.lines }}"
   run_once: true

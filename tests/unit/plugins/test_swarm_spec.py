@@ -157,7 +157,8 @@ def settings(engine: Any, check_mode: bool = False, **params: Any) -> dict[str, 
         raise LeftError(result)
 
     module: Any = SimpleNamespace(
-        params={"autolock": None, "repair": False, "timeout": 5, "lock_owner": None, **params},
+        params={"autolock": None, "repair": False, "timeout": 5, "lock_owner": None}
+        | {"heartbeat_period": 0, **params},
         check_mode=check_mode,
         exit_json=exit_json,
     )
@@ -223,3 +224,13 @@ def test_the_plan_names_the_zeros(spec: dict[str, Any], said: int) -> None:
     assert len(notices) == said
     assert all("site.yml puts back" in text and "CAConfig.NodeCertExpiry 90 days" in text
                for text in notices)  # fmt: skip
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+@pytest.mark.parametrize(("period", "changed"), [(0, False), (5, False), (20, True)])
+def test_only_the_heartbeat_period_changes(period: int, changed: bool, check_mode: bool) -> None:
+    engine = Engine(NEW)
+    assert settings(engine, check_mode, heartbeat_period=period)["changed"] is changed
+    posted = changed and not check_mode
+    assert swarm_spec.heartbeat(engine.spec) == (20 if posted else 5)
+    assert list(swarm_spec.differences(NEW, engine.spec)) == [swarm_spec.HEARTBEAT] * posted
