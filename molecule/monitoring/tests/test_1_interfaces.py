@@ -110,6 +110,17 @@ def test_the_map_shows_every_task():
     until(lambda: shown() == running, 60, f"a map with {running}")
 
 
+def test_stats_lists_every_task_of_a_stack(tmp_path):
+    words = ("-e", "stack=monsterstack", "-e", f"report={tmp_path}/stats.json")
+    run = cluster().playbook("playbooks/stats.yml", *words)
+    assert (run.code, run.changed) == (0, 0), run.output
+    report = json.loads((tmp_path / "stats.json").read_text())
+    services = [f"monsterstack_{name}" for name in ("frontend", "imagebackend", "redis")]
+    expected = [(name, task["Node"]) for name in services for task in cluster().tasks(name)]
+    assert sorted((one["service"], one["node"]) for one in report["tasks"]) == sorted(expected)
+    assert all(0 < one["memory"] < one["memory_limit"] for one in report["tasks"])
+
+
 def test_the_memory_of_monitoring_is_noted():
     """A figure for the docs: the working set of each service, summed over the nodes."""
     series = 'container_memory_working_set_bytes{stack="monitoring", service!="monitoring_grafana"}'
