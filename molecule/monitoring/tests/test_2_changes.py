@@ -19,6 +19,14 @@ def release(stack, **variables):
     return cluster().playbook("site.yml", "-e", json.dumps({"stack": stack, **variables}))
 
 
+@pytest.fixture(autouse=True)
+def inventory_again():
+    """Also removes the configs and secrets that a rejected release left."""
+    yield
+    run = release("monitoring")
+    assert run.code == 0, run.output
+
+
 @pytest.mark.parametrize(("variable", "file", "text"), WRONG.values(), ids=WRONG)
 def test_a_wrong_file_is_rejected_by_name(tmp_path, variable, file, text):
     (tmp_path / file).write_text(text)
@@ -39,14 +47,10 @@ def test_a_wrong_receiver_is_rejected_without_its_token():
 
 
 def test_without_the_edge_the_summary_leads_through_a_tunnel():
-    try:
-        run = release("monitoring", stacks=["monsterstack", "monitoring"])
-        assert run.code == 0, run.output
-        assert "http://localhost:9090/" in run.output
-        assert "-L 9090:127.0.0.1:9090" in run.output
-        # The far end of that tunnel.
-        ask = "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:9090/api/v1/rules"
-        until(lambda: cluster().managers[0].run(ask) == "401", 60, "a login at the published port")
-    finally:
-        again = release("monitoring")
-    assert again.code == 0, again.output
+    run = release("monitoring", stacks=["monsterstack", "monitoring"])
+    assert run.code == 0, run.output
+    assert "http://localhost:9090/" in run.output
+    assert "-L 9090:127.0.0.1:9090" in run.output
+    # The far end of that tunnel.
+    ask = "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:9090/api/v1/rules"
+    until(lambda: cluster().managers[0].run(ask) == "401", 60, "a login at the published port")
