@@ -11,6 +11,8 @@ from selenium import webdriver
 from selenium.webdriver.common.by import By
 from selenium.webdriver.support.wait import WebDriverWait
 
+from app.tests.test_browser import program
+
 ROOT = Path(__file__).resolve().parents[2]
 MEMORY = 'sum by (stack) (container_memory_working_set_bytes{stack!=""})'
 # Name: path in the web interface of Debian's Prometheus, the element to wait for, and the height.
@@ -44,7 +46,8 @@ def main() -> None:
         f"--host-resolver-rules=MAP prometheus.{given.domain} {given.address}, MAP * ~NOTFOUND",
     ):
         options.add_argument(flag)
-    with webdriver.Chrome(options, webdriver.ChromeService("/usr/bin/chromedriver")) as chrome:
+    service = webdriver.ChromeService(program("chromedriver", "chromium-driver"))
+    with webdriver.Chrome(options, service) as chrome:
         chrome.execute_cdp_cmd("Network.enable", {})
         chrome.execute_cdp_cmd(
             "Network.setExtraHTTPHeaders", {"headers": {"Authorization": f"Basic {login}"}}
