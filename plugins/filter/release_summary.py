@@ -63,7 +63,7 @@ options:
     description: Names of the secrets that the inventory gives instead.
     type: list
     elements: str
-  instance:
+  is_instance:
     description: Whether the stack is a further instance of another one.
     type: bool
     default: false
@@ -107,7 +107,7 @@ def summary(
     *others: Any,
     credentials: str = "",
     given: Collection[str] = (),
-    instance: bool = False,
+    is_instance: bool = False,
     **named: Any,
 ) -> list[str]:
     """The summary, with the places of the passwords on this controller."""
@@ -115,7 +115,7 @@ def summary(
     for link in (named.get("files") or {}).get("links") or ():
         if not (name := link["secret"]):
             continue
-        file = os.path.join(credentials, file_of(credentials, name, stack, instance))
+        file = os.path.join(credentials, file_of(credentials, name, stack, is_instance))
         if name in given:
             passwords[name] = f"{inventory_variable(stack, 'secrets')}.{name} of the inventory"
         else:

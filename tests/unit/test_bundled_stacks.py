@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 import pytest
 
@@ -41,3 +42,30 @@ def test_a_wrong_value_is_rejected_by_name(tmp_path, values, named):
     done = lint(tmp_path, "monitoring", monitoring_env=values)
     assert done.returncode != 0
     assert named in done.stdout
+
+
+def test_the_summary_task_prints_the_links_of_a_stack(tmp_path):
+    """Through Ansible, which has keyword arguments of its own for every filter."""
+    play = {
+        "hosts": "managers[0]",
+        "gather_facts": False,
+        "vars_files": [str(Path("playbooks/vars/common.yml").resolve())],
+        "vars": {
+            "stack": "portainer",
+            "stacks": ["edge", "portainer"],
+            "stacks_dir": str(Path("stacks").resolve()),
+            "credentials_dir": str(tmp_path),
+            "stack_result": {"verdict": "converged", "services": {}},
+            "stack_plan": {"deploy_needed": False},
+        },
+        "tasks": [
+            {"import_role": {"name": "monsterstack.swarm.release", "tasks_from": "summary.yml"}}
+        ],
+    }
+    (tmp_path / "portainer.portainer_password").write_text("hunter2")
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    done = ansible_playbook("-i", "inventory/example", str(tmp_path / "play.yml"))
+    assert done.returncode == 0, done.stdout
+    assert "https://portainer.monsterstack.local/" in done.stdout
+    assert str(tmp_path / "portainer.portainer_password") in done.stdout
+    assert "hunter2" not in done.stdout
