@@ -169,9 +169,16 @@ class Swarm:
         spec = {"Name": name, "Labels": dict(labels), "Data": data}
         self.configs.append({"ID": _id(name), "UpdatedAt": stamp(self.ago), "Spec": spec})
 
-    def release(self, stack: str, number: int, tag: str, verdict: str = "converged") -> None:
+    def release(
+        self,
+        stack: str,
+        number: int,
+        tag: str,
+        verdict: str = "converged",
+        compose: object = SECRET,
+    ) -> None:
         record = {"stack": stack, "number": number, "tag": tag, "verdict": verdict}
-        record |= {"when": stamp(self.ago), "compose": {"environment": SECRET}}
+        record |= {"when": stamp(self.ago), "compose": compose}
         self.config(f"{stack}_release_{number}", {"monsterstack.swarm.release": "1"}, record)
 
     def answer(self, target: str) -> tuple[int, object]:

@@ -1,6 +1,7 @@
 """What `swarmwatch metrics` exports."""
 
 import datetime
+import re
 import socket
 import ssl
 import subprocess
@@ -183,3 +184,8 @@ def test_the_process_exports_every_metric_and_outlives_the_quorum(swarm, address
     assert by_node["swarm_ca_expiry_timestamp_seconds", None] == END.timestamp()
     probed = [by_node.get(("swarm_certificate_probe_success", f"m{n}")) for n in (1, 2, 3)]
     assert probed == [1, 0, None]
+
+
+def test_the_manual_lists_every_metric():
+    page = (standin.ROOT / "docs/map.md").read_text()
+    assert set(re.findall(r"`swarm_(\w+)`", page)) == set(metrics.HELP)

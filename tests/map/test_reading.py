@@ -12,7 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
 from stacks.map.swarmwatch import model
 from stacks.map.swarmwatch.config import Config, ConfigError, Login
 from stacks.map.swarmwatch.engine import Engine, entries
-from stacks.map.swarmwatch.poller import Poller
+from stacks.map.swarmwatch.poller import Poller, pause
 from tests.map import standin
 
 RECORDED = standin.ROOT / "tests/unit/plugins/recorded"
@@ -124,6 +124,19 @@ def test_history_is_read_only_for_services_that_move(swarm, poller):
     assert len(history_requests()) == 1
     assert history_requests() == []
     assert [one.state for one in poller.state.cluster.tasks if one.id == task["ID"]] == ["shutdown"]
+
+
+@pytest.mark.parametrize(("cost", "seconds"), [(0.01, 2), (0.1, 4), (5, 15)])
+def test_a_large_cluster_is_read_less_often(cost, seconds):
+    assert pause(2, cost) == seconds
+
+
+def test_a_release_is_seen_as_soon_as_its_lock_goes(swarm, poller):
+    swarm.config("map_lock", lock.new_config("map", {})["Labels"], {})
+    poller.poll()
+    swarm.configs.pop()
+    swarm.release("map", 2, "2.0")
+    assert poller.poll().cluster.current_releases["map"].tag == "2.0"
 
 
 def test_tasks_of_a_removed_service_are_left_out(swarm, poller):

@@ -1,7 +1,7 @@
 """Exit code 0 when /healthz on 127.0.0.1 answers 200 on $PORT: `python3 -I -S healthcheck.py`.
 
 A raw socket, because importing an HTTP client costs several times the CPU of the check itself.
-This is the file of app/ (a test compares the code); PORT comes from the stack file.
+PORT comes from the stack file.
 """
 
 import sys

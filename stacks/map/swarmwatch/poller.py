@@ -15,10 +15,11 @@ from .model import Cluster, Release, Task
 # Ended tasks are most of /tasks and release records are large. Both are read when something
 # points to a change, and in any case this often.
 HISTORY_SECONDS = 60.0
-RELEASES_SECONDS = 15.0
+RELEASES_SECONDS = 60.0
 MOST_FILTERED = 20  # services that one request names
 IDLE_SECONDS = 15.0  # between polls while nobody looks
 ATTENTION_SECONDS = 30.0
+CPU_SHARE = 0.025  # of a core. A larger cluster is read less often, which spares its managers too.
 
 log = logging.getLogger("swarmwatch")
 
@@ -68,12 +69,18 @@ class Poller:
 
     def run(self, seconds: float, idles: bool = False) -> None:
         """Poll for ever. With `idles`, slowly while nobody calls `notice`."""
+        last_cost = 0.0
         while True:
+            began = time.thread_time()
             self.poll()
-            time.sleep(seconds)
+            cost = time.thread_time() - began
+            # The cheaper of two: one poll that read all history must not stall the picture.
+            waited = pause(seconds, min(cost, last_cost))
+            last_cost = cost
+            time.sleep(waited)
             self._wake.clear()
             if idles and self._clock() - self._seen_at > ATTENTION_SECONDS:
-                self._wake.wait(IDLE_SECONDS - seconds)
+                self._wake.wait(IDLE_SECONDS - waited)
 
     def notice(self) -> None:
         """Somebody looks."""
@@ -120,6 +127,11 @@ class Poller:
         found = self._engine.list("/configs", model.read_release, {"label": [model.RELEASE]})
         self._releases_at = now
         return tuple(sorted(filter(None, found), key=lambda release: release.number))
+
+
+def pause(seconds: float, cost: float) -> float:
+    """The wait after a poll that took `cost` seconds of CPU; at least `seconds`."""
+    return max(seconds, min(cost / CPU_SHARE, IDLE_SECONDS))
 
 
 def _moving(before: Cluster, wanted: tuple[Task, ...]) -> set[str]:

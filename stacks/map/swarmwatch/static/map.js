@@ -26,6 +26,7 @@ let services = new Map();
 const plural = (count, word) => `${count} ${word}${count === 1 ? "" : "s"}`;
 const gigabytes = bytes => `${Number((bytes / 2 ** 30).toFixed(1))} GB`;
 const mark = (level, text) => h("span", { class: `mark ${level}` }, h("i", { "aria-hidden": true }), text);
+const breakable = name => name.split("_").map((part, place) => place ? ["_", h("wbr"), part] : part);
 const matches = name => name.toLowerCase().includes(state.filter);
 const isJob = service => service.mode.endsWith("-job");
 const sum = (list, value) => list.reduce((total, one) => total + value(one), 0);
@@ -180,7 +181,7 @@ function events(list) {
       const when = new Date(event.when * 1000);
       return h("li", { class: event.level },
         h("div", { class: "what" },
-          h("span", null, `${event.subject} `, h("span", { class: "verdict" }, event.what)),
+          h("span", null, breakable(event.subject), " ", h("span", { class: "verdict" }, event.what)),
           h("time", { datetime: when.toISOString(), title: when.toLocaleString() }, `${span(now - event.when)} ago`)),
         event.detail && h("p", null, event.detail));
     })) : h("p", { class: "card empty" }, "Nothing has happened yet."));
