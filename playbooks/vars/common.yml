@@ -175,11 +175,15 @@ __edge_values: "{{ (stacks | default([], true) | select('mapping') | selectattr(
 # The names that visitors type: those of all routes, and what the inventory adds.
 __edge_names: "{{ (lookup('monsterstack.swarm.stack_inputs', *query('monsterstack.swarm.stack_file', __stack, all=true)).values()
   | map(attribute='hosts') | flatten + [edge_names | default([], true)] | flatten) | unique }}"
-# Those that ACME is to bring: the others have certificates of the inventory.
-__edge_ordered: "{{ lookup('monsterstack.swarm.certificates', *__edge_names, folder=credentials_folder, given=edge_certificates, lacking=true).split()
+# Those that ACME is to bring: the others have certificates of the inventory, or its CA cannot issue them.
+__edge_ordered: "{{ __edge_lacking | monsterstack.swarm.acme_names(private_ca=__edge_values.ACME_ROOT | default('', true) | length > 0)
+  if __edge_acme else __edge_lacking }}"
+__edge_lacking: "{{ lookup('monsterstack.swarm.certificates', *__edge_names, folder=credentials_folder, given=edge_certificates, lacking=true).split()
   if edge_certificates | default([], true) else lookup('ansible.builtin.vars', '__edge_names') }}"
-# Those that other certificates than ACME's have to be for: with ACME visitors alone who name no host.
-__edge_signed: "{{ ['edge.invalid'] if __edge_acme else lookup('ansible.builtin.vars', '__edge_names') }}"
+# Those that other certificates than ACME's have to be for. With ACME the private CA signs what is not ordered,
+# and edge.invalid stands for clients that name no host.
+__edge_signed: "{{ ['edge.invalid'] + ([] if edge_certificates | default([], true) else __edge_names | reject('in', __edge_ordered) | list)
+  if __edge_acme else lookup('ansible.builtin.vars', '__edge_names') }}"
 # The secrets of a running edge: browsers know its CA, so no other one is made, unless that is meant.
 __edge_running: "{{ [] if new_credentials | default(false) | bool else (hostvars[groups['swarm_primary'] | default(['localhost']) | first].survey_host
   | default({})).secrets | default([]) | select('match', 'edge_certificates_') | list }}"

@@ -15,7 +15,7 @@ stack_definition:
   backup: "{{ [{'name': 'edge_files', 'service': 'edge_files'}] + ([{'name': 'edge_acme', 'service': 'edge_acme'}] if __edge_acme else []) }}"
   derived_secrets:
     names: "{{ __edge_ordered | join(' ') }} "
-    # What the command of ACME_DNS_HOOK may need; a secret cannot be empty.
+    # The credentials for ACME_DNS_PROVIDER or ACME_DNS_HOOK; a secret cannot be empty.
     dns_token: "{{ edge_dns_token | default('none', true) }}"
     certificates: "{{ lookup('monsterstack.swarm.certificates', *__edge_signed, folder=credentials_folder,
       given=edge_certificates | default([]), ca_key=edge_ca_key | default(''), ca_certificate=edge_ca_certificate | default(''),

@@ -151,7 +151,7 @@ services:
     image: edge/acme
     build:
       context: acme
-      args: {PYTHON_IMAGE: "${PYTHON_IMAGE}"}
+      args: {PYTHON_IMAGE: "${PYTHON_IMAGE}", ACME_DNS_PROVIDER: "${ACME_DNS_PROVIDER}"}
     profiles: [acme]
     environment:
       ACME_EMAIL: ${ACME_EMAIL}

@@ -6,6 +6,7 @@ The authority is Debian's pebble. All of it is on the loopback; each node has an
 from __future__ import annotations
 
 import datetime
+import importlib.util
 import json
 import os
 import shutil
@@ -13,8 +14,11 @@ import socket
 import ssl
 import subprocess
 import sys
+import threading
 import time
+import urllib.request
 from collections.abc import Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
@@ -39,6 +43,7 @@ class Programs:
 
     def __init__(self, folder: Path, ca: Authority) -> None:
         self._folder, self._ca = folder, ca
+        self.ca = ca
         self.running: dict[str, subprocess.Popen[bytes]] = {}
 
     def start(self, name: str, *command: str, **environment: str) -> None:
@@ -51,7 +56,7 @@ class Programs:
     def start_node(self, address: str, names: list[str], **environment: str) -> None:
         """One that is to have certificates for these names."""
         (self._folder / "names").write_text(" ".join(names))
-        (self._folder / address).mkdir()
+        (self._folder / address).mkdir(exist_ok=True)
         self.start(
             address,
             *(*AS_IN_THE_CONTAINER, sys.executable, str(PROGRAM)),
@@ -63,9 +68,8 @@ class Programs:
             STATE=str(self._folder / f"state-{address}"),
             FILE=str(self._folder / address / "acme.yml"),
             SECRETS=str(self._folder),
-            ACME_SERVER=self._ca.directory,
             ACME_ROOT=self._ca.root,
-            **environment,
+            **{"ACME_SERVER": self._ca.directory, **environment},
         )
 
     def stop(self, name: str) -> None:
@@ -77,14 +81,14 @@ class Programs:
 
 
 @pytest.fixture
-def programs(tmp_path: Path) -> Iterator[Programs]:
+def programs(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Programs]:
     """An authority whose certificates live for less than a minute, and a name server for it that
     leads every name to the first node alone."""
     ca = authority(
         str(tmp_path),
         "127.0.0.1",
         ADDRESSES[0],
-        LIFE,
+        getattr(request, "param", LIFE),
         http=PORTS["challenges"],
         https=PORTS["visitors"],
         refused=[REFUSED],
@@ -117,6 +121,13 @@ def shown() -> int:
         return one.serial_number
 
 
+def is_shown() -> bool:
+    try:
+        return shown() > 0
+    except (OSError, AssertionError):  # Traefik is starting, or shows its own certificate
+        return False
+
+
 def until_all_have_one(folder: Path) -> None:
     files = [folder / address / "acme.yml" for address in ADDRESSES]
     deadline = time.monotonic() + 60
@@ -137,7 +148,7 @@ def test_renewed_three_times_and_once_without_who_renewed_last(
         f"--entrypoints.visitors.address=127.0.0.1:{PORTS['visitors']}",
         f"--providers.file.directory={tmp_path / ADDRESSES[0]}",
     )
-    time.sleep(2)
+    until(is_shown, programs)
     seen = [shown()]
     deadline = time.monotonic() + 5 * LIFE
     while len(seen) < 4:
@@ -177,3 +188,175 @@ def test_a_wildcard_is_proven_by_dns(programs: Programs, tmp_path: Path) -> None
     (pair,) = json.loads(file.read_text())["tls"]["certificates"]
     one = x509.load_pem_x509_certificate(pair["certFile"].encode())
     assert certificates.names_of(one) == ["*.preview.example.com"]
+
+
+def until(condition, programs, seconds=90):
+    deadline = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < deadline, programs.said(ADDRESSES[0])
+        time.sleep(0.2)
+
+
+def stored(folder, address=ADDRESSES[0]):
+    """The certificates that a node has given its proxy."""
+    file = folder / address / "acme.yml"
+    pairs = json.loads(file.read_text())["tls"]["certificates"] if file.exists() else []
+    return [x509.load_pem_x509_certificate(pair["certFile"].encode()) for pair in pairs]
+
+
+# For lego's provider `exec`. The password proves that edge_dns_token arrives unchanged.
+PROVIDER = f"""#!/bin/sh
+[ "$1" = cleanup ] && exit
+[ "$DNS_PASSWORD" = 'a,b #c"d=' ] || exit 1
+printf '{{"host": "%s", "value": "%s"}}' "$2" "$3" |
+  curl -s -d @- http://127.0.0.1:{NAMES_MANAGEMENT}/set-txt
+"""
+
+
+def test_a_wildcard_through_a_dns_provider_of_lego(programs, tmp_path):
+    plugin, script = tmp_path / "plugin", tmp_path / "provider"
+    install = [sys.executable, "-m", "pip", "install", "-q", "--require-hashes", "--no-deps"]
+    locked = PROGRAM.with_name("requirements-dns.txt")
+    subprocess.run([*install, "--only-binary=:all:", "--target", plugin, "-r", locked], check=True)
+    script.write_text(PROVIDER)
+    script.chmod(0o755)
+    (tmp_path / "dns_token").write_text(f'EXEC_PATH={script}\n\nDNS_PASSWORD = a,b #c"d=\n')
+    programs.start_node(
+        ADDRESSES[0],
+        ["*.preview.example.com"],
+        ACME_DNS_PROVIDER="exec",
+        DNS_SECONDS="0",
+        LEGO_DISABLE_CNAME_SUPPORT="true",  # or lego asks this machine's name server
+        PYTHONPATH=str(plugin),
+    )
+    until(lambda: stored(tmp_path), programs)
+    assert certificates.names_of(stored(tmp_path)[0]) == ["*.preview.example.com"]
+    files = [file for file in (tmp_path / f"state-{ADDRESSES[0]}").rglob("*") if file.is_file()]
+    assert not [file for file in files if b"a,b #c" in file.read_bytes()]
+
+
+class Front(BaseHTTPRequestHandler):
+    """Pebble's directory with what Debian's Pebble lacks: renewal information and a rate limit."""
+
+    def do_GET(self):
+        server = self.server
+        if self.path == "/dir":
+            trust = ssl.create_default_context(cadata=server.ca.root)
+            with urllib.request.urlopen(server.ca.directory, context=trust) as response:
+                own = {name: f"{server.url}/{name}" for name in server.answers}
+                self.send(200, {**json.load(response), **own})
+        else:
+            server.asked.append(self.path)
+            year = 2001 if self.path in server.revoked else 2999
+            window = {"start": f"{year}-01-01T00:00:00Z", "end": f"{year}-01-02T00:00:00Z"}
+            self.send(200, {"suggestedWindow": window}, "1")
+
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.server.asked.append(self.path)
+        self.send(429, {"type": "urn:ietf:params:acme:error:rateLimited", "detail": "x"}, "7200")
+
+    def send(self, status, body, retry_after="0"):
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Retry-After", retry_after)
+        self.end_headers()
+        self.wfile.write(json.dumps(body).encode())
+
+    def log_message(self, *_args):
+        """Quiet."""
+
+
+@pytest.fixture
+def front(programs):
+    with ThreadingHTTPServer(("127.0.0.1", 0), Front) as server:
+        server.ca, server.url = programs.ca, f"http://127.0.0.1:{server.server_port}"
+        server.answers, server.asked, server.revoked = [], [], []
+        thread = threading.Thread(target=server.serve_forever, args=(0.05,))
+        thread.start()
+        yield server
+        server.shutdown()
+        thread.join()
+
+
+@pytest.mark.parametrize("programs", [86400], indirect=True)  # seconds of a certificate
+def test_the_ca_says_when_to_renew(programs, front, tmp_path):
+    front.answers = ["renewalInfo"]
+    programs.start_node(ADDRESSES[0], NAMES[:1], ACME_SERVER=f"{front.url}/dir")
+    until(lambda: len(front.asked) >= 2, programs)
+    (first,) = stored(tmp_path)
+    assert len(set(front.asked)) == 1, "nothing was renewed while the CA said to wait"
+    front.revoked.append(front.asked[0])
+    until(lambda: stored(tmp_path) != [first], programs)
+    until(lambda: front.asked[-1] != front.asked[0], programs)
+    assert programs.said(ADDRESSES[0]).count("UTC, new") == 2
+
+
+def test_retry_after_holds_for_every_node_and_after_a_restart(programs, front, tmp_path):
+    def waits(address):
+        files = list((tmp_path / f"state-{address}").glob("failures-*.json"))
+        return files and json.loads(files[0].read_text())[NAMES[0]][3] - time.time()
+
+    front.answers = ["newOrder"]
+    first, second = ADDRESSES[:2]
+    given = {"ACME_SERVER": f"{front.url}/dir"}
+    programs.start_node(first, NAMES[:1], **given)
+    until(lambda: waits(first), programs)
+    programs.start_node(second, NAMES[:1], **given)
+    until(lambda: waits(second), programs)
+    assert 7000 < waits(second) < 7200
+    assert list(edge.refusals(programs.said(second).splitlines())) == NAMES[:1]
+    programs.stop(first)
+    programs.start_node(first, NAMES[:1], **given)
+    time.sleep(14)  # each node is in charge once
+    assert front.asked == ["/newOrder"]
+
+
+@pytest.fixture
+def program(tmp_path, monkeypatch):
+    """acme.py as a module, with its default timing."""
+    (tmp_path / "names").write_text(NAMES[0])
+    for name in ("SECRETS", "STATE"):
+        monkeypatch.setenv(name, str(tmp_path))
+    spec = importlib.util.spec_from_file_location("edge_acme", PROGRAM)
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+def test_the_wait_grows_from_a_minute_to_a_day(program):
+    failure, minutes = None, []
+    for _attempt in range(2000):
+        failure = program.back_off(failure, None, "no", 0.0, 0.0)
+        minutes.append(failure.until / 60)
+    assert minutes[:7] == [1, 4, 16, 64, 256, 1024, 1440]
+    assert set(minutes[7:]) == {1440}
+
+
+def test_a_restart_ends_our_wait_and_a_certificate_the_count(program):
+    now = datetime.datetime.now(datetime.UTC)
+    failure = program.Failure(1000.0, 1000.0, 9, 87400.0, 0.0, 0.0, "no")
+    program.Failures().take(NAMES[0], failure)
+    restarted = program.Failures()
+    assert not restarted.take(NAMES[0], failure), "another node's copy does not bring it back"
+    assert restarted.of(NAMES[0], None)[2:4] == (9, 1060.0)
+    assert restarted.of(NAMES[0], certificates.make_ca("any", now).certificate) is None
+
+
+@pytest.mark.parametrize(
+    ("log", "expected"),
+    [
+        ("HTTP 503\nretry-after: Thu, 01 Jan 1970 01:00:00 GMT\n\n", 3600),
+        ("HTTP 200\nRetry-After: 3\n\nHTTP 429\nServer: x\n\nRetry-After: 5\n", 0),
+        ("HTTP 429\nRetry-After: soon\n\n", 0),
+    ],
+    ids=["a date", "not of a refusal", "unreadable"],
+)
+def test_retry_after(program, log, expected):
+    assert program.retry_after(log, 100.0) == expected
+
+
+def test_a_bare_token_is_refused_and_not_shown(program):
+    with pytest.raises(program.OrderError, match="NAME=value") as raised:
+        program.dns_credentials("cloudflare", "s3cret")
+    assert "s3cret" not in str(raised.value)

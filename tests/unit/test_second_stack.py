@@ -287,6 +287,9 @@ def test_what_an_inventory_says_of_the_edge(tmp_path: Path) -> None:
     }
     done = run(tmp_path, "site.yml", *words, **given)
     assert "Look at each host once" in done.stdout, done.stdout
+    given["edge_env"] = {"ACME_EMAIL": "ops@example.com", "ACME_DNS_PROVIDER": "hetzner"}
+    done = run(tmp_path, "site.yml", *words, **given)
+    assert "Look at each host once" in done.stdout, done.stdout
 
 
 # Each row: a variable for secrets, and a value of a shape that it cannot have.

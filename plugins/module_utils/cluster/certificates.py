@@ -14,6 +14,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import is_ip
+
 try:
     from cryptography import x509
     from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -34,6 +36,12 @@ LIFE = datetime.timedelta(days=824)
 CA_LIFE = datetime.timedelta(days=3650)
 # Clocks differ: a visitor's may be a little behind.
 BEHIND = datetime.timedelta(hours=1)
+# Top-level domains that no public CA issues for: reserved ones (IANA's special-use domain names,
+# ICANN's .internal) and those that private networks commonly use.
+PRIVATE_DOMAINS = (
+    *("alt", "arpa", "example", "internal", "invalid", "local", "localhost", "onion", "test"),
+    *("corp", "home", "intranet", "lan", "localdomain", "private"),
+)
 _BORDER = re.compile(r"^-----(?:BEGIN|END) [^-]+-----$", re.MULTILINE)
 _BLOCK = re.compile(r"-----BEGIN ([^-]+)-----(.*?)-----END \1-----", re.DOTALL)
 
@@ -216,6 +224,17 @@ def covers(names: Sequence[str], host: str) -> bool:
     return host.lower() in [n.lower() for n in names] or wildcard.lower() in [
         n.lower() for n in names
     ]
+
+
+def acme_names(names: Sequence[str], private_ca: bool = False) -> list[str]:
+    """Those that can be ordered by ACME: no IP address, and from a public CA no private name."""
+
+    def is_public(name: str) -> bool:
+        rest, _dot, top = name.lower().rstrip(".").rpartition(".")
+        return bool(rest) and top not in PRIVATE_DOMAINS
+
+    hosts = [name for name in names if not is_ip(name.strip("[]"))]
+    return [name for name in hosts if private_ca or is_public(name)]
 
 
 def for_traefik(pairs: Sequence[Pair]) -> str:

@@ -65,8 +65,8 @@ __survey_conditions:
     remedy: "Write, for example, edge_names: [grafana.example.com]; bücher.example is xn--bcher-kva.example."
   - where: edge_env
     holds: "{{ __survey_unproven == '' }}"
-    problem: "Let's Encrypt gives a certificate for {{ __survey_unproven }} only after a proof by DNS, and for an address none."
-    remedy: Name the program for the proof with ACME_DNS_HOOK, or give each route the name of a host.
+    problem: "Let's Encrypt gives a certificate for {{ __survey_unproven }} only through the DNS-01 challenge."
+    remedy: Set ACME_DNS_PROVIDER or ACME_DNS_HOOK, or give each route the name of a host.
   - where: images_archives
     holds: "{{ images_mode | default('build') != 'load' or images_archives | default([], true) | length > 0 }}"
     problem: images_mode=load needs archives to load from.
@@ -128,8 +128,9 @@ __survey_edge_judged: "{{ lookup('monsterstack.swarm.certificates', *__edge_sign
 __survey_edge_ca: "{{ lookup('monsterstack.swarm.certificates', folder=credentials_folder, ca_key=edge_ca_key, ca_certificate=edge_ca_certificate, judge=true)
   if edge_ca_key | default('', true) and edge_ca_certificate | default('', true) else '' }}"
 # Names that ACME cannot prove by HTTP.
-__survey_unproven: "{{ lookup('ansible.builtin.vars', '__survey_wildcards') if __edge_acme and not __edge_values.ACME_DNS_HOOK | default('', true) else '' }}"
-__survey_wildcards: "{{ __edge_ordered | select('search', '[*:]|^[0-9.]+$') | join(', ') }}"
+__survey_unproven: "{{ lookup('ansible.builtin.vars', '__survey_wildcards') if __edge_acme
+  and not (__edge_values.ACME_DNS_HOOK | default('', true) or __edge_values.ACME_DNS_PROVIDER | default('', true)) else '' }}"
+__survey_wildcards: "{{ __edge_ordered | select('search', '[*]') | join(', ') }}"
 # What the inventory has to renew itself.
 __survey_credential_remarks: "{{ __survey_remark_on_certificate + __survey_remark_on_rotation }}"
 __survey_remark_on_certificate: "{{ ['registry_certificate ends on ' ~ __survey_certificate_until

@@ -3,17 +3,22 @@
 One of these runs beside each proxy. Nothing else is needed for a renewal: no controller, no
 manager, no shared storage. certbot does the ACME part (RFC 8555).
 
-* Every few seconds each asks the others what they have, and takes what is valid longer. So a node
-  that is lost takes nothing along, and a new one has everything at once.
-* Whose turn it is changes every RETRY_SECONDS, in the order of the addresses. Who has the turn asks
-  for what is missing or has less than a third of its life left, once.
+* Every few seconds each asks the others what they have, and takes what is newer. So a node that is
+  lost takes nothing along, and a new one has everything at once.
+* The node in charge changes every RETRY_SECONDS, in the order of the addresses. It orders what is
+  missing or due. The CA says when a certificate is due (ARI); if it does not, that is when a third
+  of the lifetime is left.
+* After a failed order all nodes back off together, from a minute to a day, or for as long as the
+  CA's Retry-After says.
 * The certification authority may ask any node for the answer to its challenge (HTTP-01). Who does
   not have it asks the others.
 """
 
 from __future__ import annotations
 
+import contextlib
 import datetime
+import email.utils
 import hashlib
 import hmac
 import http.client
@@ -24,12 +29,14 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import threading
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from cryptography import x509
 
@@ -44,9 +51,13 @@ PAUSE = float(os.environ.get("PAUSE", "5"))
 # How long an order may take, with all that a hook waits for.
 ORDER_SECONDS = float(os.environ.get("ORDER_SECONDS", "600"))
 PATIENCE = 2.0
+DAY = 86400.0
+# The wait after a first failure. It grows fourfold: Let's Encrypt allows five failures an hour.
+FIRST_WAIT = min(60.0, RETRY_SECONDS)
 # What another authority signed is not worth keeping: one to try things out is trusted by nobody.
 AUTHORITY = hashlib.sha256(os.environ.get("ACME_SERVER", "").encode()).hexdigest()[:12]
 SHARED = f"/certificates/{AUTHORITY}"
+FAILURES = f"/failures/{AUTHORITY}"
 CHALLENGES = "/.well-known/acme-challenge/"
 # Of Traefik, which runs as this user beside us.
 OWNER = 65532
@@ -61,17 +72,115 @@ def secret() -> str:
     return (SECRETS / "peers").read_text("utf-8").strip()
 
 
+def utc(seconds: float) -> str:
+    return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
+
+
 def ends(pem: str) -> datetime.datetime:
     return x509.load_pem_x509_certificate(pem.encode()).not_valid_after_utc
 
 
-def is_due(pem: str | None) -> bool:
-    """Whether there is none, or less than a third of its life is left."""
-    if pem is None:
-        return True
+def validity(pem: str) -> tuple[float, float]:
+    """(not before, not after), in seconds since 1970."""
     one = x509.load_pem_x509_certificate(pem.encode())
-    now = datetime.datetime.now(datetime.UTC)
-    return one.not_valid_after_utc - now < (one.not_valid_after_utc - one.not_valid_before_utc) / 3
+    return one.not_valid_before_utc.timestamp(), one.not_valid_after_utc.timestamp()
+
+
+class Schedule:
+    """When each certificate is due."""
+
+    def __init__(self) -> None:
+        # name: (the certificate, when to renew it, when to ask the CA again)
+        self._known: dict[str, tuple[str, float, float]] = {}
+        self._no_ari_until = 0.0  # a CA that offers none is not asked for each certificate
+        self.ordered: dict[str, float] = {}  # when this node last got one
+
+    def is_due(self, name: str, pem: str) -> bool:
+        begin, end = validity(pem)
+        known, renew, again = self._known.get(name, ("", 0.0, 0.0))
+        if known != pem:
+            renew, again = end - (end - begin) / 3, 0.0
+        now = time.time()
+        if max(again, self._no_ari_until) <= now < end:
+            suggested, again = self._ask(name, pem)
+            # A CA that does not answer must not undo what it said before.
+            renew = renew if suggested is None else suggested
+            again = min(max(again, now + FIRST_WAIT), now + DAY / 2)
+        self._known[name] = (pem, renew, again)
+        return now >= min(renew, end)
+
+    def _ask(self, name: str, pem: str) -> tuple[float | None, float]:
+        command = [sys.executable, "-P", str(Path(__file__).with_name("renewal_time.py"))]
+        try:
+            done = subprocess.run(
+                command, input=pem, capture_output=True, text=True, timeout=60, check=True
+            )
+        except subprocess.SubprocessError as error:
+            reason = str(getattr(error, "stderr", None) or error).strip().splitlines()[-1]
+            say(f"{name}: no renewal information from the CA: {reason}")
+            return None, time.time() + 60 * FIRST_WAIT
+        suggested, again = json.loads(done.stdout)
+        if suggested is None:
+            self._no_ari_until = again
+        return suggested, again
+
+
+class Failure(NamedTuple):
+    """The last failed order of a name. Times are seconds since 1970."""
+
+    noted: float  # among the nodes the newest note counts
+    failed: float
+    in_a_row: int
+    until: float  # no order before
+    retry_after: float  # the CA's own "not before"; 0 for none
+    replacing: float  # when the certificate that was to be replaced begins; 0 for none
+    reason: str
+
+
+def back_off(
+    before: Failure | None, pem: str | None, reason: str, retry_after: float, now: float
+) -> Failure:
+    """The note of one more failure; `pem` is the certificate in use."""
+    begin, end = validity(pem) if pem else (0.0, 24 * DAY)
+    in_a_row = before.in_a_row + 1 if before else 1
+    # A short-lived certificate must get several attempts before it expires.
+    longest = max(FIRST_WAIT, min(DAY, (end - begin) / 24))
+    wait = min(FIRST_WAIT * 4 ** min(in_a_row - 1, 16), longest)
+    return Failure(now, now, in_a_row, max(now + wait, retry_after), retry_after, begin, reason)
+
+
+class Failures:
+    """{name: Failure}, on this node's disk.
+
+    A start cuts the waits short, except the CA's own: whoever has corrected a DNS record restarts
+    the service for a new attempt.
+    """
+
+    def __init__(self) -> None:
+        self._file = STATE / f"failures-{AUTHORITY}.json"
+        self._all: dict[str, Failure] = {}
+        with contextlib.suppress(FileNotFoundError, ValueError):
+            for name, row in json.loads(self._file.read_text("utf-8")).items():
+                one = Failure(*row)
+                until = max(one.failed + FIRST_WAIT, one.retry_after)
+                self._all[name] = one._replace(noted=one.noted + 0.001, until=until)
+
+    def all(self) -> dict[str, Failure]:
+        return self._all
+
+    def of(self, name: str, pem: str | None) -> Failure | None:
+        """The failure that still counts: no node has got a certificate since."""
+        one = self._all.get(name)
+        return one if one and one.replacing >= (validity(pem)[0] if pem else 0.0) else None
+
+    def take(self, name: str, failure: Failure) -> bool:
+        """Keep it if it is newer than what is here."""
+        mine = self._all.get(name)
+        if name not in NAMES or (mine and mine.noted >= failure.noted):
+            return False
+        self._all = {**self._all, name: failure}  # a new one: the server's threads read it
+        _write(self._file, json.dumps(self._all))
+        return True
 
 
 class Certificates:
@@ -87,10 +196,10 @@ class Certificates:
         return {name: file.read_text("utf-8") for name, file in files.items() if file.exists()}
 
     def take(self, name: str, pem: str) -> bool:
-        """Keep it if it is valid longer than what is here."""
+        """Keep it if it is newer than what is here: a replacement may have a shorter lifetime."""
         with self._lock:
             mine = self.all().get(name)
-            if name not in NAMES or (mine and ends(mine) >= ends(pem)):
+            if name not in NAMES or (mine and validity(mine) >= validity(pem)):
                 return False
             _write(self._file(name), pem)
             self.show()
@@ -164,6 +273,7 @@ class Handler(BaseHTTPRequestHandler):
     """Challenges for everybody; certificates for the other nodes."""
 
     certificates: Certificates
+    failures: Failures
 
     def do_GET(self) -> None:
         if self.path == "/healthz":
@@ -172,6 +282,8 @@ class Handler(BaseHTTPRequestHandler):
             self._answer(self._challenge())
         elif self.path == SHARED and self._is_peer():
             self._answer(json.dumps(self.certificates.all()).encode())
+        elif self.path == FAILURES and self._is_peer():
+            self._answer(json.dumps(self.failures.all()).encode())
         else:
             self._answer(None)
 
@@ -218,52 +330,140 @@ def run(command: list[Any]) -> str | None:
     return output if program.returncode else None
 
 
-def order(name: str) -> str | None:
-    """A new certificate, or None; certbot's reason is in the log."""
-    folder = STATE / "certbot"
+class OrderError(Exception):
+    """No certificate: the reason in one line, all that certbot said, and the CA's Retry-After."""
+
+    def __init__(self, reason: str, output: str = "", retry_after: float = 0.0) -> None:
+        super().__init__(reason)
+        self.output, self.retry_after = output, retry_after
+
+
+def dns_credentials(provider: str, token: str) -> str:
+    """The file of certbot-dns-multi, from lines of NAME=value. Raises OrderError."""
+    lines = [f"dns_multi_provider = {provider}"]
+    for line in [] if token.strip() == "none" else filter(str.strip, token.splitlines()):
+        found = re.fullmatch(r"\s*([A-Z][A-Z0-9_]*)\s*=\s*(\S.*?)\s*", line)
+        if not found:
+            raise OrderError(
+                "with ACME_DNS_PROVIDER each line of edge_dns_token must be NAME=value"
+            )
+        lines.append(f"{found[1]} = '''{found[2]}'''")  # so that , and # stay text
+    return "\n".join(lines) + "\n"
+
+
+@contextlib.contextmanager
+def challenge() -> Iterator[list[str]]:
+    """certbot's options for proving a name. Raises OrderError."""
     if hook := os.environ.get("ACME_DNS_HOOK"):
-        proof = ["--manual", "--preferred-challenges", "dns", "--manual-auth-hook", hook]
-        proof += ["--manual-cleanup-hook", f"{hook} cleanup"]
+        hooks = ["--manual-auth-hook", hook, "--manual-cleanup-hook", f"{hook} cleanup"]
+        yield ["--manual", "--preferred-challenges", "dns", *hooks]
+    elif provider := os.environ.get("ACME_DNS_PROVIDER"):
+        with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".ini") as file:
+            file.write(dns_credentials(provider, (SECRETS / "dns_token").read_text("utf-8")))
+            file.flush()
+            yield [
+                *("--authenticator", "dns-multi", "--dns-multi-credentials", file.name),
+                *("--dns-multi-propagation-seconds", os.environ.get("DNS_SECONDS", "120")),
+            ]
     else:
         (STATE / "www").mkdir(exist_ok=True)
-        proof = ["--webroot", "--webroot-path", str(STATE / "www")]
-    email = os.environ.get("ACME_EMAIL")
+        yield ["--webroot", "--webroot-path", str(STATE / "www")]
+
+
+def retry_after(log: str, now: float) -> float:
+    """When the CA's last refusal allows the next attempt; 0 if it does not say.
+
+    certbot shows the header in its debug log only.
+    """
+    refusals = re.findall(r"^HTTP (?:429|503)\n((?:.+\n)*)", log, re.MULTILINE)
+    found = re.search(r"^retry-after: *(.+)", "".join(refusals[-1:]), re.MULTILINE | re.IGNORECASE)
+    value = found[1].strip() if found else ""
+    if value.isdecimal():
+        return now + int(value)
+    try:
+        return email.utils.parsedate_to_datetime(value).timestamp()
+    except ValueError:
+        return 0.0
+
+
+def order(name: str) -> str:
+    """A new certificate. Raises OrderError."""
+    folder = STATE / "certbot"
+    log = folder / "letsencrypt.log"
+    log.unlink(missing_ok=True)
+    address = os.environ.get("ACME_EMAIL")
     label = name.replace("*", "wildcard")
-    done = run(
-        [
-            *("certbot", "certonly", "--non-interactive", "--agree-tos", "--force-renewal"),
-            *(("--email", email) if email else ("--register-unsafely-without-email",)),
-            *("--server", os.environ["ACME_SERVER"], "--cert-name", label, "--domain", name),
-            *("--config-dir", folder, "--work-dir", folder, "--logs-dir", folder),
-            *("--key-type", "ecdsa", *proof),
-        ],
-    )
+    with challenge() as proof:
+        done = run(
+            [
+                *("certbot", "certonly", "--non-interactive", "--agree-tos", "--force-renewal"),
+                *(("--email", address) if address else ("--register-unsafely-without-email",)),
+                *("--server", os.environ["ACME_SERVER"], "--cert-name", label, "--domain", name),
+                *("--config-dir", folder, "--work-dir", folder, "--logs-dir", folder),
+                *("--key-type", "ecdsa", "--max-log-backups", "0", *proof),
+            ],
+        )
     if done is not None:
-        # The first line is what status.yml and doctor.yml show.
         said = [one for one in done.splitlines() if one and not one.startswith("Ask for help")]
         reasons = re.findall(r"Detail: (.+)", done) or said[-1:]
-        say(f"{name}: no certificate: {'; '.join(reasons)}\n{done.strip()}")
-        return None
+        text = log.read_text("utf-8", "replace") if log.exists() else ""
+        raise OrderError("; ".join(reasons), done.strip(), retry_after(text, time.time()))
     live = folder / "live" / label
     return "".join((live / part).read_text("utf-8") for part in ("fullchain.pem", "privkey.pem"))
 
 
-def work(certificates: Certificates) -> None:
-    """Learn from the others; in turn, order what is due."""
-    tried: dict[str, int] = {}
+def report(name: str, failure: Failure) -> None:
+    """The first line is what status.yml and doctor.yml show."""
+    say(f"{name}: no certificate: {failure.reason}")
+    say(f"{name}: failure {failure.in_a_row}, next attempt not before {utc(failure.until)}")
+
+
+def learn(peer: tuple[str, int], certificates: Certificates, failures: Failures) -> None:
+    """Take what another node has newer."""
+    for name, pem in json.loads(ask(peer, SHARED) or b"{}").items():
+        if certificates.take(name, pem):
+            say(f"{name}: valid until {ends(pem):%Y-%m-%d %H:%M} UTC, from {peer[0]}")
+    for name, row in json.loads(ask(peer, FAILURES) or b"{}").items():
+        failure = Failure(*row)
+        if failures.take(name, failure) and failures.of(name, certificates.all().get(name)):
+            report(name, failure)
+
+
+def renew(name: str, certificates: Certificates, failures: Failures, schedule: Schedule) -> None:
+    """Order a certificate if one is due and no failure says to wait."""
+    current = certificates.all().get(name)
+    before = failures.of(name, current)
+    if before and time.time() < before.until:
+        return
+    if current and not schedule.is_due(name, current):
+        return
+    # A CA that calls each new certificate due at once must not get an order every few seconds.
+    if time.time() < schedule.ordered.get(name, 0.0) + RETRY_SECONDS:
+        return
+    try:
+        pem = order(name)
+        if not certificates.take(name, pem):
+            raise OrderError("the CA's certificate is no newer than the one in use")
+    except OrderError as error:
+        failure = back_off(before, current, str(error), error.retry_after, time.time())
+        failures.take(name, failure)
+        say(error.output)
+        report(name, failure)
+    else:
+        schedule.ordered[name] = time.time()
+        say(f"{name}: valid until {ends(pem):%Y-%m-%d %H:%M} UTC, new")
+
+
+def work(certificates: Certificates, failures: Failures) -> None:
+    """Learn from the others; when in charge, order what is due."""
+    schedule = Schedule()
     while True:
         peers, place = others()
         for peer in peers:
-            for name, pem in json.loads(ask(peer, SHARED) or b"{}").items():
-                if certificates.take(name, pem):
-                    say(f"{name}: valid until {ends(pem):%Y-%m-%d %H:%M} UTC, from {peer[0]}")
-        turn = int(time.time() / RETRY_SECONDS)
-        for name in NAMES if turn % (len(peers) + 1) == place else ():
-            if tried.get(name) != turn and is_due(certificates.all().get(name)):
-                tried[name] = turn
-                if (pem := order(name)) and certificates.take(name, pem):
-                    say(f"{name}: valid until {ends(pem):%Y-%m-%d %H:%M} UTC, new")
-                    tried.pop(name)
+            learn(peer, certificates, failures)
+        if int(time.time() / RETRY_SECONDS) % (len(peers) + 1) == place:
+            for name in NAMES:
+                renew(name, certificates, failures, schedule)
         time.sleep(PAUSE)
 
 
@@ -279,10 +479,11 @@ def main() -> None:
         sys.exit(ask(("127.0.0.1", PORT), "/healthz") is None)
     Handler.certificates = Certificates()
     Handler.certificates.show()
+    Handler.failures = Failures()
     trust()
     server = ThreadingHTTPServer((os.environ.get("ADDRESS", ""), PORT), Handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    work(Handler.certificates)
+    work(Handler.certificates, Handler.failures)
 
 
 if __name__ == "__main__":
