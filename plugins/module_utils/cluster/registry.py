@@ -23,6 +23,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.reference
 
 STACK = "registry"
 OURS = re.compile(r"registry_(certificate|key|htpasswd|login)_[0-9a-f]{12}")
+DEFAULT_IMAGE = "docker.io/library/registry:3"
+# Defaults of earlier versions: a registry that runs one keeps it until the inventory names another.
+FORMER_IMAGES = ("docker.io/library/registry:2",)
+# The configuration file in registry:3 logs at debug level and opens a debug server on port 5001,
+# and the program sends traces to localhost by default. Version 2 accepts these settings too.
+QUIET = {
+    "REGISTRY_LOG_LEVEL": "info",
+    "REGISTRY_HTTP_DEBUG_ADDR": "",
+    "OTEL_TRACES_EXPORTER": "none",
+}
 
 # The inputs by name, as the role's vars/main.yml lists them. Ansible renders an entry when it is
 # asked for, and some cost a tenth of a second: nothing is asked for that a host does not need.
@@ -111,12 +121,36 @@ def make_plan(given: Given) -> Plan:
     return Plan(wanted, parts, changes, names, missing, made_of, waits, keep)
 
 
+def image_of(named: str, running: str) -> str:
+    """The registry's image; `named` is the inventory's and `running` the service's, or empty."""
+    former = [one for one in FORMER_IMAGES if _same_image(one, running)]
+    return named or next(iter(former), DEFAULT_IMAGE)
+
+
+def container(service: Mapping[str, Any] | None, named: str) -> dict[str, Any]:
+    """{image, env} for the registry's service, as the engine describes it (None: there is none).
+
+    `env` waits for the next change of the image, because adding it would restart the registry.
+    """
+    spec = service["Spec"]["TaskTemplate"]["ContainerSpec"] if service else {}
+    running = spec.get("Image", "")
+    image = image_of(named, running)
+    has_it = any(line.partition("=")[0] in QUIET for line in spec.get("Env") or ())
+    return {"image": image, "env": QUIET if has_it or not _same_image(image, running) else {}}
+
+
+def _same_image(one: str, other: str) -> bool:
+    first, second = parse_reference(one), parse_reference(other)
+    return (familiar(first.name), first.tag) == (familiar(second.name), second.tag)
+
+
 def _hash(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
 def _is_loaded(given: Given) -> bool:
-    name, tag, _digest = parse_reference(given["image"])
+    running = _own_service(given["seen"]).get("image", "")
+    name, tag, _digest = parse_reference(image_of(given["image"], running))
     return f"{familiar(name)}:{tag or 'latest'}" in given["seen"]["tags"]
 
 

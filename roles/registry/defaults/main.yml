@@ -36,8 +36,9 @@ registry_secret_key: "{{ lookup('monsterstack.swarm.credential', 'secret_key', f
 registry_certificate_renew_days: 30
 
 # The registry's own image, and the archive (made with `docker save`) on the controller that holds
-# it where no network does.
-registry_image: docker.io/library/registry:2
+# it where no network does. Empty: docker.io/library/registry:3, but a registry that runs
+# registry:2 keeps that until you name another image here.
+registry_image: ""
 registry_image_archive: ""
 
 # The label that the one node with the registry's volume carries.

@@ -60,8 +60,10 @@ argument_specs:
         description: Days before its end at which the certificate is made anew.
       registry_image:
         type: str
-        default: docker.io/library/registry:2
-        description: The image of the registry itself.
+        default: ""
+        description:
+          - The image of the registry itself, of version 2 or 3.
+          - Empty means C(docker.io/library/registry:3), but a registry that runs C(registry:2) keeps that image.
       registry_image_archive:
         type: str
         default: ""

@@ -9,10 +9,15 @@
         secrets: "{{ __registry_secrets }}"
       when: __registry_plan.missing | length > 0
 
+    - name: Service | What runs now
+      community.docker.docker_swarm_service_info:
+        name: registry
+      register: __registry_before
+
     - name: Service | The registry itself
       community.docker.docker_swarm_service:
         name: registry
-        image: "{{ registry_image }}"
+        image: "{{ __registry_container.image }}"
         resolve_image: false
         labels:
           com.docker.stack.namespace: registry
@@ -20,13 +25,7 @@
           - {published_port: "{{ registry_port }}", target_port: 5000, protocol: tcp, mode: ingress}
         mounts:
           - {type: volume, source: registry_data, target: /var/lib/registry}
-        env:
-          REGISTRY_AUTH: htpasswd
-          REGISTRY_AUTH_HTPASSWD_PATH: /run/secrets/htpasswd
-          REGISTRY_AUTH_HTPASSWD_REALM: "{{ registry_host }}"
-          REGISTRY_HTTP_TLS_CERTIFICATE: /run/secrets/certificate
-          REGISTRY_HTTP_TLS_KEY: /run/secrets/key
-          REGISTRY_STORAGE_DELETE_ENABLED: "true"
+        env: "{{ __registry_environment | combine(__registry_container.env) }}"
         secrets:
           - {secret_name: "{{ __registry_plan.secret_names.certificate }}", filename: certificate}
           - {secret_name: "{{ __registry_plan.secret_names.key }}", filename: key}
@@ -41,6 +40,15 @@
         read_only: true
         cap_drop: [ALL]  # it owns its volume and listens on a high port: it needs none
         limits: {memory: "{{ registry_limit_memory }}", cpus: "{{ registry_limit_cpus }}"}
+      vars:
+        __registry_container: "{{ __registry_before.service | default(none) | monsterstack.swarm.registry_container(registry_image) }}"
+        __registry_environment:
+          REGISTRY_AUTH: htpasswd
+          REGISTRY_AUTH_HTPASSWD_PATH: /run/secrets/htpasswd
+          REGISTRY_AUTH_HTPASSWD_REALM: "{{ registry_host }}"
+          REGISTRY_HTTP_TLS_CERTIFICATE: /run/secrets/certificate
+          REGISTRY_HTTP_TLS_KEY: /run/secrets/key
+          REGISTRY_STORAGE_DELETE_ENABLED: "true"
       register: __registry_made
       # Names of secrets, where a dry run has not made them.
       when: not (ansible_check_mode and __registry_plan.missing | length > 0)

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter of the role registry: thin over module_utils/cluster/registry.py."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: registry_container
+author: the monsterstack.swarm contributors
+version_added: 0.1.0
+short_description: The image of the cluster's registry, and the settings that come with it
+description:
+  - A new registry gets the default image. One that runs an earlier default keeps it, and is not
+    restarted, until another image is named.
+positional: _input, named
+options:
+  _input:
+    description: The service as the engine describes it, or null if there is none.
+    type: raw
+    required: true
+  named:
+    description: The image that the inventory names; empty for the default.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: The image of a new registry
+  ansible.builtin.debug:
+    msg: "{{ (none | monsterstack.swarm.registry_container('')).image }}"
+"""
+
+RETURN = r"""
+_value:
+  description: C(image), and C(env), environment variables by name.
+  type: dict
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.registry import container
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"registry_container": container}
