@@ -21,6 +21,9 @@ from urllib.parse import quote, urlencode
 DEFAULT_HOST = "unix:///var/run/docker.sock"
 # The newest interface these modules were written against; older engines get their own.
 NEWEST_API = (1, 45)
+# Writes of a whole spec. The engine clears the fields that are newer than the request's API version
+# (moby, adjustForAPIVersion), so these use the engine's own.
+WHOLE_SPEC = re.compile(r"/(services/[^/]+|nodes/[^/]+|swarm)/update$")
 # The first request of a client asks nothing that takes time: an engine that lets it wait longer
 # hangs. Seen: dockerd under SIGSTOP lets every connection open and answers none.
 PING_SECONDS = 10.0
@@ -98,7 +101,8 @@ class Engine:
             raise EngineError(
                 0,
                 f"the Docker Engine speaks API {self.min_api_version} and newer only, and this "
-                f"version of monsterstack.swarm {newest} at most: use a newer one of it.",
+                f"version of monsterstack.swarm {newest} at most: update "
+                "monsterstack.swarm, or install an older engine.",
             )
 
     def _send(
@@ -146,6 +150,8 @@ class Engine:
         manager drops while another one begins to lead is sent again. Raises EngineError.
         """
         prefix = self._negotiate()
+        if WHOLE_SPEC.match(path):
+            prefix = f"/v{self.api_version}"
         target = prefix + quote(path)
         if query:
             target += "?" + urlencode(

@@ -102,6 +102,25 @@ def test_negotiation(
     assert Engine(server).get("/echo")["path"].startswith(prefix)
 
 
+@pytest.mark.parametrize("version", ["1.41", "1.52"])
+@pytest.mark.parametrize("path", ["/services/abc", "/nodes/abc", "/swarm"])
+def test_a_spec_is_written_with_the_engines_own_version(
+    server: str, monkeypatch: pytest.MonkeyPatch, version: str, path: str
+) -> None:
+    """An older version would make the engine clear OomScoreAdj, swap limits and tmpfs options."""
+    asked = []
+
+    def written(handler: Handler) -> None:
+        asked.append(handler.path)
+        handler.rfile.read(int(handler.headers["Content-Length"]))
+        handler.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
+
+    monkeypatch.setattr(Handler, "version", version)
+    monkeypatch.setattr(Handler, "do_POST", written)
+    Engine(server).post(f"{path}/update", {}, version="7")
+    assert asked == [f"/v{version}{path}/update?version=7"]
+
+
 def test_the_engines_own_words(server: str) -> None:
     with pytest.raises(EngineError, match=r"^no such thing$") as caught:
         Engine(server).get("/services/x")
