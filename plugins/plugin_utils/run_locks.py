@@ -83,6 +83,9 @@ class RunLocks:
 
     def terminal(self) -> str:
         """The terminal on which the run prints its errors; empty where that is a file or a pipe."""
+        if not lock.HAS_PROC:  # its controlling terminal: ps knows no other
+            name = lock.ps(self.pid, "tty")
+            return f"/dev/{name}" if name.startswith(("pts/", "tty")) else ""
         try:
             name = os.readlink(f"/proc/{self.pid}/fd/2")
         except OSError:

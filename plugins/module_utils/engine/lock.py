@@ -14,6 +14,7 @@ import getpass
 import json
 import os
 import platform
+import subprocess
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -25,6 +26,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     epoch,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+
+# macOS has none; there ps and sysctl tell about processes.
+HAS_PROC = platform.system() == "Linux"
 
 # On every lock.
 LABEL = "monsterstack.swarm.lock"
@@ -133,8 +137,27 @@ def machine(etc: Path = Path("/etc")) -> str:
         return ""
 
 
+def _output(*command: str) -> str:
+    """What a program of the system prints, the same for every user; empty if it fails."""
+    environment = {"PATH": "/bin:/usr/bin:/sbin:/usr/sbin", "LC_ALL": "C", "TZ": "UTC"}
+    try:
+        done = subprocess.run(  # pylint: disable=ansible-bad-function
+            command, env=environment, capture_output=True, text=True, check=True
+        )
+    except (OSError, subprocess.CalledProcessError):
+        return ""
+    return done.stdout.strip()
+
+
+def ps(pid: int, column: str) -> str:
+    """A column of ps(1) for one process, as one word; empty if it is gone."""
+    return "_".join(_output("ps", "-o", f"{column}=", "-p", str(pid)).split())
+
+
 def place(proc: Path = Path("/proc")) -> str:
     """This boot of this system and its process ids: another container has others."""
+    if not HAS_PROC:
+        return _output("sysctl", "-n", "kern.bootsessionuuid")
     try:
         boot = (proc / "sys/kernel/random/boot_id").read_text().strip()
         return f"{boot} {os.readlink(proc / 'self/ns/pid')}"
@@ -145,8 +168,11 @@ def place(proc: Path = Path("/proc")) -> str:
 def begun(pid: int, proc: Path = Path("/proc")) -> str:
     """When a process began, in ticks since the boot (proc(5), field 22 of stat).
 
-    Empty if it is gone, and for another user's where /proc hides those (hidepid).
+    Empty if it is gone, and for another user's where /proc hides those (hidepid). Without
+    /proc it is the time that ps prints.
     """
+    if not HAS_PROC:
+        return ps(pid, "lstart")
     fields = _stat(pid, proc)
     return fields[19] if fields else ""
 
@@ -165,6 +191,8 @@ def ended(pid: int, proc: Path = Path("/proc")) -> bool:
     """Whether a process has ended and only its number is left, until its parent asks for its end.
 
     In a container whose first process asks for nobody's (`sleep infinity`) that is for ever."""
+    if not HAS_PROC:
+        return ps(pid, "state").startswith("Z")
     return _stat(pid, proc)[:1] in (["Z"], ["X"])
 
 
