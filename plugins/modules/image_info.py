@@ -129,7 +129,7 @@ images:
       returned: always
       type: str
     error:
-      description: Null, C(not_found), C(unauthorized) or C(unreachable).
+      description: Null, C(not_found), C(unauthorized), C(rate_limited) or C(unreachable).
       returned: always
       type: str
     message:

@@ -62,7 +62,7 @@ logins:
       returned: always
       type: str
     error:
-      description: Null, C(unauthorized), C(not_found) or C(unreachable).
+      description: Null, C(unauthorized), C(not_found), C(rate_limited) or C(unreachable).
       returned: always
       type: str
     message:

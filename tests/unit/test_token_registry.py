@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import time
 from collections.abc import Callable, Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from threading import Thread
 from types import SimpleNamespace
 from typing import Any
 
@@ -225,3 +228,31 @@ def test_images_that_no_release_names_leave_the_node(place: real_registry.Place)
         assert set(there) - set(left) == {images[0]}
     finally:
         client.swarm.leave(force=True)
+
+
+class Hub(BaseHTTPRequestHandler):
+    """Docker Hub's two refusals, by the image's name."""
+
+    def do_GET(self) -> None:
+        status, code = (429, "TOOMANYREQUESTS") if "busy" in self.path else (401, "DENIED")
+        body = json.dumps({"errors": [{"code": code, "message": "no"}]}).encode()
+        self.send_response(200 if self.path == "/v2/" else status)
+        self.send_header("Content-Type", "application/json")
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_args: object) -> None:
+        """Quiet."""
+
+
+def test_what_an_engine_makes_of_the_hubs_refusals(place: real_registry.Place) -> None:
+    with ThreadingHTTPServer(("127.0.0.1", 0), Hub) as server:
+        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        busy, misspelt = (
+            image_info.ask(Engine(place.engine), f"127.0.0.1:{server.server_port}/{name}", "1", {})
+            for name in ("busy", "ngnix")
+        )
+        server.shutdown()
+    assert busy[1] == "rate_limited", busy
+    assert misspelt[1] == "unauthorized", misspelt
+    assert "denied" in str(misspelt[2])

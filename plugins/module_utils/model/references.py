@@ -150,12 +150,15 @@ def release_tags(tags: Iterable[str]) -> list[str]:
 
 
 def classify(status: int, message: str) -> str:
-    """What a failed question for a digest means: not_found, unauthorized or unreachable.
+    """What a failed question for a digest means: not_found, unauthorized, rate_limited or
+    unreachable.
 
     The engine passes the registry's own words on, with a status that depends on its version: the
     words are looked at first. Registries that hide what one may not see say "denied" for both.
     """
     said = message.lower()
+    if status == 429 or re.search(r"too ?many ?requests|rate limit", said):
+        return "rate_limited"
     if "manifest unknown" in said or "name unknown" in said or "not found" in said:
         return "not_found"
     if any(word in said for word in ("unauthorized", "authentication required", "denied")):

@@ -361,6 +361,19 @@ def refusals(
             known = "; it has no tag at all" if tags == [] else known
             missing.append(f"{name} has no tag {tag}{known}.")
             buildable = buildable or name in sources
+        elif kind == "rate_limited":
+            others[registry_of(name)] = (
+                f"{registry_of(name)} has rate-limited {host} ({answer.get('message')}). Wait and "
+                "run it again, or add a login under `registries` in the inventory: anonymous pulls "
+                "are counted by IP address, which others may share."
+            )
+        elif kind == "unauthorized" and "denied" in (answer.get("message") or "").lower():
+            # Docker Hub and GHCR say the same of a private image and of a missing one.
+            others[name] = (
+                f"{name}:{tag}: there is no such image, or it is private. Check its name. "
+                "A private image needs a login that may read it: under `registries` in the "
+                "inventory, or registry_user and registry_password for the cluster's registry."
+            )
         elif kind == "unauthorized":
             others[registry_of(name)] = (
                 f"{registry_of(name)} refuses the login for {name}:{tag}. Check registry_user and "

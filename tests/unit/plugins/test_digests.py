@@ -130,6 +130,8 @@ REFUSALS = {
     "no login": (401, "no basic auth credentials", "unauthorized"),
     "wrong login": (500, "unauthorized: authentication required", "unauthorized"),
     "hidden": (403, "requested access to the resource is denied", "unauthorized"),
+    "Docker Hub's limit": (500, "toomanyrequests: You have reached your limit", "rate_limited"),
+    "a limit without a body": (500, "unexpected status: 429 Too Many Requests", "rate_limited"),
     "refused connection": (
         500,
         "dial tcp 198.18.0.1:5000: connect: connection refused",

@@ -476,6 +476,24 @@ REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
         ["reg:5/page"],
         ["reg:5 does not answer m1 (no route). Check its name, its certificate and the network."],
     ),
+    "Docker Hub's limit, named once": (
+        [answer(name, "rate_limited", message="toomanyrequests") for name in ("redis", "nginx")],
+        [],
+        [
+            "docker.io has rate-limited m1 (toomanyrequests). Wait and run it again, or add a "
+            "login under `registries` in the inventory: anonymous pulls are counted by IP address, "
+            "which others may share."
+        ],
+    ),
+    "a misspelt name": (
+        [answer("ngnix", "unauthorized", message="denied: requested access is denied")],
+        [],
+        [
+            "ngnix:9: there is no such image, or it is private. Check its name. A private image "
+            "needs a login that may read it: under `registries` in the inventory, or "
+            "registry_user and registry_password for the cluster's registry."
+        ],
+    ),
     "a login that is refused": (
         [answer("reg:5/page", "unauthorized")],
         ["reg:5/page"],
