@@ -278,7 +278,7 @@ def test_what_an_inventory_says_of_the_edge(tmp_path: Path) -> None:
     }
     done = run(tmp_path, "site.yml", *words, **given)
     refused_first(
-        done, ["edge_env: Let's Encrypt gives a certificate for *.example.com only after"]
+        done, ["edge_env: Let's Encrypt gives a certificate for *.example.com only through"]
     )
     assert "virtual_address: 192.0.2.10 does not say how long" in done.stdout
     given = {
