@@ -25,7 +25,8 @@ _START = time.monotonic()
 
 def say(text: str) -> None:
     """One line of progress with the seconds since the command began."""
-    print(f"[{time.monotonic() - _START:4.0f}s] {text}", file=sys.stderr, flush=True)
+    # One write with its newline: builders in threads print at the same time.
+    print(f"[{time.monotonic() - _START:4.0f}s] {text}\n", end="", file=sys.stderr, flush=True)
 
 
 def cache(*parts: str) -> Path:
