@@ -25,6 +25,8 @@ validation:
 nav:
   - Overview: README.md
   - Getting started:
+      - tutorial.md
+      - tutorial.fr.md
       - concepts.md
       - install.md
       - lab.md
@@ -53,6 +55,9 @@ nav:
   - Monitoring and recovery:
       - looking.md
       - logs.md
+      - monitoring.md
+      - map.md
+      - portainer.md
       - troubleshooting.md
       - backup.md
       - disaster.md

@@ -12,6 +12,7 @@ releases:
         - Diagnostics - a status page, merged logs, a doctor that tests the network, and a CIS Docker Benchmark audit.
         - HTTPS - a Traefik reverse proxy with Let's Encrypt or a private CA, and a virtual IP with failover.
         - Lab - ``bin/demo`` runs a cluster on virtual machines on one computer.
+        - Monitoring - stacks for Prometheus, Alertmanager and Grafana, a live map of the cluster, and Portainer.
         - Nodes - rolling reboots and engine upgrades; adding, removing and replacing nodes without losing the quorum.
         - Releases - rolling updates with a verdict for each service, canaries, automatic rollback and a count of lost requests.
         - Stacks - plain stack files, lint, secrets, migration jobs, hooks, preview instances, and adoption of running stacks.

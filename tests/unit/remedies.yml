@@ -2,6 +2,7 @@
 # The destructive commands that a message or a page advises. test_remedies.py fails for one that is missing here.
 #   test: FILE::NAME      follows the advice, or shows when it is given, and checks that no data is lost
 #   destroys: FILE::NAME  destroys on purpose and needs a confirmation; only the docs may mention it
+#   compared: FILE::NAME  the docs name it as what the tested playbook replaces; no message may advise it
 #   where                 the source files whose messages may advise it; another place needs another proof
 # Containers that Swarm did not make; without -f and -v, so nothing that runs and no volume.
 docker rm:
@@ -101,3 +102,7 @@ systemctl restart docker:
   destroys: "tests/unit/test_teardown.py::test_a_swarm_does_not_end_with_the_stacks_of_others"
 -e volumes:
   destroys: "molecule/rollout/tests/test_rollouts.py::test_teardown"
+docker stack rm:
+  compared: "molecule/rollout/tests/test_rollouts.py::test_teardown"
+docker volume rm:
+  compared: "molecule/rollout/tests/test_rollouts.py::test_teardown"

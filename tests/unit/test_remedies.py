@@ -121,7 +121,7 @@ def test_destructive_advice_is_listed() -> None:
 def test_what_shows_that_a_remedy_is_safe_exists(command: str) -> None:
     entry = REMEDIES[command]
     (kind,) = {*entry} - {"where"}
-    assert kind in ("test", "destroys")
+    assert kind in ("test", "destroys", "compared")
     assert kind == "test" or "where" not in entry, "no message may advise what destroys on purpose"
     file, name = entry[kind].split("::")
     assert f"def {name}(" in (ROOT / file).read_text(encoding="utf-8")
