@@ -55,9 +55,13 @@ nav:
   - Monitoring and recovery:
       - looking.md
       - logs.md
+<<<<<<< ours
       - monitoring.md
       - map.md
       - portainer.md
+=======
+      - map.md
+>>>>>>> theirs
       - troubleshooting.md
       - backup.md
       - disaster.md

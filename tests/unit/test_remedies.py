@@ -162,6 +162,7 @@ READ_ONLY = (
     "logs.yml",
     "probe.yml",
     "releases.yml",
+    "stats.yml",
     "status.yml",
     "survey.yml",
 )
