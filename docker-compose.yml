@@ -33,7 +33,7 @@ services:
     <<: *confined
 
   redis:
-    image: ${REDIS_IMAGE:-docker.io/library/redis:8.0}
+    image: ${REDIS_IMAGE:-docker.io/library/redis:8.2}
     command: redis-server --save "" --maxmemory 64mb --maxmemory-policy volatile-lru --protected-mode no
     user: redis
     healthcheck:

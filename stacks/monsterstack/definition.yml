@@ -16,7 +16,10 @@ stack_definition:
 
   # Images that others build: pinned to a digest at the first deploy and whenever the name changes.
   images:
-    redis: docker.io/library/redis:8.0
+    redis: docker.io/library/redis:8.2
+  # A stack that runs an earlier default keeps it until rolling_update.yml runs without a tag.
+  former_images:
+    redis: [docker.io/library/redis:8.0]
 
   # Made once on the controller, in the credentials folder, unless the inventory gives them.
   secrets:

@@ -149,7 +149,11 @@ def stack_inputs(
         there = path_in_registry(reference.name) if reference.tag == str(tag) else ""
         if build.get(key, {}).get("repository") == names[0] and there in names[1:]:
             build[key] = {**build[key], "repository": there}
-    upstream = {**(definition.get("images") or {}), **_dictionary(inventory.get("images"))}
+    upstream = {
+        **(definition.get("images") or {}),
+        **_former_images(definition, current.get("images") or {}, asked),
+        **_dictionary(inventory.get("images")),
+    }
     images = {**{key: image["repository"] for key, image in build.items()}, **upstream}
     known = kept_images(
         current.get("images") or {},
@@ -234,6 +238,30 @@ def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
             login = {key: str(link.get(key) or "") for key in ("user", "secret")}
             found.append({"name": str(link["name"]), "url": url, "tunnel": tunnel, **login})
     return found
+
+
+def _former_images(
+    definition: Mapping[str, Any], running: Mapping[str, str], asked: Asked
+) -> dict[str, str]:
+    """The earlier defaults that the stack runs, and that this run is not asked to update."""
+    return {
+        key: former
+        for key, formers in (definition.get("former_images") or {}).items()
+        for former in formers
+        if key in (definition.get("images") or {})
+        and key
+        in kept_images(
+            running,
+            running_tag="",
+            tag="",
+            build=(),
+            upstream={key: former},
+            only=asked.services,
+            load=asked.load,
+            pull=asked.pull,
+            unpinned=True,
+        )
+    }
 
 
 def _in_docker(stack: str, volume: Mapping[str, Any]) -> dict[str, Any]:
