@@ -358,6 +358,24 @@ def test_the_node_of_a_failed_task_is_asked_why(tmp_path: Path) -> None:
     assert said in done.output
 
 
+@pytest.mark.parametrize("logged", [True, False])
+def test_the_node_that_lacked_an_image_is_asked_why(
+    logged: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    line = 'msg="pulling image failed" error="connection refused" task.id=t1'
+    journalctl = tmp_path / "journalctl"
+    journalctl.write_text("#!/bin/sh\n" + (f"echo '{line}'" if logged else "exit 1"))
+    journalctl.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    unpulled = [{"service": "web", "task": "t1", "node": "host1"}]
+    bad = {**GOOD, "verdict": "failed", "unpulled": unpulled}
+    answers: Answers = {"monsterstack.swarm.stack_verdict": [({}, bad)]}
+    done = released(tmp_path, answers, stack_nodes={"host1": "m1"})
+    assert done.code == 2, done.output
+    assert "Restore | Say why" in done.output
+    assert ("web on host1: the pull failed: connection refused" in done.output) is logged
+
+
 def test_what_an_interrupted_run_had_begun_goes_with_the_bad_release(tmp_path: Path) -> None:
     """Seen: the plan of the next run calls it changed, not new, and it stayed."""
     bad = {**GOOD, "verdict": "failed"}

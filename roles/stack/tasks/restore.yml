@@ -53,7 +53,7 @@
 
 - name: Restore | Say it
   monsterstack.swarm.say:
-    refuse: "{{ __stack_to_ask | length == 0 }}"
+    refuse: "{{ (__stack_to_ask + __stack_unpulled) | length == 0 }}"
     lines: |-
       {{ __stack_said }}
       {% if __stack_restored.verdict is defined %}
@@ -79,7 +79,18 @@
   delegate_to: "{{ stack_nodes[item.node] }}"
   register: __stack_ended
 
+# Swarm reports every failed pull as "No such image". Only the engine's log has the cause.
+- name: Restore | Read why the nodes could not pull
+  ansible.builtin.command:
+    argv: [journalctl, --identifier=dockerd, --since=-1h, --output=cat, "--grep={{ item.task }}"]
+  loop: "{{ __stack_unpulled }}"
+  loop_control: {label: "{{ item.service }}"}
+  delegate_to: "{{ stack_nodes[item.node] }}"
+  register: __stack_pulls
+  changed_when: false
+  failed_when: __stack_pulls.rc not in [0, 1, 2]  # 1: no such line; 2: no journalctl
+
 - name: Restore | Say why
   monsterstack.swarm.say:
     refuse: true
-    lines: "{{ [__stack_said | split('\n') | first] + __stack_ended.results | monsterstack.swarm.ended_containers }}"
+    lines: "{{ [__stack_said | split('\n') | first] + (__stack_ended.results + __stack_pulls.results) | monsterstack.swarm.ended_containers }}"

@@ -85,6 +85,7 @@ __stack_cut: "{{ stack_plan.deploy_needed and (__stack_deployed | default({})) i
 
 # Tasks that failed, on nodes that the inventory has.
 __stack_to_ask: "{{ stack_result.ended | default([]) | selectattr('node', 'in', stack_nodes) }}"
+__stack_unpulled: "{{ stack_result.unpulled | default([]) | selectattr('node', 'in', stack_nodes) }}"
 
 # What became of the release, for people.
 __stack_said: |-
