@@ -11,7 +11,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from lab import build, host, machines, mirror, plan, recipes
+from lab import build, host, machines, mirror, plan, recipes, repository
 from lab.plan import Lab, LabError, Node
 
 
@@ -66,7 +66,7 @@ def _parser() -> argparse.ArgumentParser:
     verb("kernel", "build the fast kernel into the cache")
     verb("image", "build the system and container images into the cache")
     verb("packages", "list the Debian packages that the lab needs").add_argument(
-        "--build", action="store_true", help="those for building the fast kernel, too"
+        "--build", action="store_true", help="those for the fast kernel and the repository, too"
     )
     return parser
 
@@ -79,7 +79,8 @@ def _port(text: str) -> int:
 
 def _act(options: argparse.Namespace) -> int:
     if options.verb == "packages":
-        print("\n".join(recipes.host_packages("auto", amx=host.has_amx(), build=options.build)))
+        names = recipes.host_packages("auto", amx=host.has_amx(), build=options.build)
+        print("\n".join([*names, *(recipes.REPOSITORY_PACKAGES if options.build else ())]))
         return 0
     if options.verb == "kernel":
         host.check_platform()
@@ -135,6 +136,8 @@ def _change(lab: Lab, options: argparse.Namespace) -> None:
             for node in lab.nodes:
                 build.system_image(node.image, node.disk)
             mirror.build_images(lab.containers)
+            if lab.repository:
+                repository.folder()
         case "mirror":
             machines.serve(lab, options.images)
         case _:

@@ -23,7 +23,7 @@ from contextlib import suppress
 from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
-from lab import build, host, mirror, plan, recipes
+from lab import build, host, mirror, plan, recipes, repository
 from lab.plan import Boot, Lab, LabError, Node
 
 # A machine that reboots executes its own argv[0] again, with its files still open: the network
@@ -357,6 +357,8 @@ def up(lab: Lab, kind: str) -> None:
         for layer in layers:
             layer.get()
     serve(lab, lab.containers)
+    if lab.repository:
+        _serve_packages(lab)
     wait(lab, lab.nodes, start, kind)
 
 
@@ -392,6 +394,25 @@ http: {{addr: "{lab.gateway}:{lab.mirror_port}"}}
 """
     )
     _spawn(lab, [program, "serve", str(config)], lab.run_dir / "mirror.log")
+
+
+def _serve_packages(lab: Lab) -> None:
+    """The package repository, at the lab's own address; its run folder has a link to the files."""
+    link = lab.run_dir / "repository"
+    folder = repository.folder()
+    link.unlink(missing_ok=True)
+    link.symlink_to(folder)
+    if not any(str(link) in arguments for arguments in processes(lab).values()):
+        server = [
+            "-m",
+            "http.server",
+            "-b",
+            str(lab.gateway),
+            "-d",
+            str(link),
+            str(repository.PORT),
+        ]
+        _spawn(lab, [sys.executable, *server], lab.run_dir / "repository.log")
 
 
 def boot(

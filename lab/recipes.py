@@ -41,6 +41,9 @@ BUILD_PACKAGES = (
     "xz-utils",
 )
 
+# And those that the package repository is built with.
+REPOSITORY_PACKAGES = ("createrepo-c", "dpkg-dev", "gnupg", "rpm")
+
 # And those without which the ready kernel does not run on a processor with AMX.
 AMX_PACKAGES = ("gcc", "libc6-dev")
 
@@ -101,6 +104,7 @@ class System:
 
     suite: str
     engine: str = ""
+    extra: tuple[str, ...] = ()  # packages beside those of a plain server
 
 
 # By the values of `lab_image`.
@@ -108,7 +112,11 @@ SYSTEMS = {
     "engine": System(SUITE, engine=SUITE),
     "bare": System(SUITE),
     "engine28": System(SUITE, engine=NEWER_ENGINE),
-    "debian12": System("bookworm"),
+    "debian12": System("bookworm", extra=("ufw",)),
+    # Debian with the tools of Rocky and Alma, which the lab cannot have.
+    "dnf": System(
+        SUITE, extra=("dnf", "firewalld", "gpg", "iptables", "python3-dnf", "python3-pip")
+    ),
 }
 
 
@@ -116,6 +124,7 @@ def system_arguments(image: str, overlay: Path = OVERLAY) -> list[str]:
     """mmdebstrap's arguments for a machine's system, without target and mirror."""
     system = SYSTEMS[image]
     packages = _SERVER + ("," + _ENGINE if system.engine else "")
+    packages = ",".join([packages, *system.extra])
     if system.suite == "bookworm":
         packages = packages.replace("linux-sysctl-defaults,", "")  # new in Debian 13
     hooks = [
