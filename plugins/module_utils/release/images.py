@@ -117,7 +117,7 @@ def sent_paths(folder: Path, file: str = "Dockerfile") -> list[str]:
             ignored = is_ignored(relative.as_posix(), patterns)
             needed = any(one.is_relative_to(path) for one in read)
             if needed or not ignored:
-                sent.update(one.as_posix() for one in (relative, *relative.parents[:-1]))
+                sent.update(one.as_posix() for one in (relative, *list(relative.parents)[:-1]))
             # An ignored folder may be large, or closed to this user.
             open_again = needed or any(pattern.startswith("!") for pattern in patterns)
             if path.is_dir() and not path.is_symlink() and (open_again or not ignored):

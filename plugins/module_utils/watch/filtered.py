@@ -54,7 +54,7 @@ def scan(ways: Ways, targets: Sequence[str]) -> dict[str, str]:
             return REFUSED
 
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
-        return dict(zip(targets, pool.map(state, targets), strict=True))
+        return dict(zip(targets, pool.map(state, targets)))
 
 
 def closed(states: Mapping[str, str]) -> list[str]:
@@ -72,7 +72,7 @@ def inside_targets(
     """
     shut = closed(outside)
     if len(addresses) == len(inside):
-        own = dict(zip(addresses, inside, strict=True))
+        own = dict(zip(addresses, inside))
     else:
         whole = all(target in shut for target in _mesh(outside))
         own = dict(zip(addresses, itertools.cycle(inside))) if whole else {}

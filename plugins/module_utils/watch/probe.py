@@ -81,7 +81,7 @@ def part_of(asked: Mapping[str, Any], part: str, without: Iterable[str] = ()) ->
     folder = f"{asked['folder']}-{part}"
     rest = {**asked, "folder": folder, "addresses": addresses, "edge": edge or None}
     if len(asked.get("inside") or ()) == len(asked["addresses"]):
-        pairs = zip(asked["addresses"], asked.get("inside") or (), strict=True)
+        pairs = zip(asked["addresses"], asked.get("inside") or ())
         rest["inside"] = [inner for outer, inner in pairs if outer not in away]
     return rest
 

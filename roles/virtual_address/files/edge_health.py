@@ -12,6 +12,7 @@ answer.
 """
 
 import http.client
+import socket
 import sys
 import time
 import urllib.parse
@@ -26,7 +27,7 @@ QUICK = 0.15
 
 
 def answers(url: str, host: str, seconds: float = PATIENCE) -> bool:
-    """Whether the status is 200. Raises TimeoutError."""
+    """Whether the status is 200. Raises socket.timeout."""
     address = urllib.parse.urlsplit(url)
     connection = http.client.HTTPConnection(
         address.hostname or "", address.port or 80, timeout=seconds
@@ -34,7 +35,7 @@ def answers(url: str, host: str, seconds: float = PATIENCE) -> bool:
     try:
         connection.request("GET", address.path, headers={"Host": host})
         return connection.getresponse().status == 200
-    except TimeoutError:
+    except socket.timeout:
         raise
     except (OSError, http.client.HTTPException):
         return False
@@ -45,7 +46,7 @@ def answers(url: str, host: str, seconds: float = PATIENCE) -> bool:
 def answers_in_time(url: str, host: str, seconds: float) -> bool:
     try:
         return answers(url, host, seconds)
-    except TimeoutError:
+    except socket.timeout:
         return False
 
 
@@ -58,7 +59,7 @@ def processor_ticks() -> tuple[int, int]:
 
 def had_time(before: tuple[int, int]) -> bool:
     """Whether the processors had time to spare since then."""
-    idle, every = (now - then for now, then in zip(processor_ticks(), before, strict=True))
+    idle, every = (now - then for now, then in zip(processor_ticks(), before))
     return idle > SPARE * every
 
 
@@ -76,7 +77,7 @@ def is_healthy(host: str, own: str, others: list[str]) -> bool:
     before = processor_ticks()
     try:
         return answers(own, host)
-    except TimeoutError:
+    except socket.timeout:
         pass
     seconds = AGAIN if had_time(before) else AGAIN_BUSY
     pool = ThreadPoolExecutor(max_workers=1 + len(others))
