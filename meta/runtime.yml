@@ -51,6 +51,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm.stack_absent
     job_absent:
       action_plugin: monsterstack.swarm.service_spread
+    kernel_settings:
+      action_plugin: monsterstack.swarm.stack_absent
     private_file:
       action_plugin: monsterstack.swarm.stack_absent
     service_logins:

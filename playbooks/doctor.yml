@@ -9,10 +9,6 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
-  vars:
-    __addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
-    __rounds: "{{ (__addresses | length / ansible_forks | int) | round(0, 'ceil') | int }}"
-    __seconds: "{{ 10 + __addresses | length + (0 if __rounds | int == 1 else 4 * __rounds | int) }}"
   tasks:
     - name: Look at each host once
       monsterstack.swarm.host_info:
@@ -30,29 +26,14 @@
       register: __registry_logins
       when: inventory_hostname in __managers and survey_host.engine.running and __registries_tried | length > 0
 
-    - name: Send packets between all nodes, ask for services, look at disks and certificates
-      monsterstack.swarm.node_checkup:
-        address: "{{ __addresses[inventory_hostname] }}"
-        peers: "{{ __addresses | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
-        managers: "{{ __managers }}"
-        data_port: "{{ __data_port }}"
-        data_root: "{{ survey_host.engine.data_root }}"
-        containerd_root: "{{ survey_host.engine.containerd_root }}"
-        # The last node of many begins seconds after the first.
-        seconds: "{{ __seconds }}"
-      register: __node_checkup
-      # A node hears only those that send while it listens. With fewer forks than nodes the last would
-      # begin when the first have ended, so all work in the background then.
-      async: "{{ 0 if ansible_forks | int >= __addresses | length else __seconds | int + 300 }}"
-      poll: 0
-      check_mode: false  # it changes nothing, and nothing can be started in the background otherwise
-      changed_when: false
-
-    - name: Wait for those that work in the background
-      monsterstack.swarm.node_checkup:
-        job: "{{ __node_checkup.ansible_job_id }}"
-      register: __node_checkup_late
-      when: __node_checkup.ansible_job_id is defined
+    - name: Check up on every node
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.swarm
+        tasks_from: checkup.yml
+      vars:
+        swarm_host_info: "{{ survey_host }}"
+        swarm_managers: "{{ __managers }}"
+        swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
 
 - name: Say what is wrong
   hosts: localhost

@@ -42,6 +42,8 @@
         'edge': __edge | combine({'addresses': __own_addresses}) if __edge and inventory_hostname in __edge_addresses else none}
         if __inputs.smoke | length > 0 and __has_page else {} }}"
       node_turn_credentials_dir: "{{ credentials_folder }}"
+      vars:
+        docker_engine_mtu: "{{ __mtu }}"
 
 - name: What it cost
   hosts: "{{ 'swarm_primary' if 'in_turn' in groups or do is defined else 'all:!all' }}"

@@ -12,6 +12,7 @@
   hosts: managers:workers
   become: true
   gather_facts: false
+  any_errors_fatal: true  # no node is drained if another one cannot be upgraded
   vars_files: [vars/common.yml]
   vars:
     __wanted: "{{ inventory_hostname in (__named_nodes or __present) }}"
@@ -26,6 +27,7 @@
         tasks_from: "{{ 'upgrades' if do == 'upgrade' else 'changes' }}.yml"
       vars:
         docker_engine_host: "{{ survey_host }}"
+        docker_engine_mtu: "{{ __mtu }}"
         docker_engine_changes_group: wants_turn
         docker_engine_take_over: true
       when: do in ['engine', 'upgrade'] and __wanted

@@ -10,7 +10,7 @@
     survey_release: true
     survey_unlock: true  # managers that restarted and wait for their key get it
     survey_join: true
-    survey_roles: [docker_engine, registry, virtual_address]
+    survey_roles: [docker_engine, swarm, registry, virtual_address]
     survey_lock: changes
 
 - name: Check each of several stacks
@@ -56,6 +56,8 @@
     - role: monsterstack.swarm.docker_engine
       tags: [docker_engine]
       docker_engine_host: "{{ survey_host }}"
+      docker_engine_builds: "{{ __builds }}"
+      docker_engine_mtu: "{{ __mtu }}"
       docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
       docker_engine_firewall_data_port: "{{ __data_port }}"
       docker_engine_firewall_node_ports: "{{ __node_ports }}"
@@ -66,6 +68,10 @@
       swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
       swarm_listed: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | default([]) }}"
       swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present, __pins, survey_plan.replace) }}"
+      swarm_host_info: "{{ survey_host }}"
+      swarm_managers: "{{ __managers }}"
+      swarm_needs_esp: "{{ groups['several_stacks'] | default([survey_plan.primary]) | map('extract', hostvars, ['survey_fits', 'encrypted'])
+        | select('true') | length > 0 }}"
       swarm_force: "{{ __force }}"
     - role: monsterstack.swarm.registry
       tags: [registry]

@@ -225,8 +225,12 @@ PACKAGE_HOSTS = [
 
 @pytest.mark.parametrize("host", PACKAGE_HOSTS)
 def test_no_package_registry_is_named(host: str) -> None:
-    """Every machine has its own way to packages: apt's and pip's settings, never ours."""
-    assert not [str(path) for path in FILES if host in text_of(path).lower()]
+    """Every machine has its own way to packages: apt's and pip's settings, never ours.
+
+    No machine knows the way to Docker's own packages: one default, which users can change, has it.
+    """
+    owners = ["roles/docker_engine/defaults/main.yml"] if "docker" in host else []
+    assert [str(path) for path in FILES if host in text_of(path).lower()] == owners
 
 
 def test_linters_skip_nothing() -> None:
@@ -480,18 +484,14 @@ def test_no_list_loses_its_order() -> None:
 
 
 def test_no_task_posts_a_part_of_the_swarms_settings() -> None:
-    """docker_swarm posts what it is given as the whole: only where a swarm is made, by init.
-
-    Docker lays what comes with an init, also with --force-new-cluster, over the present settings.
-    """
-    makers = {"roles/swarm/tasks/init.yml", "roles/swarm/tasks/recover.yml"}
+    """docker_swarm with state=present posts what it is given as the whole settings."""
     posting = {
         str(path)
         for path, task in tasks_of("roles", "playbooks", "molecule", "lab")
         if isinstance(given := task.get("community.docker.docker_swarm"), dict)
         and given.get("state", "present") == "present"
     }
-    assert posting == makers
+    assert not posting
 
 
 def test_whatever_posts_a_spec_reads_it_first() -> None:

@@ -1,5 +1,5 @@
 ---
-# One machine is manager and does the work: this one. Needs a Debian 13, or any Linux with Docker.
+# One machine is manager and does the work: this one. Needs a system of docs/servers.md, or any Linux with Docker.
 managers:
   hosts:
     localhost:

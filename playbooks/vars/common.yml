@@ -50,9 +50,14 @@ __registries_tried: "{{ __registries.logins + ([{'address': __registry_own,
   'username': registry_user, 'password': registry_password}] if registry_mode | default('managed') == 'external'
   and registry_user is defined and registry_password is defined else []) }}"
 
-# UDP port of the overlay networks, and published ports that are for the nodes alone.
+# UDP port and MTU of the overlay networks, and published ports that are for the nodes alone.
 __data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(__nodes) }}"
+__mtu: "{{ hostvars | monsterstack.swarm.swarm_mtu(__nodes) }}"
 __node_ports: "{{ [registry_port | default(5443) | int] if registry_mode | default('managed') == 'managed' else [] }}"
+
+# Whether this run builds images, which any manager must be able to do.
+__builds: "{{ inventory_hostname in __managers and images_mode | default('build') == 'build' and build | default(true) | bool
+  and __inputs_all.values() | selectattr('build') | length > 0 }}"
 
 # The stack: a folder with a stack file as Docker knows it, or with a template of one.
 # As short as it can be: Ansible compiles this more than a hundred times in a quiet run.
@@ -130,7 +135,7 @@ __plain_stack: "{{ lookup('monsterstack.swarm.plain_stack', __stack_folder, name
 # The compose file as it will be, but for digests and names of secrets: for checks before anything
 # is touched.
 __compose_draft: "{{ __plain_stack.document | monsterstack.swarm.complete_stack(images=__inputs.images, settings=__inputs.settings,
-  routes=__stack_cluster.routes)
+  routes=__stack_cluster.routes, encryption=__stack_cluster.encryption)
   if __plain_stack else lookup('ansible.builtin.template', __stack_template, template_vars={'stack_name': __stack,
   'settings': __inputs.settings, 'cluster': __stack_cluster, 'secret_names': dict(__secrets_named | zip(__secrets_named)),
   'release': {'tag': __inputs.tag}, 'image': __inputs.images}) | monsterstack.swarm.compose_document }}"
@@ -141,6 +146,7 @@ __secrets_named: "{{ __inputs.secrets + __inputs.derived_secrets }}"
 __hooks: "{{ dict(__inputs.hooks.keys() | zip(__inputs.hooks.values() | map('regex_replace', '^(?!/)', __stack_folder ~ '/'))) }}"
 
 __stack_cluster:
+  encryption: "{{ swarm_encryption | default(hostvars[__managers[0]].swarm_encryption if __managers else true) | default(true) | bool }}"
   workers: "{{ __workers | length > 0 }}"
   zones: "{{ hostvars | monsterstack.swarm.node_specs(__nodes, {}) | map(attribute='labels')
     | selectattr('zone', 'defined') | length == __nodes | length }}"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import time
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
     InventoryHost,
     inventory_host,
+    swarm_mtu,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis, status
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
@@ -24,6 +26,8 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
 REGISTERED = (
     ("checkup", "__node_checkup", "peers"),
     ("checkup", "__node_checkup_late", "peers"),
+    ("checkup", "swarm_checkup", "peers"),
+    ("checkup", "swarm_checkup_late", "peers"),
     ("status", status.REGISTERED, "answers"),
     ("logins", "__registry_logins", "logins"),
 )
@@ -37,6 +41,13 @@ SPEC: dict[str, Any] = {
     "data_port": {"type": "int", "required": True},
     "shared": {"type": "list", "elements": "str", "default": []},
     "report": {"type": "path"},
+    "paths": {
+        "type": "dict",
+        "options": {
+            "encrypted": {"type": "bool", "default": True},
+            "fail": {"type": "bool", "default": True},
+        },
+    },
 }
 
 
@@ -72,6 +83,10 @@ class ActionModule(ActionBase):
             # keepalived adds one of /128 as deprecated, and such are not among a host's addresses.
             [one.partition("/")[0] for one in args["shared"] if not one.endswith("/128")],
         )
+        paths = args["paths"]
+        if paths:
+            mtu = swarm_mtu(task_vars["hostvars"], [host.name for host in hosts])
+            case = replace(case, joined=diagnosis.Joined(paths["encrypted"], mtu))
         findings = diagnosis.diagnose(case)
         report = diagnosis.report(case, findings)
         if args["report"]:
@@ -79,7 +94,7 @@ class ActionModule(ActionBase):
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
         lines = diagnosis.lines(case, findings)
-        if errors := report["counts"]["error"]:
+        if (errors := report["counts"]["error"]) and (not paths or paths["fail"]):
             there = f", and in {args['report']}" if args["report"] else ""
             lines.append(f"{errors} error{'s' * (errors > 1)}: what to do stands above{there}.")
             return printing.refuse(self, lines)

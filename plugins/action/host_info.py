@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""host_info with the controller's clock around it, so that a host's clock error can be bounded."""
+"""host_info with what the controller knows: its clock, and the supported distributions."""
 
 from __future__ import annotations
 
@@ -9,7 +9,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import told
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import is_supported
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import refuse, say, told
 
 
 class ActionModule(ActionBase):
@@ -21,8 +22,27 @@ class ActionModule(ActionBase):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
+        result = self._look(task_vars, 0)
+        seconds = self._task.args.get("cloud_init_within")
+        if seconds and result.get("busy", {}).get("cloud_init"):
+            name = (task_vars or {}).get("inventory_hostname")
+            say(self._display, f"{name}: waiting for cloud-init to finish, up to {seconds} s.")
+            result = self._look(task_vars, seconds)
+            if result.get("busy", {}).get("cloud_init"):
+                return refuse(
+                    self,
+                    f"{name}: cloud-init has not finished after {seconds} s. "
+                    "'cloud-init status --long' there says what it waits for.",
+                )
+        return told(self, result, task_vars)
+
+    def _look(self, task_vars: dict[str, Any] | None, wait: int) -> dict[str, Any]:
+        """The module's result between two readings of our clock, which bound the host's error."""
+        args = {**self._task.args, "cloud_init_within": wait}
         before = time.time()
-        result: dict[str, Any] = self._execute_module(task_vars=task_vars)
+        result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
         result["controller_before"] = before
         result["controller_after"] = time.time()
-        return told(self, result, task_vars)
+        if "os" in result:
+            result["os"]["supported"] = is_supported(result["os"])
+        return result

@@ -13,6 +13,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
     check_capacity,
     check_pins,
@@ -189,9 +190,13 @@ class ActionModule(ActionBase):
             findings += check_pool(hosts, args["address_pool"], args["subnet_size"])
             if document:
                 findings += check_capacity(document, hosts, [stack], args["pins"])
+                findings += servers.check_release(hosts, document, stack, registry=bool(ports))
         result = _result(self, findings, args["fail"])
         # People read what a refusal has.
-        return result if result.get("failed") else {**result, "services": _demands(args["compose"])}
+        if result.get("failed"):
+            return result
+        encrypted = bool(servers.encrypted_networks(document))
+        return {**result, "services": _demands(args["compose"]), "encrypted": encrypted}
 
     def _evaluated(self, name: str, task_vars: Mapping[str, Any]) -> Any:
         """A variable's value, evaluated here and not with the task's other words."""

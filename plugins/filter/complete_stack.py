@@ -39,6 +39,10 @@ options:
       - Labels of routes by the names of the services, which join the network C(edge) for them. Null
         where no such network is.
     type: dict
+  encryption:
+    description: With V(false) no network of the stack is encrypted.
+    type: bool
+    default: true
   as_text:
     description: Gives the text of a file that Docker's client takes as it is.
     type: bool
@@ -60,7 +64,11 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    compose,
+    networks,
+    stack_file,
+)
 
 
 def complete_stack(
@@ -71,11 +79,13 @@ def complete_stack(
     configs: Mapping[str, str] | None = None,
     routes: Mapping[str, Mapping[str, str]] | None = None,
     as_text: bool = False,
+    encryption: bool = True,
 ) -> dict[str, Any] | str:
     """stack_file.completed; with `as_text` as Docker's client is to read it."""
     result = stack_file.completed(
         document, images or {}, settings or {}, secrets or {}, configs or {}, routes
     )
+    result = result if encryption else networks.unencrypted(result)
     return compose.dump(compose.escaped(result)) if as_text else result
 
 

@@ -25,11 +25,11 @@ options:
     type: str
     required: true
   packages:
-    description: Packages for a host without an engine.
+    description: Packages for a host without an engine, in place of the distribution's.
     type: list
     elements: str
   python_packages:
-    description: Packages for a host that lacks a Python library.
+    description: Packages for a host that lacks a Python library, in place of the distribution's.
     type: list
     elements: str
   settings:
@@ -38,10 +38,26 @@ options:
       - C(mirrors) and C(insecure) are registries that come before those of the host.
       - C(log_max_size) and C(log_max_file) limit the logs. Empty and 0 keep the host's, else they
         are 10m and 3.
+      - C(mtu) is that of the links between the nodes; 0 leaves it alone.
     type: dict
   sysctl_sha256:
     description: SHA-256 in hex of the file of kernel settings as it should be.
     type: str
+  sysctl:
+    description: The kernel settings themselves, in place of O(sysctl_sha256).
+    type: dict
+  source:
+    description: V(auto), V(distribution), V(docker) or V(present).
+    type: str
+  version:
+    description: The pinned version of the engine, or its beginning.
+    type: str
+  builds:
+    description: Whether images are built on this host, which needs buildx.
+    type: bool
+  peers:
+    description: C(nodes), C(data_port) and C(vrrp) to let in through an active ufw or firewalld.
+    type: dict
   firewall:
     description: Whether the firewall is wanted, which needs a package.
     type: bool
@@ -62,11 +78,12 @@ EXAMPLES = r"""
 RETURN = r"""
 _value:
   description:
-    - C(parts) is what this host needs, of V(install), V(configure) and V(kernel).
+    - C(parts) is what this host needs, of V(peers), V(install), V(configure) and V(kernel).
     - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
     - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
       node of a running cluster gets new ones.
     - C(refusals) say why the engine must not get them, each with its remedy.
+    - The other keys are private to the role.
   type: dict
 """
 
@@ -77,11 +94,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.engine_p
     Wanted,
     make_plan,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import distribution
 
 
 def engine_plan(seen: Mapping[str, Any], host: str, **wanted: Any) -> dict[str, Any]:
     """See DOCUMENTATION."""
-    return vars(make_plan(seen, host, Wanted(**wanted)))
+    return vars(make_plan(seen, host, Wanted(**wanted), distribution(seen.get("os") or {})))
 
 
 class FilterModule:

@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - Weighs what M(monsterstack.swarm.host_info), M(monsterstack.swarm.node_checkup) and
     M(monsterstack.swarm.swarm_info) registered on the nodes, as C(survey_host),
-    C(__node_checkup) and C(__swarm_status).
+    C(swarm_checkup) (or C(__node_checkup)) and C(__swarm_status).
   - What follows from another finding is left out.
   - Runs on the controller and contacts no host. Prints the findings, and fails if one is an error.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -42,6 +42,18 @@ options:
   report:
     description: File on the controller that the report is written to, as JSON.
     type: path
+  paths:
+    description: Judge only the paths between the nodes, which have just joined.
+    type: dict
+    suboptions:
+      encrypted:
+        description: Whether blocked ESP is an error.
+        type: bool
+        default: true
+      fail:
+        description: Whether an error fails the task.
+        type: bool
+        default: true
 seealso:
   - module: monsterstack.swarm.host_info
   - module: monsterstack.swarm.node_checkup

@@ -33,6 +33,12 @@ options:
         Fail if it is none by then.
     type: int
     default: 0
+  cloud_init_within:
+    description:
+      - Where cloud-init is still running, say so and wait up to so many seconds for it. Fail if it
+        has not ended by then.
+    type: int
+    default: 0
 notes:
   - Without root, other users' process names and a worker's cluster ID are missing.
 seealso:
@@ -52,16 +58,47 @@ EXAMPLES = r"""
 RETURN = r"""
 os:
   description:
-    - C(id), C(version_id), C(codename), C(arch), C(pretty_name).
-    - C(supported) says whether the roles are tested there.
+    - C(id), C(version_id), C(codename), C(arch), C(pretty_name), C(package_manager).
+    - C(supported) says whether the role C(docker_engine) can install an engine there.
   returned: always
   type: dict
 kernel:
   description: Release of the running kernel.
   returned: always
   type: str
+kernel_features:
+  description: Whether the kernel has or can load C(ipvs) and C(esp); null where that is not known.
+  returned: always
+  type: dict
+engine_package:
+  description: The package of the installed engine if that is docker-ce or docker.io, else null.
+  returned: always
+  type: str
+docker_sources:
+  description: The files of apt or dnf that list Docker's repository.
+  returned: always
+  type: list
+  elements: str
+busy:
+  description: Whether C(cloud_init) is running, and under C(packages) who holds a lock of apt.
+  returned: always
+  type: dict
+other_firewall:
+  description:
+    - The C(name) of an active ufw or firewalld, else null. C(rules) are this collection's in it,
+      and C(vrrp) and C(ipv6) say whether it takes rules for these.
+  returned: always
+  type: dict
+sysctl_sha256:
+  description: SHA-256 of the kernel settings that the host was last given.
+  returned: always
+  type: str
 python:
   description: Version of the Python that ran the module.
+  returned: always
+  type: str
+python_path:
+  description: Where that Python is.
   returned: always
   type: str
 hostname:
@@ -81,7 +118,8 @@ disk_free_bytes:
   returned: always
   type: int
 addresses:
-  description: Global addresses with C(address), C(family) (ipv4, ipv6), C(interface), C(prefix).
+  description: Global addresses with C(address), C(family) (ipv4, ipv6), C(interface), C(prefix)
+    and C(mtu).
   returned: always
   type: list
   elements: dict
@@ -217,7 +255,7 @@ locks:
   type: list
   elements: str
 commands:
-  description: Whether the host has C(nft).
+  description: Whether the host has C(nft), Docker's client (C(docker)) and its plugin C(buildx).
   returned: always
   type: dict
 files:
@@ -263,6 +301,7 @@ import importlib.util
 import os
 import platform
 import shutil
+import sys
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -270,16 +309,28 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands, host, lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    commands,
+    host,
+    lock,
+    peer_rules,
+    sysctl,
+    system,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
     EngineError,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import TABLE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
-HOSTS_TEMPLATES = ("/etc/cloud/templates/hosts.debian.tmpl",)
+# By package manager: cloud-init ships the templates of all families, and uses one.
+HOSTS_TEMPLATES = {
+    "apt": "/etc/cloud/templates/hosts.debian.tmpl",
+    "dnf": "/etc/cloud/templates/hosts.redhat.tmpl",
+}
 FIREWALL_UNIT = Path("/etc/systemd/system/monsterstack-swarm-firewall.service")
 PID_FILE = Path("/run/docker.pid")  # written when the engine starts
 # Whatever the roles write on a host for good, daemon.json aside.
@@ -290,6 +341,7 @@ WRITTEN_BY_ROLES = (
     "/etc/monsterstack-swarm-firewall.nft",
     "/etc/monsterstack-swarm-registry",
     host.SYSCTL_FILE,
+    host.UNCHECKED_FILE,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",
     "/var/lib/monsterstack-swarm/stacks/*/compose.yml",
 )
@@ -297,14 +349,6 @@ WRITTEN_BY_ROLES = (
 
 # Of these, what can hold values of somebody's environment.
 PRIVATE = WRITTEN_BY_ROLES[-1]
-
-
-def read(path: Path | str) -> str | None:
-    """A file's text, or None when it is missing or not ours to read."""
-    try:
-        return Path(path).read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return None
 
 
 def file_hashes() -> dict[str, str]:
@@ -541,10 +585,14 @@ def main() -> None:
             "services": {"type": "bool", "default": False},
             "releases": {"type": "list", "elements": "str", "default": []},
             "member_within": {"type": "int", "default": 0},
+            "cloud_init_within": {"type": "int", "default": 0},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
     )
+    deadline = time.monotonic() + module.params["cloud_init_within"]
+    while system.cloud_init_runs() and time.monotonic() < deadline:
+        time.sleep(2)
     wait = module.params["member_within"]
     deadline = time.monotonic() + wait
     engine = look_at_engine(module)
@@ -561,11 +609,20 @@ def main() -> None:
     routes_rc, routes, _err = commands.run([ip, "-j", "route"]) if ip else (1, "", "")
     os_facts = host.parse_os_release(read("/etc/os-release") or "")
     listening_tcp, connection = listening("tcp", owners), ssh_connection()
+    manager = system.package_manager()
+    template = HOSTS_TEMPLATES.get(manager, "")
     module.exit_json(
         changed=False,
-        os={**os_facts, "arch": platform.machine()},
+        os={**os_facts, "arch": platform.machine(), "package_manager": manager},
+        kernel_features=system.kernel_features(),
+        engine_package=system.engine_package(),
+        docker_sources=system.docker_sources(),
+        busy={"cloud_init": system.cloud_init_runs(), "packages": system.package_lock()},
+        other_firewall=peer_rules.look(),
+        sysctl_sha256=sysctl.made_for(read(host.SYSCTL_FILE) or ""),
         kernel=platform.release(),
         python=platform.python_version(),
+        python_path=sys.executable,
         hostname=platform.node(),
         memory_bytes=host.parse_memory(read("/proc/meminfo") or ""),
         cpus=os.cpu_count() or 1,
@@ -581,13 +638,15 @@ def main() -> None:
             name: importlib.util.find_spec(name) is not None
             for name in ("docker", "yaml", "jsondiff")
         },
-        commands={"nft": module.get_bin_path("nft", opt_dirs=["/usr/sbin"]) is not None},
+        commands={
+            "nft": module.get_bin_path("nft", opt_dirs=["/usr/sbin"]) is not None,
+            "docker": module.get_bin_path("docker") is not None,
+            "buildx": system.has_buildx(),
+        },
         files=file_hashes(),
         exposed=exposed(),
         hosts=host.parse_hosts(read("/etc/hosts") or ""),
-        hosts_templates={
-            path: host.parse_hosts(text) for path in HOSTS_TEMPLATES if (text := read(path))
-        },
+        hosts_templates={template: host.parse_hosts(text)} if (text := read(template)) else {},
         time_epoch=time.time(),
         **engine,
     )

@@ -194,6 +194,10 @@ findings:
   returned: always
   type: list
   elements: dict
+encrypted:
+  description: Whether the compose file makes an encrypted network.
+  returned: success
+  type: bool
 services:
   description: What O(stage=together) needs of the services of O(compose).
   returned: always

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.machines
 STOPS = {
     "settings of the engine": ("Configure | Write daemon.json", 0.5),
     "restart of the engines": ("Restart the engine", 1.0),
-    "kernel settings": ("Kernel | Set the values", 0.5),
+    "kernel settings": ("Kernel | Set the sysctls", 0.5),
     "making the cluster": ("Init | Make a Swarm", 0.7),
     "joining": ("Join | Workers", 0.7),
     "labels": ("Nodes | Labels", 0.3),

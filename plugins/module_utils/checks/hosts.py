@@ -111,11 +111,13 @@ def check_hosts(
         info = host.info or {}
         system, engine = info["os"], info["engine"]
         if not system["supported"]:
-            text = f"{system['pretty_name'] or 'its system'} is not one that this is tested on"
+            text = f"{system['pretty_name'] or 'its system'} is not a supported system"
             if engine["installed"]:
                 findings.append(warning(host.name, text, "Its Docker Engine is used as it is."))
             else:
-                remedy = "Use Debian 12 or 13, or install a Docker Engine on it yourself."
+                remedy = (
+                    "Use a system of docs/servers.md, or install a Docker Engine on it yourself."
+                )
                 findings.append(error(host.name, text, remedy))
         if _version(info["python"]) < PYTHON_MIN:
             text = f"its Python is {info['python']}"
@@ -153,7 +155,7 @@ def check_hosts(
             left_out = engine["state"] not in ("running", "absent")
             level = warning if left_out else error
             findings.append(level(host.name, text, remedy))
-        findings += _check_swarm_address(host)
+        findings += _check_swarm_address(host, alone=len(hosts) == 1)
         findings += _check_published_from(host)
         findings += _check_taken_ports(host, compose, published)
     findings += _check_names(known)
@@ -166,7 +168,7 @@ def _version(text: str) -> tuple[int, ...]:
     return tuple(int(part) for part in text.split(".")[:2] if part.isdigit())
 
 
-def _check_swarm_address(host: InventoryHost) -> list[Finding]:
+def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
     """Whether it is clear by which literal address the other nodes reach a host: Swarm takes no
     name, and says so only when it is made."""
     variables = {"ansible_host": host.address, "swarm_advertise_address": host.advertise}
@@ -178,8 +180,15 @@ def _check_swarm_address(host: InventoryHost) -> list[Finding]:
         return [error(where, text, "Swarm takes no names here: give it a literal address.")]
     own = own_addresses(host.info)
     joined = str(((host.info or {}).get("swarm") or {}).get("node_addr") or "")
-    if joined and own and joined not in (*own, host.address, host.advertise) and not host.local:
-        text = f"it joined the swarm as {joined}, and has that address no more: nobody reaches it"
+    known = swarm_address(host.name, variables, host.info)
+    lost = joined and own and joined not in (*own, host.address, host.advertise) and not host.local
+    if lost or (joined and host.advertise and known != joined):
+        text = f"it joined the swarm as {joined}, and "
+        text += (
+            "has that address no more: nobody reaches it"
+            if lost
+            else f"keeps that address although swarm_advertise_address is {host.advertise}"
+        )
         remedy = (
             "It has to leave and join again, which keeps its labels and data: 'docker swarm leave' "
             "there, then site.yml."
@@ -188,7 +197,6 @@ def _check_swarm_address(host: InventoryHost) -> list[Finding]:
             f"-e node={host.name}, then site.yml."
         )
         return [warning(host.name, text, remedy)]
-    known = swarm_address(host.name, variables, host.info)
     if known is None:
         text = f"{host.address or host.name} is a name, and Swarm takes literal addresses only"
         text += f"; the host has {', '.join(own) or 'none that was found'}"
@@ -200,7 +208,9 @@ def _check_swarm_address(host: InventoryHost) -> list[Finding]:
             "Swarm needs one that the host itself has: set swarm_advertise_address to the one by "
             f"which the nodes reach each other ({', '.join(own)})."
         )
-        return [warning(where, text, remedy)]
+        # A node keeps the address that it joins with, and overlay networks are fragile behind NAT.
+        level = warning if alone or joined or host.advertise else error
+        return [level(where, text, remedy)]
     return []
 
 
@@ -216,8 +226,8 @@ def _check_published_from(host: InventoryHost) -> list[Finding]:
         return []
     text = f"the networks leave out this computer, which the host knows as {client}"
     remedy = (
-        "The smoke test and the probe will find published ports closed: add it, or its network, "
-        "or let a manager ask, with probe_from: manager."
+        "The smoke test and the probe will fall back to a manager: add it, or its network, "
+        "or set probe_from: manager."
     )
     return [warning(f"{host.name}/docker_engine_published_from", text, remedy)]
 

@@ -5,19 +5,28 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    packages,
+    peer_rules,
+    sysctl,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import SYSCTL_FILE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.settings import (
     engine_refusals,
     engine_settings,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
+    own_addresses,
+)
 
 
 @dataclass(frozen=True)
 class Wanted:
-    """The role's inputs. `settings` are keyword arguments of engine_settings."""
+    """The role's inputs. `settings` are keyword arguments of engine_settings, and `peers` those
+    of peer_rules.wanted: without them the host's ufw or firewalld is left alone."""
 
     packages: Sequence[str] = ()
     python_packages: Sequence[str] = ()
@@ -26,13 +35,19 @@ class Wanted:
     firewall: bool = False
     take_over: bool = False
     dry: bool = False
+    source: str = "auto"
+    version: str = ""
+    builds: bool = False
+    sysctl: Mapping[str, Any] | None = None
+    peers: Mapping[str, Any] | None = None
 
 
 @dataclass(frozen=True)
 class Plan:
-    """`parts`: what the host needs, of install, configure and kernel. `packages`: those
+    """`parts`: what the host needs, of peers, install, configure and kernel. `packages`: those
     that it lacks. `settings`: daemon.json as it should be. `kept`: the engine keeps what somebody
-    else gave it. `restarts`: a node of a running cluster gets new settings.
+    else gave it. `restarts`: a node of a running cluster gets new settings. `install` and `upgrade`
+    are packages.Packages and packages.Upgrade. `peer_commands` open its ufw or firewalld.
     """
 
     parts: list[str]
@@ -41,16 +56,28 @@ class Plan:
     kept: bool
     restarts: bool
     refusals: list[str]
+    distribution: Mapping[str, Any]
+    install: dict[str, Any]
+    upgrade: dict[str, Any]
+    peer_commands: list[list[str]]
 
 
-def make_plan(seen: Mapping[str, Any], host: str, wanted: Wanted) -> Plan:
+def make_plan(
+    seen: Mapping[str, Any], host: str, wanted: Wanted, distribution: Mapping[str, Any]
+) -> Plan:
     """The plan for the host of that name; `seen` is the result of host_info."""
     engine, files = seen["engine"], seen["files"]
-    packages = [
-        *(() if engine["installed"] else wanted.packages),
-        *(["nftables"] if wanted.firewall and not seen["commands"]["nft"] else ()),
-        *(() if all(seen["python_libraries"].values()) else wanted.python_packages),
-    ]
+    request = packages.Request(
+        wanted.source,
+        str(wanted.version),
+        wanted.packages,
+        wanted.python_packages,
+        wanted.builds,
+        wanted.firewall,
+    )
+    install = packages.plan(seen, distribution, request)
+    peer_commands = _peer_commands(seen, wanted.peers)
+    kernel = wanted.sysctl_sha256 if wanted.sysctl is None else sysctl.digest(wanted.sysctl)
     written = engine["daemon_json"] or {}
     settings = engine_settings(written, flags=engine["flags"], **wanted.settings)
     # The file, or what the engine that runs has read of it.
@@ -61,16 +88,32 @@ def make_plan(seen: Mapping[str, Any], host: str, wanted: Wanted) -> Plan:
     kept = differs and foreign and not wanted.take_over
     configures = differs and not kept
     needed = {
-        "install": bool(packages) or not engine["running"],
+        "peers": bool(peer_commands),
+        "install": bool(install.missing) or not engine["running"],
         "configure": configures,
-        "kernel": files.get(SYSCTL_FILE) != wanted.sysctl_sha256 and not kept,
+        "kernel": seen.get("sysctl_sha256", files.get(SYSCTL_FILE)) != kernel and not kept,
     }
     return Plan(
         parts=[part for part, is_needed in needed.items() if is_needed],
-        packages=packages,
+        packages=install.missing,
         settings=settings,
         kept=kept,
         # A dry run shows the change in its usual place, unless it is about restarts alone.
         restarts=configures and in_cluster and (wanted.take_over or not wanted.dry),
-        refusals=engine_refusals(settings, seen, host) if configures else [],
+        refusals=[f"{host}: {text}" for text in install.refusals]
+        + (engine_refusals(settings, seen, host) if configures else []),
+        distribution=distribution,
+        install=asdict(install),
+        upgrade=asdict(packages.upgrade(seen, distribution, request)),
+        peer_commands=peer_commands,
     )
+
+
+def _peer_commands(seen: Mapping[str, Any], peers: Mapping[str, Any] | None) -> list[list[str]]:
+    other = seen.get("other_firewall") or {}
+    if not peers or not peers["nodes"] or not other.get("name"):
+        return []
+    own = own_addresses(seen)
+    nodes = [one for one in peers["nodes"] if one not in own and (other["ipv6"] or ":" not in one)]
+    rules = peer_rules.wanted(nodes, int(peers["data_port"]), peers["vrrp"] and other["vrrp"])
+    return peer_rules.changes(other["name"], other["rules"], rules)

@@ -17,20 +17,19 @@ from typing import Any
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import swarm_spec
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, stopped
 
-# Where the roles are tested; elsewhere they refuse to install an engine.
-SUPPORTED_OS = {"debian": ("12", "13")}
-
 # Where an engine keeps its data that was told nothing else.
 DATA_ROOT = "/var/lib/docker"
 # The role docker_engine writes it on every host, on a new one before that joins a cluster. So an
 # engine without it was set up by somebody else.
 SYSCTL_FILE = "/etc/sysctl.d/90-monsterstack-swarm.conf"
+# The role swarm leaves it on a node from before its join until the paths to it have been checked.
+UNCHECKED_FILE = "/etc/monsterstack-swarm-unchecked"
 STACK_LABEL = "com.docker.stack.namespace"
 ON_LABEL = re.compile(r"\s*node\.labels\.([\w.-]+)\s*==\s*true\s*", re.IGNORECASE)
 
 
 def parse_os_release(text: str) -> dict[str, Any]:
-    """os-release(5) as {id, version_id, codename, pretty_name, supported}."""
+    """os-release(5) as {id, version_id, codename, pretty_name}."""
     values: dict[str, str] = {}
     for line in text.splitlines():
         key, separator, value = line.strip().partition("=")
@@ -42,7 +41,6 @@ def parse_os_release(text: str) -> dict[str, Any]:
         "version_id": version,
         "codename": values.get("VERSION_CODENAME", ""),
         "pretty_name": values.get("PRETTY_NAME", os_id),
-        "supported": version in SUPPORTED_OS.get(os_id, ()),
     }
 
 
@@ -65,7 +63,7 @@ def parse_memory(meminfo: str) -> int:
 
 
 def parse_addresses(ip_json: str) -> list[dict[str, Any]]:
-    """`ip -j addr` as [{address, family, interface, prefix}], without loopback and link-local."""
+    """`ip -j addr` as [{address, family, interface, prefix, mtu}]; global ones alone."""
     found: list[dict[str, Any]] = []
     for link in json.loads(ip_json or "[]"):
         for info in link.get("addr_info", []):
@@ -79,6 +77,7 @@ def parse_addresses(ip_json: str) -> list[dict[str, Any]]:
                         "family": "ipv4" if info["family"] == "inet" else "ipv6",
                         "interface": link["ifname"],
                         "prefix": info["prefixlen"],
+                        "mtu": link.get("mtu"),
                     }
                 )
     return found
@@ -336,6 +335,8 @@ def put_there(images: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     for image in images:
         tags = [one for one in image.get("RepoTags") or [] if one != "<none>:<none>"]
+        # The containerd image store lists an image that was pulled by digest under that name.
+        tags = [one for one in tags if "@" not in one]
         digests = [one for one in image.get("RepoDigests") or [] if one != "<none>@<none>"]
         built = {one.rpartition(":")[0] for one in tags if ":src-" in one}
         if all(one.rpartition(":")[0] in built for one in tags):

@@ -8,7 +8,13 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import versions
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import DATA_ROOT
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
+    DEFAULT_MTU,
+    MTU_OPTION,
+    engine_mtu,
+)
 
 # With user namespaces an engine keeps its data in a folder of its own below the usual one.
 _NAMESPACE = re.compile(r"/\d+\.\d+$")
@@ -26,12 +32,14 @@ def engine_settings(
     log_max_size: str = "",
     log_max_file: int = 0,
     flags: Collection[str] = (),
+    mtu: int = 0,
 ) -> dict[str, Any]:
     """The settings of an engine: what is there already, added to it what the inputs say.
 
     Defaults only fill what is missing. Lists of the inputs come before those of the host. `config`
     is laid over all of it; a key that it sets to None is removed. What is among the engine's
-    `flags` gets no default: with both it does not start.
+    `flags` gets no default: with both it does not start. `mtu` is that of the links between
+    the nodes; 0 leaves it alone.
     """
     settings: dict[str, Any] = dict(existing or {})
     if "no-new-privileges" not in flags:
@@ -53,8 +61,28 @@ def engine_settings(
     for key, ours in (("registry-mirrors", mirrors), ("insecure-registries", insecure)):
         if ours:
             settings[key] = list(dict.fromkeys([*ours, *(settings.get(key) or [])]))
+    if mtu and mtu != engine_mtu(settings):
+        settings |= _with_mtu(settings, mtu, flags)
     settings |= config
     return {key: value for key, value in settings.items() if value is not None}
+
+
+def _with_mtu(settings: Mapping[str, Any], mtu: int, flags: Collection[str]) -> dict[str, Any]:
+    """The keys that give every overlay network this MTU, ingress too; None removes one.
+
+    An engine reads them whenever it sets a network up, so existing networks follow at its restart.
+    """
+    drivers = dict(settings.get("default-network-opts") or {})
+    overlay = {**(drivers.pop("overlay", None) or {}), MTU_OPTION: str(mtu)}
+    if mtu == DEFAULT_MTU:
+        del overlay[MTU_OPTION]
+    changed: dict[str, Any] = {
+        "default-network-opts": {**drivers, **({"overlay": overlay} if overlay else {})} or None
+    }
+    # Builds download through the default bridge. One that somebody else has set stays.
+    if "mtu" not in flags and settings.get("mtu") in (None, engine_mtu(settings)):
+        changed["mtu"] = mtu if mtu < DEFAULT_MTU else None
+    return changed
 
 
 def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: str) -> list[str]:
@@ -75,6 +103,14 @@ def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: 
             "null or iptables in docker_engine_config."
         )
     engine = info["engine"]
+    if not 576 <= engine_mtu(settings) <= 65535:
+        found.append(f"{engine_mtu(settings)} is no MTU. Set swarm_mtu to one like 1450.")
+    version = versions.parse(engine["version"] or "")
+    if version and version < (24, 0, 0) and "default-network-opts" in settings:
+        found.append(
+            f"the cluster's MTU is {engine_mtu(settings)}, and Docker {engine['version']} cannot "
+            "be told that. Install Docker 24 or newer there."
+        )
     holds = info["swarm"]["state"] != "inactive" or info["volumes"] or engine["containers"]
     written, current = engine["daemon_json"] or {}, engine["data_root"]
     root = _NAMESPACE.sub("", current)

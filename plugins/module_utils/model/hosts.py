@@ -13,10 +13,15 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
     HOST_INFO,
     is_ip,
+    local_address,
     own_addresses,
     reached_at,
     swarm_address,
     usable,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
+    DEFAULT_MTU,
+    engine_mtu,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
     label_text,
@@ -187,3 +192,27 @@ def swarm_data_port(
             return int(made_with)
         wished = wished or int(hostvars[name].get("swarm_data_path_port") or 0)
     return wished or DATA_PORT
+
+
+def swarm_mtu(
+    hostvars: Mapping[str, Mapping[str, Any]],
+    nodes: Iterable[str],
+) -> int:
+    """The MTU of the links between the nodes: the inventory's, else what the cluster's engines
+    have, else the smallest of the interfaces that the nodes will use, 1500 at most."""
+    wished: list[int] = []
+    members: list[int] = []
+    links = [DEFAULT_MTU]
+    for name in nodes:
+        variables = hostvars[name]
+        info = variables.get(HOST_INFO) or {}
+        given = str(variables.get("swarm_mtu") or "")
+        wished += [int(given)] if given.isdecimal() and int(given) else []
+        if "swarm" not in info:
+            continue
+        if info["swarm"].get("state", "inactive") != "inactive":
+            members.append(engine_mtu((info.get("engine") or {}).get("daemon_json")))
+        address = local_address(info, swarm_address(name, variables, info) or "")
+        own = [one for one in info.get("addresses") or [] if one["address"] == address]
+        links += [one["mtu"] for one in own if one.get("mtu")]
+    return min(wished or members or links)

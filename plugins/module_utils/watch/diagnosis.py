@@ -16,6 +16,7 @@ from itertools import permutations
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import hosts as hosts_
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import DISK_MIN
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import plan as cluster
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
@@ -27,7 +28,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     warning,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import task_ids
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
+    engine_mtu,
+    task_ids,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import mebibytes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
     CLUSTER_PORT,
@@ -51,11 +55,18 @@ MEANING = {
 OUTSIDE = (
     "Run site.yml: it joins then. If it was taken out on purpose, take it out of the inventory."
 )
-DEFAULT_MTU = 1500  # what Docker assumes of the line below an overlay network
 DAY = 86400
 LEVELS = ("error", "warning", "notice")
 MEMORY_MIN = 400 * 2**20
 Pair = tuple[str, str]
+
+
+@dataclass(frozen=True)
+class Joined:
+    """What the networks will be like, for nodes that have joined since their facts were read."""
+
+    encrypted: bool
+    mtu: int
 
 
 @dataclass(frozen=True)
@@ -70,6 +81,22 @@ class Case:
     data_port: int = DATA_PORT
     logins: Mapping[str, Sequence[Mapping[str, Any]]] = field(default_factory=dict)
     shared: Sequence[str] = ()
+    joined: Joined | None = None  # then the paths alone are judged
+
+    @property
+    def encrypted(self) -> bool:
+        """Whether an overlay network is encrypted."""
+        if self.joined:
+            return self.joined.encrypted
+        return any(network["encrypted"] for network in self.status.get("networks") or [])
+
+    @property
+    def mtu(self) -> int:
+        """The MTU of overlay networks that have none of their own."""
+        if self.joined:
+            return self.joined.mtu
+        engines = [host.info["engine"] for host in self.hosts if host.info]
+        return max(engine_mtu(engine.get("daemon_json")) for engine in engines or [{}])
 
     @property
     def status(self) -> Mapping[str, Any]:
@@ -79,6 +106,8 @@ class Case:
     @property
     def members(self) -> set[str]:
         """Names of the hosts whose engine answers and is in a Swarm."""
+        if self.joined:
+            return set(self.checkups)
         return {
             host.name
             for host in self.hosts
@@ -122,6 +151,8 @@ class Explained:
 def diagnose(case: Case) -> list[Finding]:
     """All findings, errors first; within a level causes before what may follow from them."""
     explained = Explained()
+    if case.joined:
+        return [*check_paths(case, explained), *check_mtu(case, explained)]
     findings = [
         *check_answers(case, explained),
         *check_hosts(case),
@@ -208,7 +239,12 @@ def check_answers(case: Case, explained: Explained) -> list[Finding]:
 def check_hosts(case: Case) -> list[Finding]:
     """What the preflight of every playbook says of the hosts, clocks included."""
     known = [host for host in case.hosts if host.info]
-    return hosts_.check_hosts(known, None, "", [], MEMORY_MIN, disk_min=0)
+    esp = "an encrypted network" if case.encrypted else ""
+    return [
+        *hosts_.check_hosts(known, None, "", [], MEMORY_MIN, disk_min=0),
+        *servers.check_kernels(known, "the routing mesh", esp, running=True),
+        *servers.check_engines(known, case.encrypted),
+    ]
 
 
 def check_room(case: Case) -> list[Finding]:
@@ -324,7 +360,6 @@ def check_paths(case: Case, explained: Explained) -> list[Finding]:
     for pair, gone in dead.items():
         if gone and any(set(pair) <= group for group in groups):
             rest.setdefault(gone, set()).add(pair)
-    encrypted = any(network["encrypted"] for network in case.status.get("networks") or [])
     for gone, pairs in rest.items():
         if gone & {DATA, ESP}:
             explained.pairs |= pairs | {pair[::-1] for pair in pairs}
@@ -337,7 +372,11 @@ def check_paths(case: Case, explained: Explained) -> list[Finding]:
             text += f"{meaning}; {_why(case, pairs, where)}"
             remedy = f"Let {' and '.join(spoken)} pass between all nodes: look at the firewalls on "
             remedy += "these nodes (nft list ruleset; iptables -S) and at those between them."
-            level = warning if gone == {ESP} and not encrypted else error
+            if gone == {ESP}:
+                remedy += (
+                    " On a private network that you trust, swarm_encryption: false needs none."
+                )
+            level = warning if gone == {ESP} and not case.encrypted else error
             findings.append(level(where, text, remedy))
     return findings + _closed_ports(case)
 
@@ -380,13 +419,13 @@ def _closed_ports(case: Case) -> list[Finding]:
 def check_mtu(case: Case, explained: Explained) -> list[Finding]:
     """Paths that let small packets pass and lose long ones."""
     networks = case.status.get("networks") or []
-    needed = max((network["mtu"] or DEFAULT_MTU for network in networks), default=DEFAULT_MTU)
+    needed = max((network["mtu"] or case.mtu for network in networks), default=case.mtu)
     short: dict[int, set[Pair]] = {}
     for receiver, checkup in case.checkups.items():
         for sender, heard in checkup["peers"].items():
             if heard["vxlan"] and heard["largest"] < needed and sender in case.checkups:
                 short.setdefault(heard["largest"], set()).add((sender, receiver))
-    users = sorted(n["name"] for n in networks if (n["mtu"] or DEFAULT_MTU) == needed)
+    users = sorted(n["name"] for n in networks if (n["mtu"] or case.mtu) == needed)
     findings: list[Finding] = []
     for largest, pairs in sorted(short.items()):
         explained.pairs |= pairs
@@ -397,9 +436,10 @@ def check_mtu(case: Case, explained: Explained) -> list[Finding]:
             text += "ones hang"
             if own and own < needed:
                 text += f"; its interface has the MTU {own}"
-            remedy = f"Make the line carry {needed} bytes, or give the networks the option "
-            remedy += f"{status.MTU_OPTION}={largest} (a stack's setting network_mtu); a network "
-            remedy += "must be made anew for that."
+            remedy = f"Make the line carry {needed} bytes, or set swarm_mtu: {largest} and run "
+            remedy += "site.yml."
+            if any(network["mtu"] == needed for network in networks):
+                remedy += " A network with an MTU of its own has to be made anew without it."
             findings.append(error(where, text, remedy))
     return findings
 

@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import MTU_OPTION
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
     parse_reference,
 )
@@ -23,7 +24,6 @@ Api = Mapping[str, Any]
 REGISTERED = "__swarm_status"
 # The one in which status.yml registers what registries have for the tags that run.
 NEWEST = "__newest_images"
-MTU_OPTION = "com.docker.network.driver.mtu"
 BAD_STATES = ("failed", "rejected", "orphaned")
 WANTED = ("running", "ready")
 FAILURES = 20  # the newest ones that are told

@@ -2,16 +2,24 @@
 # What `monsterstack.swarm.host_info` said of this host; the playbook asks once and hands it on.
 # docker_engine_host: {}
 
-# Packages of the distribution, installed where no engine answers or a Python library is missing.
-# An engine that is there already, from whatever source, is left alone.
-docker_engine_packages:
-  - docker.io
-  - docker-cli
-  - docker-buildx
-docker_engine_python_packages:
-  - python3-docker
-  - python3-yaml
-  - python3-jsondiff
+# Where the engine's packages come from: distribution, docker (Docker's own repository), or present (you install the
+# engine). auto takes what the distribution's file in vars/ says. An installed engine stays as it is; only
+# `maintenance.yml -e do=upgrade` moves it to a source that is named here.
+docker_engine_source: auto
+# The version to install and to upgrade to, in quotes: "28", "28.5" or "28.5.2". Empty: the newest without a known bug.
+docker_engine_version: ""
+# Docker's repository, or a mirror of it, and the fingerprint that its key must have. Empty: Docker's own key.
+docker_engine_repository_url: https://download.docker.com/linux
+docker_engine_repository_fingerprint: ""
+# Packages in place of the distribution's, installed where there is no engine or a Python library is missing.
+docker_engine_packages: []
+docker_engine_python_packages: []
+# Seconds to wait for a package manager that is busy, as with unattended upgrades on a new server.
+docker_engine_lock_timeout: 600
+# Whether images are built on this host, which needs buildx; the playbook passes it in.
+docker_engine_builds: false
+# MTU of the links between the nodes, for all overlay networks; 0 leaves it alone. The playbook passes in swarm_mtu.
+docker_engine_mtu: 0
 
 # daemon.json of this host = what is there already. Missing keys get our defaults (log rotation, no
 # new privileges for any container), the lists below are added, and over all of it these settings
@@ -28,7 +36,8 @@ docker_engine_insecure_registries: []
 docker_engine_log_max_size: ""
 docker_engine_log_max_file: 0
 
-# Kernel settings that a node with many containers needs.
+# Kernel settings that a node with many containers needs. One that the host cannot set is skipped, and a limit that
+# it has set higher stays.
 docker_engine_sysctl:
   # Not ip_forward: Docker switches it on itself, and closes the way to containers only when it does.
   vm.overcommit_memory: 1                 # Redis forks to rewrite its append-only file
@@ -46,6 +55,8 @@ docker_engine_published_from: [0.0.0.0/0, "::/0"]
 # Rules of nftables for what comes in to the host itself, one a line, before the firewall's own:
 # "ip saddr 192.0.2.7 tcp dport 9100 accept".
 docker_engine_firewall_rules: []
+# Where ufw or firewalld is active, open Swarm's ports in it for the other nodes.
+docker_engine_open_ports: true
 # Open beside what sshd listens on.
 docker_engine_firewall_ssh_port: "{{ ansible_port | default(22) }}"
 # Literal addresses of all nodes, the UDP port of their overlay networks, and the published TCP ports

@@ -7,16 +7,48 @@ argument_specs:
         type: dict
         required: true
         description: The result of P(monsterstack.swarm.host_info#module) for this host.
+      docker_engine_source:
+        type: str
+        choices: [auto, distribution, docker, present]
+        default: auto
+        description: Where the engine's packages come from. An installed engine changes its source only in an upgrade.
+      docker_engine_version:
+        type: str
+        default: ""
+        description: The version to install and to upgrade to, or its beginning. Empty for the newest without a known bug.
+      docker_engine_repository_url:
+        type: str
+        description: A mirror of Docker's repository. By default Docker's own.
+      docker_engine_repository_fingerprint:
+        type: str
+        default: ""
+        description: The fingerprint that the repository's key must have. Empty for Docker's own.
+      docker_engine_lock_timeout:
+        type: int
+        default: 600
+        description: Seconds to wait for a package manager that is busy.
+      docker_engine_builds:
+        type: bool
+        default: false
+        description: Whether images are built on this host, which needs buildx.
+      docker_engine_mtu:
+        type: int
+        default: 0
+        description: MTU of the links between the nodes, for all overlay networks; 0 leaves it alone.
+      docker_engine_open_ports:
+        type: bool
+        default: true
+        description: Whether an active ufw or firewalld gets Swarm's ports opened for the other nodes.
       docker_engine_packages:
         type: list
         elements: str
-        default: [docker.io, docker-cli, docker-buildx]
-        description: Packages of the engine, installed where no engine is installed.
+        default: []
+        description: Packages of the engine in place of the distribution's, installed where no engine is installed.
       docker_engine_python_packages:
         type: list
         elements: str
-        default: [python3-docker, python3-yaml, python3-jsondiff]
-        description: Python libraries that the modules need, installed where they are missing.
+        default: []
+        description: Python libraries in place of the distribution's, installed where they are missing.
       docker_engine_config:
         type: dict
         default: {}

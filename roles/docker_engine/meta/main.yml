@@ -6,5 +6,9 @@ galaxy_info:
   min_ansible_version: "2.19"
   platforms:
     - name: Debian
-      versions: [trixie]
+      versions: [bookworm, trixie]
+    - name: Ubuntu
+      versions: [jammy, noble]
+    - name: EL
+      versions: ["9"]
 dependencies: []

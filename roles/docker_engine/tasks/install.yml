@@ -1,18 +1,42 @@
 ---
-# A dry run cannot ask apt: on a new machine its lists are empty, and it would not fetch them.
+# A dry run cannot ask the package manager: on a new machine its lists are empty, and it would not fetch them.
 - name: Install | Say what would be installed
   monsterstack.swarm.say:
-    lines: "{{ __docker_engine_plan.packages | join(' ') }}"
+    lines: >-
+      {{ inventory_hostname }}: would install {{ __docker_engine_plan.packages | join(' ') }}
+      {{- ", with Docker's repository at " ~ __docker_engine_repository if __docker_engine_plan.install.repository else '' }}
   changed_when: true
   when: ansible_check_mode and __docker_engine_plan.packages | length > 0
 
-- name: Install | Packages of the distribution
-  ansible.builtin.apt:
-    name: "{{ __docker_engine_plan.packages }}"
-    state: present
-    update_cache: true
-    install_recommends: false
+- name: Install | Packages
   when: __docker_engine_plan.packages | length > 0 and not ansible_check_mode
+  vars:
+    __docker_engine_wanted: "{{ __docker_engine_plan.install }}"
+    __docker_engine_names: "{{ __docker_engine_plan.packages }}"
+  block:
+    - name: Install | Choose the version
+      ansible.builtin.import_tasks: choose.yml
+
+    - name: Install | Install the packages
+      ansible.builtin.include_tasks: "{{ __docker_engine_manager }}/install.yml"
+      vars:
+        __docker_engine_upgrading: false
+        __docker_engine_list: "{{ __docker_engine_release.packages if __docker_engine_wanted.engine else __docker_engine_names }}"
+
+- name: Install | Python libraries that the distribution lacks
+  when: __docker_engine_plan.install.pip and not ansible_check_mode
+  block:
+    - name: Install | Their versions and hashes
+      ansible.builtin.copy:
+        src: requirements.txt
+        dest: /etc/monsterstack-swarm-requirements.txt
+        mode: "0644"
+
+    - name: Install | Install them with pip
+      # The pip module needs the library `packaging` on the node.
+      ansible.builtin.command:
+        argv: ["{{ docker_engine_host.python_path }}", -m, pip, install, --no-deps, --require-hashes, -r, /etc/monsterstack-swarm-requirements.txt]
+      changed_when: true
 
 - name: Install | Start the engine and keep it started
   ansible.builtin.systemd_service:

@@ -1,14 +1,10 @@
 ---
-# First the kernel, then the file by which the next run sees that nothing is to be done.
-- name: Kernel | Set the values now
-  ansible.builtin.command:
-    argv: "{{ ['sysctl', '--quiet', '--write'] + __docker_engine_sysctl_words }}"
-  # The file differs, so the values may; sysctl itself does not tell.
-  changed_when: true
-  when: __docker_engine_sysctl_words | length > 0 and not ansible_check_mode
+- name: Kernel | Set the sysctls that the host accepts
+  monsterstack.swarm.kernel_settings:
+    settings: "{{ docker_engine_sysctl }}"
+  register: __docker_engine_kernel
 
-- name: Kernel | Keep them over a reboot
-  ansible.builtin.copy:
-    content: "{{ __docker_engine_sysctl_text }}"
-    dest: "{{ __docker_engine_sysctl_path }}"
-    mode: "0644"
+- name: Kernel | Name those that were skipped or kept
+  monsterstack.swarm.say:
+    lines: "{{ __docker_engine_kernel.lines | map('regex_replace', '^', inventory_hostname ~ ': ') }}"
+  when: __docker_engine_kernel.lines | length > 0

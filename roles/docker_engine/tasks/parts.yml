@@ -1,6 +1,13 @@
 ---
 # No loop over the file names: Ansible then runs the files in the order in which the first host to answer names them,
 # so a host that needs more than that one would be configured before it is installed.
+- name: Reject what cannot work
+  ansible.builtin.import_tasks: refuse.yml
+
+- name: Open Swarm's ports for the other nodes
+  ansible.builtin.include_tasks: peers.yml
+  when: "'peers' in __docker_engine_plan.parts"
+
 - name: Install Docker Engine
   ansible.builtin.include_tasks: install.yml
   when: "'install' in __docker_engine_plan.parts"

@@ -1,14 +1,19 @@
 ---
-# Called by name, on a node without work that upgrades.yml has found.
+# Called by name, on a drained node that upgrades.yml has found.
 - name: Upgrade | The engine's packages
-  ansible.builtin.apt:
-    name: "{{ __docker_engine_upgradable }}"
-    state: latest
-    only_upgrade: true
+  ansible.builtin.include_tasks: "{{ __docker_engine_manager }}/install.yml"
+  vars:
+    __docker_engine_upgrading: true
+    __docker_engine_wanted: "{{ __docker_engine_plan.upgrade }}"
+    __docker_engine_names: "{{ __docker_engine_wanted.engine }}"
+    __docker_engine_list: "{{ __docker_engine_release.packages + __docker_engine_wanted.others }}"
+  when: __docker_engine_newer | default(false) and not ansible_check_mode
 
-# Seen: Debian's packages leave the old programs running. Only nodes with newer packages come here.
-- name: Upgrade | Run them
+# Debian's packages leave the old programs running.
+- name: Upgrade | Restart the engine
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: restarted
+    enabled: true
+    daemon_reload: true
   loop: [containerd.service, docker.service]

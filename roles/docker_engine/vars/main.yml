@@ -3,8 +3,11 @@
 __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(inventory_hostname,
   packages=docker_engine_packages, python_packages=docker_engine_python_packages,
   settings={'config': docker_engine_config, 'mirrors': docker_engine_registry_mirrors, 'insecure': docker_engine_insecure_registries,
-    'log_max_size': docker_engine_log_max_size, 'log_max_file': docker_engine_log_max_file | int},
-  sysctl_sha256=__docker_engine_sysctl_text | hash('sha256'), firewall=docker_engine_firewall | bool,
+    'log_max_size': docker_engine_log_max_size, 'log_max_file': docker_engine_log_max_file | int, 'mtu': docker_engine_mtu | int},
+  source=docker_engine_source, version=docker_engine_version, builds=docker_engine_builds | bool,
+  peers={'nodes': docker_engine_firewall_nodes, 'data_port': docker_engine_firewall_data_port | default(0),
+    'vrrp': virtual_address is defined} if docker_engine_open_ports | bool else none,
+  sysctl=docker_engine_sysctl, firewall=docker_engine_firewall | bool,
   take_over=docker_engine_take_over | bool, dry=ansible_check_mode) }}"
 # No part of that plan, because who only changes the engine's settings gives no inputs for the rules. They are looked up:
 # named here they would be made on every host, also where the firewall is off.
@@ -15,17 +18,16 @@ __docker_engine_guards: "{{ lookup('ansible.builtin.vars', '__docker_engine_fire
 docker_engine_needs: "{{ {'work': __docker_engine_plan.parts | length > 0 or __docker_engine_guards, 'turn': __docker_engine_plan.restarts,
   'kept': __docker_engine_plan.kept, 'refusals': __docker_engine_plan.refusals} }}"
 
-# What an engine is made of, as far as it is installed (after package_facts).
-__docker_engine_upgradable: "{{ ['docker.io', 'docker-cli', 'docker-buildx', 'docker-ce', 'docker-ce-cli', 'docker-buildx-plugin', 'containerd',
-  'containerd.io', 'runc'] | select('in', ansible_facts.packages | default({})) | list }}"
-
-__docker_engine_sysctl_path: /etc/sysctl.d/90-monsterstack-swarm.conf
-__docker_engine_sysctl_text: |
-  # Written by monsterstack.swarm: edits are lost with its next run.
-  {% for key, value in docker_engine_sysctl | dictsort %}
-  {{ key }} = {{ value }}
-  {% endfor %}
-__docker_engine_sysctl_words: "{{ docker_engine_sysctl.keys() | zip(docker_engine_sysctl.values()) | map('join', '=') | list }}"
+__docker_engine_manager: "{{ __docker_engine_plan.distribution.package_manager }}"
+__docker_engine_repository: "{{ docker_engine_repository_url }}/{{ __docker_engine_plan.distribution.repository }}"
+__docker_engine_fingerprint: "{{ docker_engine_repository_fingerprint | default(__docker_engine_plan.distribution.fingerprint, true) }}"
+__docker_engine_key: /etc/monsterstack-swarm-docker.asc
+# What follows the pinned version in a package's: 28.5 is 28.5.*, and 28.5.2 is 28.5.2-*.
+__docker_engine_pin: "{{ docker_engine_version }}[.-]*"
+# The version for `__docker_engine_names`, after choose.yml.
+__docker_engine_release: "{{ __docker_engine_offered.stdout_lines | monsterstack.swarm.engine_release(names=__docker_engine_names,
+  manager=__docker_engine_manager, pin=docker_engine_version, encrypted=swarm_encryption | default(true) | bool,
+  installed=docker_engine_host.engine.version) }}"
 
 __docker_engine_firewall_unit: /etc/systemd/system/monsterstack-swarm-firewall.service
 __docker_engine_firewall_unit_text: "{{ lookup('ansible.builtin.file', role_path ~ '/files/firewall.service', rstrip=false) }}"

@@ -34,7 +34,7 @@
     name: edge
     driver: overlay
     attachable: true
-    driver_options: {encrypted: "true"}
+    driver_options: "{{ {'encrypted': 'true'} if __stack_cluster.encryption else {} }}"
   run_once: true
   when: not __release_network.exists | default(true)
   tags: [stack]

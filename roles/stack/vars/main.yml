@@ -16,7 +16,7 @@ __stack_document_head: |
   #   docker stack deploy --with-registry-auth --resolve-image never -c THIS_FILE {{ stack_name }}
 __stack_document_text: "{{ __stack_document_head ~ stack_document | monsterstack.swarm.complete_stack(images=stack_images,
   settings=stack_settings, secrets=__stack_secret_names, configs=__stack_config_names,
-  routes=stack_cluster.routes | default(none), as_text=true) }}"
+  routes=stack_cluster.routes | default(none), encryption=stack_cluster.encryption | default(true), as_text=true) }}"
 # A recorded release is written as it was recorded, not made from today's template.
 __stack_recorded_head: |
   # Written by monsterstack.swarm from its record of an earlier release: edits are lost with its next run.

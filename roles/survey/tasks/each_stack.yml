@@ -16,7 +16,7 @@
     managers: "{{ __managers }}"
     workers: "{{ __workers }}"
     stacks: "{{ dict(ansible_play_hosts | map('extract', hostvars, 'stack')
-      | zip(ansible_play_hosts | map('extract', hostvars, ['__stack_fits', 'services']))) }}"
+      | zip(ansible_play_hosts | map('extract', hostvars, ['survey_fits', 'services']))) }}"
     pins: "{{ __pins }}"
     fail: "{{ not __force }}"
   run_once: true

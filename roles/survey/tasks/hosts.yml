@@ -14,4 +14,4 @@
     address_pool: "{{ swarm_address_pool | default(['10.201.0.0/16']) }}"
     subnet_size: "{{ swarm_subnet_size | default(24) }}"
     fail: "{{ not (__force or survey_lint) }}"
-  register: __stack_fits
+  register: survey_fits

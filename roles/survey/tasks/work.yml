@@ -5,9 +5,12 @@
     roles: "{{ survey_roles | reject('in', [] if survey_plan.exists else ['registry']) }}"
   vars:
     docker_engine_host: "{{ survey_host }}"
+    docker_engine_builds: "{{ __builds }}"
+    docker_engine_mtu: "{{ __mtu }}"
     docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
     docker_engine_firewall_data_port: "{{ __data_port }}"
     docker_engine_firewall_node_ports: "{{ __node_ports }}"
+    swarm_host_info: "{{ survey_host }}"
     registry_credentials_dir: "{{ credentials_folder }}"
     registry_secret_key: "{{ __secret_key }}"
     registry_host_info: "{{ survey_host }}"

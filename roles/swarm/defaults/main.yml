@@ -25,6 +25,19 @@ swarm_subnet_size: 24
 # 0 keeps the cluster's value, which is 5 in a new one.
 swarm_heartbeat_period: 0
 
+# MTU of the links between the nodes, for all overlay networks. 0: a new cluster gets the smallest of the nodes'
+# interfaces, and a running one keeps its own. Another value restarts the engines, one drained node at a time.
+swarm_mtu: 0
+
+# false: no overlay network is encrypted, for a private network that you trust and that drops ESP.
+swarm_encryption: true
+
+# For the check of the paths after a join; the playbook passes them in: the host's result of
+# `monsterstack.swarm.host_info` (without it nothing is checked), the managers' names, and whether a stack encrypts.
+swarm_host_info: {}
+swarm_managers: []
+swarm_needs_esp: false
+
 # Encrypt the managers' keys at rest. A rebooted manager then waits for the unlock key: `site.yml`
 # gives it. The key is kept on the controller, in this file; it stays there when locking is
 # switched off, because backups made before need it.
@@ -40,7 +53,7 @@ swarm_purge_labels: false
 # The nodes as host_info listed them on a manager: where all is right there, nobody is asked again.
 swarm_listed: []
 
-# Change a node's role although its tasks find no room elsewhere.
+# Change a node's role although its tasks find no room elsewhere, and go on although a path between nodes is closed.
 swarm_force: false
 
 # Seconds in which a node that has joined must be listed as ready.

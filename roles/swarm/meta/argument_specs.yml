@@ -43,6 +43,27 @@ argument_specs:
         type: int
         default: 0
         description: Seconds between two heartbeats of a node, which is down after three missed ones. 0 keeps the cluster's value.
+      swarm_mtu:
+        type: int
+        default: 0
+        description: MTU of the links between the nodes. With 0 a new cluster detects it, and a running one keeps its own.
+      swarm_encryption:
+        type: bool
+        default: true
+        description: With V(false) no overlay network is encrypted.
+      swarm_host_info:
+        type: dict
+        default: {}
+        description: The host's result of P(monsterstack.swarm.host_info#module). Without it the paths between the nodes are not checked.
+      swarm_managers:
+        type: list
+        elements: str
+        default: []
+        description: Inventory names of the managers, for the check of the paths.
+      swarm_needs_esp:
+        type: bool
+        default: false
+        description: Whether a stack has an encrypted network, so that blocked ESP is an error.
       swarm_autolock:
         type: bool
         default: false
@@ -67,7 +88,7 @@ argument_specs:
       swarm_force:
         type: bool
         default: false
-        description: Whether a node changes its role although its tasks find no room elsewhere.
+        description: Whether a node changes its role although its tasks find no room elsewhere, and whether a closed path is only named.
       swarm_join_timeout:
         type: int
         default: 120

@@ -8,6 +8,26 @@
   register: __swarm_tokens
   no_log: true  # the answer holds the tokens; docker_swarm hides them itself where it takes one
 
+- name: Join | Note that the paths to the node are unchecked
+  ansible.builtin.copy:
+    content: ""
+    dest: "{{ __swarm_unchecked_file }}"
+    mode: "0644"
+  when: inventory_hostname in __swarm_joining and swarm_host_info | length > 0
+
+# Docker itself would try for a minute, and then report a timeout without the port.
+- name: Join | Reach the manager
+  ansible.builtin.wait_for:
+    host: "{{ (__swarm_manager | urlsplit).hostname }}"
+    port: "{{ (__swarm_manager | urlsplit).port }}"
+    timeout: 20
+    msg: >-
+      {{ inventory_hostname }} does not reach {{ swarm_plan.primary_address }} by TCP, so it cannot join. Open 2377/tcp, 7946/tcp,
+      7946/udp, {{ swarm_data_path_port }}/udp and ESP between all nodes, in your provider's firewall too (docs/servers.md).
+  vars:
+    __swarm_manager: tcp://{{ swarm_plan.primary_address }}
+  when: inventory_hostname in __swarm_joining
+
 - name: Join | Managers
   community.docker.docker_swarm:
     state: join

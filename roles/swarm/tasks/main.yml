@@ -36,3 +36,10 @@
   delegate_to: "{{ swarm_plan.primary }}"
   run_once: true
   when: swarm_plan.replace | length > 0
+
+- name: Check the paths between the nodes after a join
+  ansible.builtin.include_tasks: paths.yml
+  when:
+    - swarm_host_info | length > 0 and not ansible_check_mode
+    - __swarm_joining | length > 0 or ansible_play_hosts | map('extract', hostvars, ['survey_host', 'files', __swarm_unchecked_file])
+      | select('defined') | length > 0

@@ -4,20 +4,25 @@
   when: not ansible_check_mode
   block:
     - name: Recover | Make a cluster of one out of what this manager knows
-      community.docker.docker_swarm:
-        state: present
-        force: true  # --force-new-cluster: same id, services, secrets, networks; one manager
-        advertise_addr: "{{ swarm_advertise_address }}"
-        data_path_port: "{{ swarm_data_path_port }}"
-        autolock_managers: false  # it fails otherwise (moby/moby#36852); the inventory's wish is applied later
-        timeout: 120
+      # Docker's client, as in init.yml. The cluster keeps its id, services, secrets and networks. Without --autolock: it
+      # fails otherwise (moby/moby#36852), and the inventory's wish is applied later.
+      ansible.builtin.command:
+        argv:
+          - docker
+          - swarm
+          - init
+          - --force-new-cluster
+          - --advertise-addr={{ swarm_advertise_address }}
+          - --data-path-port={{ swarm_data_path_port }}
+      timeout: 150
+      changed_when: true
       register: __swarm_recovered
-      no_log: true  # the answer holds the join tokens
+      no_log: true  # it prints a join token
   rescue:
     - name: Recover | Say why not
       monsterstack.swarm.say:
         refuse: true
-        lines: "{{ inventory_hostname }} cannot make a cluster of its own: {{ __swarm_recovered.msg }}"
+        lines: "{{ inventory_hostname }} cannot make a cluster of its own: {{ __swarm_recovered.stderr | default(__swarm_recovered.msg, true) }}"
 
 - name: Recover | Wait until it leads
   monsterstack.swarm.host_info:

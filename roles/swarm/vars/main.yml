@@ -10,3 +10,9 @@ __swarm_earlier_keys_file: "{{ swarm_unlock_key_file }}.earlier"
 __swarm_earlier_managers: "{{ swarm_plan.replace | selectattr('role', 'equalto', 'manager') | map(attribute='id') }}"
 # The plan removes one node that answers, or any number of dead ones.
 __swarm_leaving: "{{ swarm_plan.remove | selectattr('alive') }}"
+
+# On a node from before its join until the paths to it are checked: a run that failed there checks again.
+__swarm_unchecked_file: /etc/monsterstack-swarm-unchecked
+__swarm_joining: "{{ swarm_plan.join_managers + swarm_plan.join_workers }}"
+# For monsterstack.swarm.work_plan.
+swarm_needs: "{{ {'work': __swarm_unchecked_file in swarm_host_info.files | default({})} }}"

@@ -4,7 +4,15 @@
     name: [keepalived, nftables]
     update_cache: true
     install_recommends: false
-  when: not ansible_check_mode
+    lock_timeout: 600
+  when: not ansible_check_mode and virtual_address_host_info.os.package_manager != 'dnf'
+
+- name: Join | keepalived and nftables, with dnf
+  ansible.builtin.dnf:
+    name: [keepalived, nftables]
+    use_backend: dnf4
+    lock_timeout: 600
+  when: not ansible_check_mode and virtual_address_host_info.os.package_manager == 'dnf'
 
 # The check first: without it keepalived would take the node for one that fails.
 - name: Join | The check of this node, and the rules for answers under way

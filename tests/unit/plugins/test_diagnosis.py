@@ -367,7 +367,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
                     "w2: packets of more than 1400 bytes do not pass between it and m1, w1",
                     "shop_net",
                     "up to 1500",
-                    "com.docker.network.driver.mtu=1400",
+                    "swarm_mtu: 1400",
                 ],
             )
         ],

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import is_supported
 
 # A public certificate made for this test; its issuer is O=issuer, CN=swarm-ca.
 CERTIFICATE = """\
@@ -27,6 +28,10 @@ ZNF3
 OS_CASES = {
     "debian 12": ('ID=debian\nVERSION_ID="12"\nVERSION_CODENAME=bookworm\n', "12", True),
     "debian 13": ('PRETTY_NAME="Debian 13"\nID=debian\nVERSION_ID="13"\n', "13", True),
+    "ubuntu": ('ID=ubuntu\nVERSION_ID="24.04"\n', "24.04", True),
+    "ubuntu without long support": ('ID=ubuntu\nVERSION_ID="24.10"\n', "24.10", False),
+    "rocky": ('ID="rocky"\nVERSION_ID="9.6"\n', "9.6", True),
+    "alma": ('ID="almalinux"\nVERSION_ID="10.1"\n', "10.1", True),
     "debian 11": ('ID=debian\nVERSION_ID="11"\n', "11", False),
     "debian testing has no version": ("ID=debian\nVERSION_CODENAME=forky\n", "", False),
     "another system": ('# comment\nID="alpine"\nVERSION_ID=3.20\n', "3.20", False),
@@ -37,7 +42,7 @@ OS_CASES = {
 @pytest.mark.parametrize(("text", "version", "supported"), OS_CASES.values(), ids=OS_CASES)
 def test_os_release(text: str, version: str, supported: bool) -> None:
     found = host.parse_os_release(text)
-    assert (found["version_id"], found["supported"]) == (version, supported)
+    assert (found["version_id"], is_supported(found)) == (version, supported)
 
 
 D = "@sha256:" + "ab" * 32
@@ -80,6 +85,7 @@ def test_addresses_leave_out_loopback_and_link_local() -> None:
             },
             {
                 "ifname": "vec0",
+                "mtu": 1450,
                 "addr_info": [
                     {"family": "inet", "local": "198.18.0.11", "prefixlen": 24, "scope": "global"},
                     {"family": "inet6", "local": "fe80::1", "prefixlen": 64, "scope": "link"},
@@ -88,7 +94,7 @@ def test_addresses_leave_out_loopback_and_link_local() -> None:
         ]
     )
     assert host.parse_addresses(text) == [
-        {"address": "198.18.0.11", "family": "ipv4", "interface": "vec0", "prefix": 24}
+        {"address": "198.18.0.11", "family": "ipv4", "interface": "vec0", "prefix": 24, "mtu": 1450}
     ]
     assert host.parse_addresses("") == []
 

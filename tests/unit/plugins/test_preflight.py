@@ -531,11 +531,11 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
     "not looked at": ([host("m1")], ["notice m1: could not be looked at"]),
     "system, no engine": (
         [seen("m1", os=ALPINE, engine=machine("m1", engine="absent")["engine"])],
-        ["error m1: Alpine is not one that this is tested on. Use Debian 12 or 13"],
+        ["error m1: Alpine is not a supported system. Use a system of docs/servers.md"],
     ),
     "system with an engine": (
         [seen("m1", os=ALPINE)],
-        ["warning m1: Alpine is not one that this is tested on."],
+        ["warning m1: Alpine is not a supported system."],
     ),
     "disk": (
         [seen("m1", disk_free_bytes=0)],
@@ -785,8 +785,8 @@ FROM = {
         ("10.0.0.0/8",),
         [
             "warning m1/docker_engine_published_from: the networks leave out this computer, which "
-            "the host knows as 192.0.2.254. The smoke test and the probe will find published "
-            "ports closed: add it, or its network, or let a manager ask, with probe_from: manager."
+            "the host knows as 192.0.2.254. The smoke test and the probe will fall back to "
+            "a manager: add it, or its network, or set probe_from: manager."
         ],
     ),
 }

@@ -1,14 +1,20 @@
 ---
 # What one usually sets. All inputs stand in roles/*/defaults/main.yml with what they are for.
 ansible_user: ops
+# Trust a new server's host key at the first connection; a key that changes later is rejected.
+ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new
+# ansible_ssh_private_key_file: ~/.ssh/id_servers
+
+# Docker's own packages, at a version of your choice (docs/servers.md).
+# docker_engine_source: docker
+# docker_engine_version: "28.5"
 
 # The network that overlay networks are cut from must not overlap with yours.
 # swarm_address_pool: [10.201.0.0/16]
 # swarm_data_path_port: 8472        # another one than Swarm's own below VMware NSX
+# swarm_mtu: 1400                   # below a tunnel; otherwise it is detected
+# swarm_encryption: false           # on a private network that you trust and that drops ESP
 # swarm_autolock: true              # a rebooted manager then waits for its key
-
-# Several interfaces: the one that the nodes reach each other by.
-# swarm_advertise_address: "{{ ansible_host }}"
 
 # docker_engine_config: {max-concurrent-downloads: 5}
 # docker_engine_firewall: true      # SSH and published ports from everywhere, Swarm and registry among nodes

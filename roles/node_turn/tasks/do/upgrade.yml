@@ -3,3 +3,5 @@
   ansible.builtin.include_role:
     name: monsterstack.swarm.docker_engine
     tasks_from: upgrade.yml
+  vars:
+    docker_engine_host: "{{ survey_host }}"

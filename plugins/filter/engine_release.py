@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter of the role docker_engine: thin over module_utils/engine/versions.py."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: engine_release
+author: the monsterstack.swarm contributors
+version_added: 0.1.0
+short_description: The version of Docker Engine to install
+description:
+  - Private to the role C(docker_engine).
+  - Chooses the newest version that matches the pin and has no bug that breaks a Swarm.
+options:
+  _input:
+    description: The lines of C(apt-cache madison), or of C(dnf repoquery) with one version each.
+    type: list
+    elements: str
+    required: true
+  names:
+    description: The packages to install, the engine first.
+    type: list
+    elements: str
+    required: true
+  manager:
+    description: V(apt) or V(dnf).
+    type: str
+    required: true
+  pin:
+    description: A version or its beginning.
+    type: str
+  encrypted:
+    description: Whether the cluster encrypts its overlay networks.
+    type: bool
+  installed:
+    description: The version that runs. An older one is never chosen in its place.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: The version of Docker Engine to install
+  ansible.builtin.debug:
+    msg: "{{ lines | monsterstack.swarm.engine_release(names=['docker-ce'], manager='apt') }}"
+"""
+
+RETURN = r"""
+_value:
+  description:
+    - C(version), and the C(packages) as the package manager takes them.
+    - Where none can be chosen, C(problem) says why. C(older): the engine that runs is newer.
+  type: dict
+"""
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import packages, versions
+
+
+def engine_release(
+    listing: Sequence[str],
+    names: Sequence[str],
+    manager: str,
+    pin: str = "",
+    encrypted: bool = True,
+    installed: str | None = None,
+) -> dict[str, Any]:
+    """See DOCUMENTATION."""
+    try:
+        chosen = versions.choose(packages.offered(listing), str(pin), encrypted)
+    except ValueError as error:
+        return {"version": "", "packages": [], "problem": str(error), "older": False}
+    new, running = (versions.parse(text or "") or (0, 0, 0) for text in (chosen, installed))
+    return {
+        "version": versions.dotted(new),
+        "packages": packages.pinned(names, chosen, manager),
+        "problem": "",
+        "older": new < running,
+    }
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"engine_release": engine_release}

@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a host's kernel and engine version cannot do for a Swarm."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.versions import bugs_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import Compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    error,
+    warning,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import is_encrypted
+
+_KERNEL = (
+    "Containers (LXC, OpenVZ) share their host's kernel: have {0} loaded there, or take a virtual "
+    "machine. Elsewhere 'modprobe --dry-run --verbose {0}' says why it is missing."
+)
+
+
+def encrypted_networks(compose: Compose | None) -> list[str]:
+    """The networks of a stack file that it makes with encryption."""
+    return [
+        name for name, body in (compose.networks if compose else {}).items() if is_encrypted(body)
+    ]
+
+
+def needs_ipvs(compose: Compose, registry: bool) -> str:
+    """What of a release needs IPVS, in words; empty if nothing does."""
+    for service in compose.services.values():
+        if any(port.mode == "ingress" for port in service.ports):
+            return f"the published port of the service {service.name}"
+        if service.endpoint_mode == "vip" and len(compose.services) > 1:
+            return f"the virtual IP of the service {service.name}"
+    return "the published port of the registry" if registry else ""
+
+
+def check_release(
+    hosts: Sequence[InventoryHost], compose: Compose, stack: str, registry: bool
+) -> list[Finding]:
+    """Kernels and engines against what a stack needs; `registry`: the cluster runs its own."""
+    encrypted = encrypted_networks(compose)
+    esp = f"the encrypted network {encrypted[0]}" if encrypted else ""
+    running = any(stack in ((host.info or {}).get("stacks") or {}) for host in hosts)
+    kernels = check_kernels(hosts, needs_ipvs(compose, registry), esp, running)
+    return kernels + check_engines(hosts, bool(encrypted))
+
+
+def check_kernels(
+    hosts: Sequence[InventoryHost], ipvs: str, esp: str, running: bool = False
+) -> list[Finding]:
+    """Kernels without IPVS or ESP. `ipvs` and `esp` name what needs each, or are empty.
+
+    A stack that is `running` already can still be released and rolled back.
+    """
+    findings = []
+    for host in hosts:
+        has = (host.info or {}).get("kernel_features") or {}
+        level = warning if running and _is_member(host) else error
+        if ipvs and has.get("ipvs") is False:
+            text = f"its kernel has no IPVS, which {ipvs} needs"
+            findings.append(level(host.name, text, _KERNEL.format("ip_vs")))
+        if esp and len(hosts) > 1 and has.get("esp") is False:
+            text = f"its kernel has no ESP, which {esp} needs"
+            remedy = " On a private network that you trust, set swarm_encryption: false instead."
+            findings.append(level(host.name, text, _KERNEL.format("esp4") + remedy))
+    return findings
+
+
+def check_engines(hosts: Sequence[InventoryHost], encrypted: bool) -> list[Finding]:
+    """Engines with known bugs. One that would break the cluster may not join it."""
+    findings = []
+    for host in hosts:
+        version = ((host.info or {}).get("engine") or {}).get("version") or ""
+        for bug in bugs_of(version, encrypted and len(hosts) > 1):
+            text = f"with its Docker Engine {version} {bug.problem} ({bug.source})"
+            if _is_member(host):
+                remedy = "Upgrade it: ansible-playbook playbooks/maintenance.yml -e do=upgrade"
+                findings.append(warning(host.name, text, remedy))
+            else:
+                remedy = "Install another version there, or remove the engine and run site.yml."
+                findings.append((error if bug.blocks else warning)(host.name, text, remedy))
+    return findings
+
+
+def _is_member(host: InventoryHost) -> bool:
+    return ((host.info or {}).get("swarm") or {}).get("state", "inactive") != "inactive"

@@ -1,0 +1,29 @@
+---
+# Also called by name, on all nodes at once. The module `doctor` reads the results.
+- name: Checkup | Send packets between all nodes, ask for services, look at disks and certificates
+  vars:
+    __swarm_count: "{{ swarm_node_addresses | length }}"
+    __swarm_rounds: "{{ (__swarm_count / ansible_forks | int) | round(0, 'ceil') | int }}"
+    # The last node of many begins seconds after the first.
+    __swarm_seconds: "{{ __swarm_patience | default(10) + __swarm_count + (0 if __swarm_rounds == 1 else 4 * __swarm_rounds) }}"
+  monsterstack.swarm.node_checkup:
+    address: "{{ swarm_node_addresses[inventory_hostname] }}"
+    peers: "{{ swarm_node_addresses | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
+    managers: "{{ swarm_managers }}"
+    data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(swarm_node_addresses | list) }}"
+    data_root: "{{ swarm_host_info.engine.data_root }}"
+    containerd_root: "{{ swarm_host_info.engine.containerd_root }}"
+    seconds: "{{ __swarm_seconds }}"
+  register: swarm_checkup
+  # A node hears only those that send while it listens. With fewer forks than nodes the last would
+  # begin when the first have ended, so all work in the background then.
+  async: "{{ 0 if __swarm_rounds == 1 else __swarm_seconds + 300 }}"
+  poll: 0
+  check_mode: false  # it changes nothing, and nothing can be started in the background otherwise
+  changed_when: false
+
+- name: Checkup | Wait for those that work in the background
+  monsterstack.swarm.node_checkup:
+    job: "{{ swarm_checkup.ansible_job_id }}"
+  register: swarm_checkup_late
+  when: swarm_checkup.ansible_job_id is defined

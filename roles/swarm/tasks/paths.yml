@@ -1,0 +1,23 @@
+---
+# Nodes join through one TCP port. A release would be the first to notice that the others are closed, and get the blame.
+- name: Paths | Probe them
+  # The probes are IPv4 packets.
+  when: swarm_node_addresses.values() | select('search', ':') | length == 0
+  block:
+    - name: Paths | Send packets between all nodes
+      ansible.builtin.import_tasks: checkup.yml
+      vars:
+        __swarm_patience: 30  # it ends as soon as all have heard each other; new nodes are busy
+
+    - name: Paths | Name what does not pass
+      monsterstack.swarm.doctor:
+        managers: "{{ swarm_node_addresses | select('in', swarm_managers) }}"
+        workers: "{{ swarm_node_addresses | reject('in', swarm_managers) }}"
+        data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(swarm_node_addresses | list) }}"
+        paths: {encrypted: "{{ swarm_needs_esp }}", fail: "{{ not swarm_force }}"}
+      run_once: true
+
+- name: Paths | Note that they are checked
+  ansible.builtin.file:
+    path: "{{ __swarm_unchecked_file }}"
+    state: absent
