@@ -289,6 +289,13 @@ class Run:
         return sum(counters["changed"] for counters in self.recap.values())
 
 
+def result(playbook: str) -> dict[str, Any]:
+    """result.json of a playbook's last run in the checkout."""
+    file = PROJECT / "artifacts" / Path(playbook).stem / "result.json"
+    found: dict[str, Any] = json.loads(file.read_text("utf-8"))
+    return found
+
+
 def run_here(
     command: Sequence[str | Path], folder: Path, variables: Mapping[str, str], timeout: int
 ) -> subprocess.CompletedProcess[str]:

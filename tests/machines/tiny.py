@@ -7,7 +7,7 @@ import base64
 import copy
 import json
 import shutil
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -83,11 +83,13 @@ class Tiny:
         services: dict[str, Any],
         version: str = "",
         volumes: Sequence[str] = (),
+        networks: Mapping[str, Any] | None = None,
         **definition: Any,
     ) -> None:
         """The stack file and what stands beside it. JSON is YAML too."""
         whole = {**({"version": version} if version else {}), "services": services}
         whole |= {"volumes": {name: {} for name in volumes}} if volumes else {}
+        whole |= {"networks": networks} if networks else {}
         text = json.dumps(whole, indent=1)
         (self.folder / "compose.yml.j2").write_text(text, encoding="utf-8")
         mirror = "{{ lab_mirror }}/debian-python:3.13"
