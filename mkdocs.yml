@@ -29,6 +29,7 @@ nav:
       - tutorial.fr.md
       - concepts.md
       - install.md
+      - servers.md
       - lab.md
       - upgrading.md
   - Stacks:

@@ -15,5 +15,6 @@ releases:
         - Monitoring - stacks for Prometheus, Alertmanager and Grafana, a live map of the cluster, and Portainer.
         - Nodes - rolling reboots and engine upgrades; adding, removing and replacing nodes without losing the quorum.
         - Releases - rolling updates with a verdict for each service, canaries, automatic rollback and a count of lost requests.
+        - Servers - Debian, Ubuntu, Rocky Linux and AlmaLinux, Docker's repository with a pinned version, MTU detection, ufw and firewalld.
         - Stacks - plain stack files, lint, secrets, migration jobs, hooks, preview instances, and adoption of running stacks.
     release_date: "2026-12-29"
