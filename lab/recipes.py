@@ -115,7 +115,7 @@ SYSTEMS = {
     "debian12": System("bookworm", extra=("ufw",)),
     # Debian with the tools of Rocky and Alma, which the lab cannot have.
     "dnf": System(
-        SUITE, extra=("dnf", "firewalld", "gpg", "iptables", "python3-dnf", "python3-pip")
+        SUITE, extra=("dnf", "firewalld", "gpg", "iptables", "python3-dnf", "python3-pip", "rpm")
     ),
 }
 
