@@ -24,6 +24,8 @@
     __through: "{{ ([survey_plan.primary] + (__managers | select('in', survey_plan.already)))
       | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
     __own_addresses: "{{ (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to=__asked_by)).values() | list }}"
+    # The next node's probe comes through this one, so without a smoke test the probe's own page has to respond first.
+    __checks: "{{ __inputs.smoke[:1] or ([{'name': 'the probe', 'path': '/'} | combine(__inputs.probe)] if __inputs.probe is not none else []) }}"
     __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and not __stack_stopped }}"
   roles:
     - role: monsterstack.swarm.node_turn
@@ -36,11 +38,11 @@
       # A host that stays on: where the only manager has its turn, any other node.
       node_turn_probe_through: "{{ ([__through] + __present) | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
       node_turn_fail_on_loss: "{{ __fail_on_loss }}"
-      node_turn_smoke: "{{ {'asked_from': __asked_from, 'port': __stack_port, 'checks': __inputs.smoke[:1],
+      node_turn_smoke: "{{ {'asked_from': __asked_from, 'port': __stack_port, 'checks': __checks,
         'addresses': __own_addresses,
         'inside': (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to='nodes')).values() | list,
         'edge': __edge | combine({'addresses': __own_addresses}) if __edge and inventory_hostname in __edge_addresses else none}
-        if __inputs.smoke | length > 0 and __has_page else {} }}"
+        if __checks | length > 0 and __has_page else {} }}"
       node_turn_credentials_dir: "{{ credentials_folder }}"
       vars:
         docker_engine_mtu: "{{ __mtu }}"

@@ -31,6 +31,8 @@ options:
     description:
       - Wait up to so many seconds until the engine is a node of a swarm, as after a reboot.
         Fail if it is none by then.
+      - Within the same time, also wait until the node has found the others in the routing mesh.
+        That alone is no failure.
     type: int
     default: 0
   cloud_init_within:
@@ -579,6 +581,24 @@ def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
     return result
 
 
+def is_alone_in_mesh(module: AnsibleModule, swarm: dict[str, Any]) -> bool:
+    """Whether an active node with other nodes around it has none of them as a peer yet.
+
+    Swarm calls a restarted node ready before it is back in the gossip, which can take a minute.
+    Until then its published ports lead nowhere.
+    """
+    if not host.expects_peers(swarm):
+        return False
+    client = Engine(module.params["docker_host"])
+    try:
+        listed = client.get("/networks", filters={"driver": ["overlay"]})
+        meshes = [client.get(f"/networks/{one['Id']}") for one in listed if one.get("Ingress")]
+    except EngineError:
+        return False  # the next task names an engine that has gone silent
+    # A worker lists the network only once it has set it up, which the caller's smoke test awaits.
+    return any(len(mesh.get("Peers") or []) < 2 for mesh in meshes)
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -603,6 +623,8 @@ def main() -> None:
             module.fail_json(msg=f"after {wait} s it is no node of a swarm.")
         time.sleep(2)
         engine = look_at_engine(module)
+    while wait and time.monotonic() < deadline and is_alone_in_mesh(module, engine["swarm"]):
+        time.sleep(2)
     owners = processes_by_socket()
     ip = module.get_bin_path("ip", opt_dirs=["/usr/sbin", "/sbin"])
     rc, addresses, _err = commands.run([ip, "-j", "addr"]) if ip else (1, "", "")

@@ -57,6 +57,11 @@ class Node:
         except json.JSONDecodeError:
             return [json.loads(line) for line in text.splitlines()]
 
+    def overlay_mtus(self) -> list[int]:
+        """The MTU of each overlay network that is set up on this node."""
+        each = "for n in /run/docker/netns/1-*; do nsenter --net=$n ip -o l show type vxlan; done"
+        return [int(size) for size in re.findall(r" mtu (\d+) ", self.run(each))]
+
     def get(self, path: str, port: int = PAGE_PORT) -> tuple[int, dict[str, str], bytes]:
         """Status, headers (lower case) and body of a GET from the controller."""
         connection = http.client.HTTPConnection(self.address, port, timeout=10)

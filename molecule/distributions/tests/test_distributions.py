@@ -129,3 +129,13 @@ def test_an_upgrade_loses_no_request(stack):
     assert again.code == 0, again.output
     assert cluster().stack_tasks(stack.name) == before
     assert result("maintenance.yml")["probes"] == []
+
+
+def test_a_running_cluster_takes_another_mtu(stack):
+    run = stack.run("site.yml", "swarm_mtu=1400")
+    assert run.code == 0, run.output
+    for node in cluster().nodes:
+        assert max(node.overlay_mtus()) == 1400 - 50  # VXLAN's headers
+    assert [probe["failed"] for probe in result("site.yml")["probes"]] == [0, 0, 0]
+    run = stack.run("site.yml")
+    assert (run.code, run.changed) == (0, 0), run.output

@@ -23,10 +23,7 @@ def test_the_engine_is_the_newest_without_a_known_bug():
 
 def test_every_overlay_network_fits_the_links():
     for node in cluster().nodes:
-        links = node.run(
-            "for n in /run/docker/netns/1-*; do nsenter --net=$n ip -o link show type vxlan; done"
-        )
-        sizes = [int(size) for size in re.findall(r" mtu (\d+) ", links)]
+        sizes = node.overlay_mtus()
         assert len(sizes) >= 2, "ingress, and a stack's"
         assert max(sizes) == 1450 - 50  # VXLAN's headers; encryption takes more
 

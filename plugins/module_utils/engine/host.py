@@ -447,6 +447,15 @@ def summarise_swarm(
     }
 
 
+def expects_peers(swarm: Mapping[str, Any]) -> bool:
+    """Whether a node's gossip should find others, by the result of summarise_swarm with `nodes`."""
+    if swarm["state"] != "active":
+        return False
+    # The only manager lists its workers as unknown until they have come back to it.
+    others = [n for n in swarm["nodes"] if n["id"] != swarm["node_id"] and n["status"] != "down"]
+    return bool(others) or not swarm["control_available"]
+
+
 def summarise_node(node: Mapping[str, Any]) -> dict[str, Any]:
     """One entry of the engine's /nodes, flat."""
     spec, description = node.get("Spec") or {}, node.get("Description") or {}

@@ -359,3 +359,19 @@ def test_an_address_behind_nat_is_rejected_before_the_join():
 def test_images_of_the_containerd_store_can_be_removed():
     name = "registry.example.org/web@sha256:" + "0" * 64
     assert host.put_there([{"RepoTags": [name], "RepoDigests": [name]}]) == {name: [name]}
+
+
+@pytest.mark.parametrize(
+    ("name", "state", "others", "expected"),
+    [
+        ("w1", "active", [], True),
+        ("m1", "active", ["unknown"], True),
+        ("m1", "active", ["down"], False),
+        ("m1", "active", [], False),
+        ("m1", "locked", [], False),
+    ],
+)
+def test_who_waits_for_peers_after_a_restart(name, state, others, expected):
+    nodes = [{"id": "id-m1", "status": "ready"}, *({"id": "w", "status": one} for one in others)]
+    facts = machine(name, "c1", nodes if name == "m1" else [], state=state)
+    assert host.expects_peers(facts["swarm"]) is expected
