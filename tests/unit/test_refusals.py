@@ -457,7 +457,11 @@ UNREAD: dict[str, tuple[str, str, str]] = {
     "another release": ("rollback.yml", "tag=2.0", "It belongs to adopt.yml, lint.yml,"),
     "another node": ("backup.yml", "node=n1", "It belongs to maintenance.yml, node_remove.yml,"),
     "a machine that is left out": ("site.yml", "dead=true", "It belongs to node_remove.yml."),
-    "nothing is looked at": ("audit.yml", "report=x", "It belongs to doctor.yml, lint.yml."),
+    "nothing is looked at": (
+        "audit.yml",
+        "report=x",
+        "It belongs to doctor.yml, lint.yml, stats.yml.",
+    ),
 }
 
 

@@ -116,11 +116,11 @@ def lines(found: Api, wanted: str = "") -> list[str]:
             *notes,
         ]
     rows = [HEAD, *map(_row, tasks)]
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    widths = [max(map(len, column)) for column in zip(*rows)]
     table = [
         "  ".join(
             cell.rjust(width) if 2 <= place < len(HEAD) - 1 else cell.ljust(width)
-            for place, (cell, width) in enumerate(zip(row, widths, strict=True))
+            for place, (cell, width) in enumerate(zip(row, widths))
         ).rstrip()
         for row in rows
     ]
