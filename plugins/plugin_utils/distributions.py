@@ -49,5 +49,5 @@ def distribution(system: Mapping[str, Any]) -> dict[str, Any]:
     relative = _known().get(_RELATIVES.get(str(system.get("package_manager")), ""))
     if not relative:
         return {}
-    kept = {key: relative[key] for key in ("package_manager", "python", "pip") if key in relative}
+    kept = {k: v for k, v in relative.items() if k in ("package_manager", "python", "pip")}
     return {**kept, "source": "distribution"}

@@ -88,4 +88,5 @@ def check_engines(hosts: Sequence[InventoryHost], encrypted: bool) -> list[Findi
 
 
 def _is_member(host: InventoryHost) -> bool:
-    return ((host.info or {}).get("swarm") or {}).get("state", "inactive") != "inactive"
+    state: str = ((host.info or {}).get("swarm") or {}).get("state", "inactive")
+    return state != "inactive"

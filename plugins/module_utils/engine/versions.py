@@ -95,6 +95,6 @@ def choose(offered: Iterable[str], pin: str = "", encrypted: bool = True) -> str
     usable = [text for text in matching if not any(bug.blocks for bug in bugs[text])]
     if not usable:
         bug = next(bug for bug in bugs[matching[0]] if bug.blocks)
-        version = dotted(versions[matching[0]])
-        raise ValueError(f"with Docker Engine {version} {bug.problem} ({bug.source})")
+        name = dotted(versions[matching[0]])
+        raise ValueError(f"with Docker Engine {name} {bug.problem} ({bug.source})")
     return next((text for text in usable if not bugs[text]), usable[0])
