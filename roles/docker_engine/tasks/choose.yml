@@ -18,6 +18,6 @@
   monsterstack.swarm.say:
     refuse: true
     lines: >-
-      {{ inventory_hostname }}: {{ __docker_engine_release.problem }}. Set docker_engine_version to another version
-      {{- '' if __docker_engine_wanted.source == 'docker' else ", and docker_engine_source: docker for Docker's own packages" }}.
+      {{ inventory_hostname }}: {{ __docker_engine_release.problem }}. Set docker_engine_version to another version.
+      {{ '' if __docker_engine_wanted.source == 'docker' else "Docker's own repository has more: docker_engine_source: docker." }}
   when: __docker_engine_wanted.engine | length > 0 and __docker_engine_release.problem | length > 0

@@ -3,9 +3,9 @@
 - name: Checkup | Send packets between all nodes, ask for services, look at disks and certificates
   vars:
     __swarm_count: "{{ swarm_node_addresses | length }}"
-    __swarm_rounds: "{{ (__swarm_count / ansible_forks | int) | round(0, 'ceil') | int }}"
+    __swarm_rounds: "{{ (__swarm_count | int / ansible_forks | int) | round(0, 'ceil') | int }}"
     # The last node of many begins seconds after the first.
-    __swarm_seconds: "{{ __swarm_patience | default(10) + __swarm_count + (0 if __swarm_rounds == 1 else 4 * __swarm_rounds) }}"
+    __swarm_seconds: "{{ __swarm_patience | default(10) + __swarm_count | int + (0 if __swarm_rounds | int == 1 else 4 * __swarm_rounds | int) }}"
   monsterstack.swarm.node_checkup:
     address: "{{ swarm_node_addresses[inventory_hostname] }}"
     peers: "{{ swarm_node_addresses | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
@@ -17,7 +17,7 @@
   register: swarm_checkup
   # A node hears only those that send while it listens. With fewer forks than nodes the last would
   # begin when the first have ended, so all work in the background then.
-  async: "{{ 0 if __swarm_rounds == 1 else __swarm_seconds + 300 }}"
+  async: "{{ 0 if __swarm_rounds | int == 1 else __swarm_seconds | int + 300 }}"
   poll: 0
   check_mode: false  # it changes nothing, and nothing can be started in the background otherwise
   changed_when: false
