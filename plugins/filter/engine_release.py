@@ -48,7 +48,7 @@ RETURN = r"""
 _value:
   description:
     - C(version), and the C(packages) as the package manager takes them.
-    - Where none can be chosen, C(problem) says why. C(older): the engine that runs is newer.
+    - Where none can be chosen, C(problem) says why. C(older) is true for a downgrade.
   type: dict
 """
 
