@@ -24,6 +24,10 @@ _MERGE_USR = (
     '[ -L "$1/$name" ] || cp -a "$1/$name/." "$1/usr/$name/"; rm -r "$1/$name"; done'
 )
 
+# cAdvisor exits unless /proc/cpuinfo has a clock speed, and User-Mode Linux has only bogomips. The
+# new pattern is as long as the old one, so the rest of the program stays in place.
+_BOGOMIPS = 'LC_ALL=C sed -i "s/CPU MHz|clock/bogomips|cloc/" "$1/usr/bin/cadvisor"'
+
 _STAND_IN = """\
 #!/bin/sh
 set -e
@@ -112,7 +116,7 @@ CONTAINERS: tuple[Container, ...] = (
         title="cAdvisor 0.38",
         packages="cadvisor,busybox-static",
         bare=True,
-        hooks=(_MERGE_USR, _BUSYBOX),
+        hooks=(_MERGE_USR, _BUSYBOX, _BOGOMIPS),
         entrypoint=("cadvisor", "-logtostderr"),
         suite="bullseye",  # the last one that has it
     ),
