@@ -140,12 +140,13 @@ tests:
               summary: shop_web has only 2 of its replicas.
               command: docker service ps --no-trunc shop_web
 
-  - name: a service keeps crashing
+  - name: a service keeps crashing until it is removed
     interval: 10s
     input_series:
-      - {series: 'swarm_service_task_failures_total{stack="shop", service="shop_web"}', values: 0x5 1x5 2+1x10}
+      - {series: 'swarm_service_task_failures_total{stack="shop", service="shop_web"}', values: 0x5 1x5 2+1x10 stale}
     alert_rule_test:
       - {eval_time: 100s, alertname: ServiceCrashLooping}
+      - {eval_time: 4m, alertname: ServiceCrashLooping}
       - eval_time: 150s
         alertname: ServiceCrashLooping
         exp_alerts:

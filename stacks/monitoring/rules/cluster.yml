@@ -86,10 +86,10 @@ groups:
           summary: "{{ $labels.service }} has only {{ $value }} of its replicas."
           command: docker service ps --no-trunc {{ $labels.service }}
 
-      # Failures during maintenance stay in the window for five minutes.
+      # Failures stay in the window for five minutes: also those during maintenance, and those of a removed service.
       - alert: ServiceCrashLooping
         expr: >-
-          max by (stack, service) (increase(swarm_service_task_failures_total[5m])) >= 3
+          max by (stack, service) (increase(swarm_service_task_failures_total[5m]) and swarm_service_task_failures_total) >= 3
           unless on () max_over_time(swarm_lock_held{scope="cluster"}[5m])
         labels: {severity: critical}
         annotations:
