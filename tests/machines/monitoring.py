@@ -20,9 +20,10 @@ from typing import Any
 from tests.machines.cluster import Node, cluster, until
 
 DOMAIN = "monsterstack.local"
-RECEIVER = ("198.18.30.1", 9099)
-# The receiver listens only while a test runs, so deliveries between two runs fail.
-EXPECTED = ("Heartbeat", "NotificationsFailing")
+RECEIVER = ("198.18.30.254", 9099)
+# The receiver listens only while a test runs, so deliveries between two runs fail. Three machines
+# on two cores are always busy.
+EXPECTED = ("Heartbeat", "NotificationsFailing", "CpuBusy")
 
 
 @functools.cache
@@ -66,6 +67,13 @@ def api(path: str, **arguments: str) -> Any:
 
 def query(text: str) -> list[dict[str, Any]]:
     return list(api("query", query=text)["result"])
+
+
+def nodes_on_the_map() -> dict[str, dict[str, Any]]:
+    """By name; none while the map has no picture yet."""
+    status, body = get("map", "/api/cluster", password("password", "map"))
+    assert status == 200, body
+    return {node["name"]: node for node in (json.loads(body)["cluster"] or {}).get("nodes", [])}
 
 
 def active_alerts() -> set[str]:

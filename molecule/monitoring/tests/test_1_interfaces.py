@@ -9,7 +9,7 @@ import pytest
 
 from tests.machines.cluster import cluster, everything_said_on, note, open_ports, until
 from tests.machines.dashboards import queries
-from tests.machines.monitoring import DOMAIN, api, get, home, password, query
+from tests.machines.monitoring import DOMAIN, api, get, home, nodes_on_the_map, password, query
 
 PASSWORDS = {
     "grafana": ("grafana_password", "monitoring"),
@@ -100,10 +100,9 @@ def test_the_heartbeat_arrives(inbox):
 
 def test_the_map_shows_every_task():
     def shown():
-        nodes = json.loads(get("map", "/api/cluster", password("password", "map"))[1])["nodes"]
         return {
             node["name"]: sum(task["state"] == "running" for task in node["tasks"])
-            for node in nodes
+            for node in nodes_on_the_map().values()
         }
 
     running = {node.name: len(node.run("docker ps -q").split()) for node in cluster().nodes}

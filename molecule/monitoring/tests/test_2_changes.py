@@ -19,9 +19,8 @@ def release(stack, **variables):
     return cluster().playbook("site.yml", "-e", json.dumps({"stack": stack, **variables}))
 
 
-@pytest.fixture(autouse=True)
+@pytest.fixture
 def inventory_again():
-    """Also removes the configs and secrets that a rejected release left."""
     yield
     run = release("monitoring")
     assert run.code == 0, run.output
@@ -46,6 +45,7 @@ def test_a_wrong_receiver_is_rejected_without_its_token():
     assert cluster().stack_tasks("monitoring") == before
 
 
+@pytest.mark.usefixtures("inventory_again")
 def test_without_the_edge_the_summary_leads_through_a_tunnel():
     run = release("monitoring", stacks=["monsterstack", "monitoring"])
     assert run.code == 0, run.output

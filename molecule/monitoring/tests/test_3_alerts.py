@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import json
 import time
 
 from tests.machines.cluster import cluster, note, until
-from tests.machines.monitoring import get, others, password, query, wait_until_healthy
+from tests.machines.monitoring import nodes_on_the_map, others, query, wait_until_healthy
 
 
 def test_a_good_release_and_a_maintenance_raise_no_alert(inbox):
@@ -56,12 +55,7 @@ def test_a_power_loss_and_then_a_lost_quorum_are_reported(inbox):
         seconds = inbox.wait(since, 240, alertname="NodeDown", node=first.name)
         note("monitoring", "power loss", seconds=seconds)
         assert query(f'up{{job="node", node="{first.name}"}} == 0')
-
-        def level_on_the_map():
-            picture = json.loads(get("map", "/api/cluster", password("password", "map"))[1])
-            return next(one["level"] for one in picture["nodes"] if one["name"] == first.name)
-
-        until(lambda: level_on_the_map() == "bad", 180, "a red node on the map")
+        until(lambda: nodes_on_the_map()[first.name]["level"] == "bad", 180, "a red node")
 
         since = time.monotonic()
         cluster().lab("off", second.name)

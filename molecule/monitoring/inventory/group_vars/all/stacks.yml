@@ -13,8 +13,8 @@ monitoring_env:
   DASHBOARDS_DIR: "{{ own_dashboards | default(hostvars.m1.inventory_dir ~ '/../dashboards') }}"
 # The tests listen there, on the controller.
 monitoring_receivers:
-  webhook_configs: [{url: "http://198.18.30.1:9099/alerts"}]
-monitoring_heartbeat: http://198.18.30.1:9099/heartbeat
+  webhook_configs: [{url: "http://198.18.30.254:9099/alerts"}]
+monitoring_heartbeat: http://198.18.30.254:9099/heartbeat
 
 map_env:
   SOCKET_IMAGE: "{{ lab_mirror }}/debian-haproxy:3.0"
