@@ -80,7 +80,7 @@ def bugs_of(text: str, encrypted: bool = True) -> list[KnownBug]:
 def choose(offered: Iterable[str], pin: str = "", encrypted: bool = True) -> str:
     """Of a repository's package versions the newest that matches the pin and blocks no cluster.
 
-    One without any known bug is preferred. Of equal engine versions the first counts. Raises
+    One without any known bug is preferred, also where that bug would do no harm yet. Of equal engine versions the first counts. Raises
     ValueError with the reason where there is none.
     """
     versions = {text: version for text in offered if (version := parse(text))}
@@ -97,4 +97,4 @@ def choose(offered: Iterable[str], pin: str = "", encrypted: bool = True) -> str
         bug = next(bug for bug in bugs[matching[0]] if bug.blocks)
         name = dotted(versions[matching[0]])
         raise ValueError(f"with Docker Engine {name} {bug.problem} ({bug.source})")
-    return next((text for text in usable if not bugs[text]), usable[0])
+    return next((text for text in usable if not bugs_of(text)), usable[0])

@@ -418,6 +418,8 @@ def _closed_ports(case: Case) -> list[Finding]:
 
 def check_mtu(case: Case, explained: Explained) -> list[Finding]:
     """Paths that let small packets pass and lose long ones."""
+    if not case.members:
+        return []  # a new cluster takes the MTU of its interfaces
     networks = case.status.get("networks") or []
     needed = max((network["mtu"] or case.mtu for network in networks), default=case.mtu)
     short: dict[int, set[Pair]] = {}
