@@ -80,8 +80,8 @@ def bugs_of(text: str, encrypted: bool = True) -> list[KnownBug]:
 def choose(offered: Iterable[str], pin: str = "", encrypted: bool = True) -> str:
     """Of a repository's package versions the newest that matches the pin and blocks no cluster.
 
-    One without any known bug is preferred, also where that bug would do no harm yet. Of equal engine versions the first counts. Raises
-    ValueError with the reason where there is none.
+    One without any known bug is preferred, also where that bug would do no harm yet. Of equal
+    engine versions the first counts. Raises ValueError with the reason where there is none.
     """
     versions = {text: version for text in offered if (version := parse(text))}
     start = tuple(int(part) for part in pin.split(".") if part)
