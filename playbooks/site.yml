@@ -126,6 +126,9 @@
       monsterstack.swarm.say:
         lines: |-
           {% for one in groups['several_stacks'] | map('extract', hostvars) %}
-          {{ (one.release_summary | default({})).lines[0] | default('stack ' ~ one.stack ~ ': it did not end well; its lines above say why') }}
+          {{ (one.release_summary | default({})).lines[0] | default('stack ' ~ one.stack ~ ': ' ~ __unreleased) }}
           {% endfor %}
+      vars:
+        __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not survey_plan.exists
+          else 'it did not end well; its lines above say why' }}"
       tags: [stack]

@@ -372,7 +372,7 @@ def check_paths(case: Case, explained: Explained) -> list[Finding]:
             text += f"{meaning}; {_why(case, pairs, where)}"
             remedy = f"Let {' and '.join(spoken)} pass between all nodes: look at the firewalls on "
             remedy += "these nodes (nft list ruleset; iptables -S) and at those between them."
-            if gone == {ESP}:
+            if gone == {ESP} and case.encrypted:
                 remedy += (
                     " On a private network that you trust, swarm_encryption: false needs none."
                 )

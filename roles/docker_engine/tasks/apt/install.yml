@@ -24,11 +24,22 @@
     lock_timeout: "{{ docker_engine_lock_timeout }}"
   when: __docker_engine_wanted.remove | default([]) | length > 0
 
+# The module cannot replace what a failed installation of a newer version has left.
 - name: Apt | Install them, once apt is free
+  ansible.builtin.command:
+    argv: "{{ ['apt-get', 'install', '--yes', '-qq', '--no-install-recommends', '-o', 'Dpkg::Options::=--force-confold',
+      '-o', 'DPkg::Lock::Timeout=' ~ docker_engine_lock_timeout]
+      + ([] if docker_engine_host.engine.installed else ['--allow-downgrades']) + __docker_engine_list }}"
+  environment: {DEBIAN_FRONTEND: noninteractive}
+  changed_when: true  # the plan has found them missing
+  when: not __docker_engine_upgrading
+
+- name: Apt | Upgrade the engine, once apt is free
   ansible.builtin.apt:
     name: "{{ __docker_engine_list }}"
     install_recommends: false
     lock_timeout: "{{ docker_engine_lock_timeout }}"
+  when: __docker_engine_upgrading
 
 - name: Apt | Upgrade the engine's other parts
   ansible.builtin.apt:
