@@ -109,7 +109,8 @@ class TestFromOutside:
         assert run.changed == 1, run.output
         spec = manager.run("docker service inspect -f '{{json .Spec}}' registry")
         assert "REGISTRY_AUTH_HTPASSWD_PATH" in spec
-        assert "REGISTRY_LOG_LEVEL" not in spec
+        assert "REGISTRY_LOG_LEVEL=debug" not in spec
+        assert "REGISTRY_LOG_LEVEL=info" in spec
 
 
 class TestServices:
