@@ -140,3 +140,38 @@ _build_venv() (
     "$1/bin/python" -m compileall -q -j 0 -x '/(ansible_collections|ansible_test)/' "$1/lib" >&2 &&
     touch "$1/complete"
 )
+
+# ensure_conda NAME==VERSION…: installs these programs from conda-forge, for what Debian does not
+# have, and puts them last in PATH, so that their dependencies hide nothing. Safe for two callers at once.
+ensure_conda() {
+  local prefix
+  prefix=$CACHE_DIR/conda/${1%%=*}-$(sha256sum <<<"$*" | cut -c1-12)
+  [[ -e $prefix/complete ]] || _build_conda "$prefix" "$@" ||
+    die "$* could not be installed from conda-forge into $prefix: the messages are above."
+  export PATH=$PATH:$prefix/bin
+  hash -r
+}
+
+# _build_conda PREFIX SPEC…
+_build_conda() (
+  mkdir -p "$(dirname "$1")" && exec 8>"$1.lock" && flock 8 || exit 1
+  [[ ! -e $1/complete ]] || exit 0 # another caller was quicker
+  ensure_venv conda
+  say "installing ${*:2} from conda-forge" >&2
+  rm -rf "$1"
+  RATTLER_CACHE_DIR=$CACHE_DIR/conda/packages python - "$@" <<'PYTHON' >&2 && touch "$1/complete"
+import asyncio
+import sys
+
+import rattler
+
+
+async def install(prefix: str, specs: list[str]) -> None:
+    system = rattler.VirtualPackage.detect()
+    records = await rattler.solve(["conda-forge"], specs, virtual_packages=system)
+    await rattler.install(records, prefix, show_progress=False)
+
+
+asyncio.run(install(sys.argv[1], sys.argv[2:]))
+PYTHON
+)
