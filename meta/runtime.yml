@@ -79,3 +79,27 @@ plugin_routing:
       action_plugin: monsterstack.swarm.stack_absent
     task_stats_info:
       action_plugin: monsterstack.swarm.stack_absent
+    # Old names; docs/upgrading.md lists them.
+    image_digests:
+      redirect: monsterstack.swarm.image_info
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: Use monsterstack.swarm.image_info.
+    swarm_status:
+      redirect: monsterstack.swarm.swarm_info
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: Use monsterstack.swarm.swarm_info.
+  filter:
+    cis_table:
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: Use the module monsterstack.swarm.cis_report.
+    kept_images:
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: Use the module monsterstack.swarm.stack_inputs.
+    kept_scale:
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: Use the module monsterstack.swarm.stack_inputs.
