@@ -2,6 +2,8 @@
 argument_specs:
   main:
     short_description: Docker Engine, its settings, the kernel's, and an optional firewall
+    description:
+      - Installs Docker Engine, writes C(daemon.json), and applies the kernel settings that Swarm needs.
     options:
       docker_engine_host:
         type: dict

@@ -2,6 +2,8 @@
 argument_specs:
   main:
     short_description: One Swarm from many engines
+    description:
+      - Creates the swarm, joins managers and workers, and applies labels, availability and autolock.
     options:
       swarm_plan:
         type: dict
