@@ -150,7 +150,7 @@ def test_galaxy_brings_a_community_docker_for_docker_29(version: str, taken: boo
 def test_what_the_oldest_community_docker_does_wrong_changes_nothing() -> None:
     """requirements.in: 4.8.5 calls each pulled image changed, with Docker 29.2 and newer."""
     pulling = [str(path) for path in FILES if "docker_image_pull:" in text_of(path)]
-    assert [path for path in pulling if path.endswith(".yml")] == ["roles/images/tasks/build.yml"]
+    assert [path for path in pulling if path.endswith(".yml")] == []
 
 
 def test_the_oldest_ansible_is_the_one_that_is_tested() -> None:

@@ -29,6 +29,12 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        common = {key: args[key] for key in ("folder", "login") if args[key]}
+        if args["tags"]:
+            given = {**common, "tags": args["tags"]}
+            result = self._execute_module(module_args=given, task_vars=task_vars)
+            self._remove_tmp_path(self._connection._shell.tmpdir)
+            return printing.told(self, result, task_vars)
         shell = self._connection._shell
         remote = shell.join_path(shell.tmpdir, "sources.tar.gz")
         try:
@@ -40,11 +46,11 @@ class ActionModule(ActionBase):
                 self._transfer_file(local.name, remote)
             self._fixup_perms2((shell.tmpdir, remote), execute=False)
             # Without the builds: a module's arguments get into the host's journal.
-            given = {"folder": args["folder"], "archive": remote}
+            given = {**common, "archive": remote}
             result = self._execute_module(module_args=given, task_vars=task_vars)
             # A call of its own, which an interrupted run does not make.
             if not result.get("failed") and (tags := release_tags(args["builds"])):
-                given = {"folder": args["folder"], "tags": tags}
+                given = {**common, "tags": tags}
                 result |= self._execute_module(module_args=given, task_vars=task_vars)
         finally:
             self._remove_tmp_path(shell.tmpdir)

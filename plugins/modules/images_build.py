@@ -34,9 +34,27 @@ options:
     description: Set by the action. Where the packed sources are on the host.
     type: path
   tags:
-    description: Set by the action, in its second call. For each name to push, the built image.
+    description: For each name to push, an existing image. With it nothing is built.
     type: dict
     default: {}
+  login:
+    description:
+      - The login to push with, instead of the one that the host has for this registry.
+      - It is kept in a private temporary folder during the call. The host's logins do not change.
+    type: dict
+    suboptions:
+      address:
+        description: The registry, as image names have it.
+        type: str
+        required: true
+      username:
+        description: The user.
+        type: str
+        required: true
+      password:
+        description: The password or token.
+        type: str
+        required: true
 attributes:
   check_mode:
     support: none
@@ -76,6 +94,9 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.docker_config import (
+    other_login,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import FILE, SPEC
 
 DAY = 86400  # seconds
@@ -108,8 +129,8 @@ def push_tags(module: AnsibleModule) -> None:
                 fail(module, f"the image is built, but cannot be pushed as {name}.", log)
 
 
-def main() -> None:
-    module = AnsibleModule(argument_spec=SPEC)
+def build(module: AnsibleModule) -> None:
+    """Build and push, or push further names, and end the module."""
     if module.params["tags"]:
         push_tags(module)
         module.exit_json(changed=True)
@@ -131,6 +152,12 @@ def main() -> None:
     if code:
         fail(module, f"the build failed with the exit code {code}.", log)
     module.exit_json(changed=True, log=log)
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=SPEC)
+    with other_login(module, module.params["login"]):
+        build(module)
 
 
 if __name__ == "__main__":

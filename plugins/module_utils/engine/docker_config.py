@@ -4,14 +4,19 @@
 
 from __future__ import annotations
 
+import base64
 import json
-from collections.abc import Mapping
+import os
+import tempfile
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import login_key
 
 
 def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[str, Any] | None:
@@ -37,3 +42,38 @@ def read_config(module: AnsibleModule) -> dict[str, Any]:
     except (OSError, ValueError) as error:
         module.fail_json(msg=f"{path} cannot be used: {error}. Repair it, or log in again.")
     return config if isinstance(config, dict) else {}
+
+
+def with_login(config: Mapping[str, Any], login: Mapping[str, str]) -> dict[str, Any]:
+    """A config.json with {address, username, password} in place of its login for that registry."""
+    key = login_key(login["address"])
+    auth = base64.b64encode(f"{login['username']}:{login['password']}".encode()).decode()
+    result = {**config, "auths": {**(config.get("auths") or {}), key: {"auth": auth}}}
+    if config.get("credsStore") or config.get("credHelpers"):
+        # An empty helper makes Docker read this registry's login from the file.
+        result["credHelpers"] = {**(config.get("credHelpers") or {}), key: ""}
+    return result
+
+
+@contextmanager
+def other_login(module: AnsibleModule, login: Mapping[str, str] | None) -> Iterator[None]:
+    """Make the Docker commands of this block use a login that is not stored.
+
+    Services get the stored login when they are deployed, so a short-lived token must not be it.
+    """
+    if not login:
+        yield
+        return
+    config, before = with_login(read_config(module), login), dict(os.environ)
+    with tempfile.TemporaryDirectory(dir=module.tmpdir) as folder:
+        # Plugins, contexts and builders stay those of the user.
+        for one in Path("~/.docker").expanduser().glob("*"):
+            if one.is_dir():
+                Path(folder, one.name).symlink_to(one)
+        Path(folder, "config.json").write_text(json.dumps(config), encoding="utf-8")
+        os.environ["DOCKER_CONFIG"] = folder
+        try:
+            yield
+        finally:
+            del os.environ["DOCKER_CONFIG"]
+            os.environ.update(before)

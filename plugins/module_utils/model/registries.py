@@ -18,6 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
     HUB,
+    REFERENCE,
 )
 
 KEYS = ("address", "username", "password")
@@ -34,6 +35,67 @@ SHORT_TOKENS = {
     "glcbt-": SHORT_USERS["gitlab-ci-token"],
     "ghs_": "it is the token of a GitHub job and ends with the job",
 }
+# Registries that many accounts share: an image without a namespace would be a stranger's.
+HOSTED = (HUB, "ghcr.io", "registry.gitlab.com")
+HTTPS_PORT, OWN_PORT = 443, 5443
+ECR = re.compile(r"\.dkr\.ecr[.-]")
+
+
+def address_of(host: str, port: Any = None, path: str = "") -> str:
+    """The registry for built images, as image names and logins have it.
+
+    With a namespace (`path`), port 443 is the default and is left out, and `host` may end with a
+    port. Without one the port is always written: existing clusters have their logins and
+    certificates under that name.
+    """
+    if not path:
+        return f"{host}:{port or OWN_PORT}"
+    address = host_of(host)
+    if port and not re.search(r":\d+$", address):
+        address = f"{address}:{port}"
+    return host_of(address.removesuffix(f":{HTTPS_PORT}"))
+
+
+def image_in(registry: str, repository: str) -> str:
+    """An image's name in a registry, which may end with a namespace: `ghcr.io/acme`."""
+    address, _slash, namespace = registry.partition("/")
+    namespace = namespace.strip("/").lower()
+    if not namespace:
+        return f"{address}/{repository}"
+    below = repository.removeprefix(f"{namespace}/")
+    # Docker Hub has one level below an account.
+    return f"{address}/{namespace}/{below.replace('/', '-') if address == HUB else below}"
+
+
+def check_own_registry(given: Mapping[str, Any]) -> list[Finding]:
+    """What is wrong with the inventory's registry_* variables and images_mode, of those it sets."""
+    external = given.get("registry_mode") == "external"
+    host, path = host_of(str(given.get("registry_host") or "")), given.get("registry_path") or ""
+    findings: list[Finding] = []
+    if bool(given.get("registry_push_user")) != bool(given.get("registry_push_password")):
+        text = "only one of it and registry_push_password has a value"
+        findings.append(error("registry_push_user", text, "Set both or neither."))
+    if not path:
+        if external and host in HOSTED and not given.get("registry_port"):
+            remedy = "Set it to your account, group or project, such as acme/shop."
+            findings.append(error("registry_path", f"{host} needs a namespace", remedy))
+        return findings
+    if not isinstance(path, str) or not REFERENCE.fullmatch(image_in(f"a.b/{path}", "c")):
+        remedy = "Write the part of an image name between the host and the image: acme/shop."
+        findings.append(error("registry_path", f"{path!r} is not a namespace", remedy))
+    elif not (external and host):
+        remedy = "Set registry_mode: external and registry_host too, or remove registry_path."
+        findings.append(error("registry_path", "it applies to an external registry only", remedy))
+    elif path.lower().startswith(f"{host}/"):
+        remedy = f"Remove {host}/ from it."
+        findings.append(error("registry_path", "it begins with the registry's host", remedy))
+    elif host == HUB and "/" in path.strip("/"):
+        remedy = "Write only the user or organization."
+        findings.append(error("registry_path", "Docker Hub has no nested namespaces", remedy))
+    elif given.get("images_mode") == "load":
+        remedy = "Load them into the cluster's own registry, or use images_mode: build or pull."
+        findings.append(error("registry_path", "archives are not loaded into a namespace", remedy))
+    return findings
 
 
 def host_of(address: str) -> str:
@@ -128,8 +190,13 @@ def ending(username: str, password: str, now: float, within: float = DAY) -> str
 def check_lasting(logins: Iterable[Mapping[str, str]], now: float) -> list[Finding]:
     """Logins that services must not get: their nodes could not pull any more in a day."""
     remedy = "Give one that lasts, such as a deploy token or a robot account that may only read."
+    ecr = "Amazon ECR has no lasting password: copy these images to another registry."
     return [
-        error(f"registries, {login['address']}", f"{why}, and nodes pull later too", remedy)
+        error(
+            f"registries, {login['address']}",
+            f"{why}, and nodes pull later too",
+            ecr if ECR.search(login["address"]) else remedy,
+        )
         for login in logins
         if (why := ending(login["username"], login["password"], now))
     ]

@@ -20,6 +20,14 @@ SPEC: dict[str, Any] = {
     "folder": {"type": "path", "required": True},
     "archive": {"type": "path"},
     "tags": {"type": "dict", "default": {}},
+    "login": {
+        "type": "dict",
+        "options": {
+            "address": {"type": "str", "required": True},
+            "username": {"type": "str", "required": True},
+            "password": {"type": "str", "required": True, "no_log": True},
+        },
+    },
 }
 
 

@@ -20,6 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.reference
     parse_reference,
     registry_of,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import image_in
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import dockerfile
 
 # What a stack file says of a build beside its context.
@@ -288,7 +289,7 @@ def wanted_images(
                     "context": str(context),
                     **{key: image[key] for key in BUILD_OPTIONS if image.get(key)},
                     "image": {
-                        "name": f"{registry}/{image['repository']}",
+                        "name": image_in(registry, image["repository"]),
                         "tag": tag,
                     },
                 }
@@ -348,7 +349,9 @@ def refusals(
     others: dict[str, str] = {}
     for answer in answers:
         name, tag, kind = answer["name"], answer["tag"], answer.get("error")
-        if answer["exists"] or (kind == "not_found" and name in may_build):
+        # Docker Hub and GHCR deny access to a repository that the first push has yet to create.
+        denied = kind == "unauthorized" and "denied" in (answer.get("message") or "").lower()
+        if answer["exists"] or ((kind == "not_found" or denied) and name in may_build):
             continue
         if kind == "not_found" and answer.get("by_digest"):
             others[name] = (
@@ -367,7 +370,7 @@ def refusals(
                 "run it again, or add a login under `registries` in the inventory: anonymous pulls "
                 "are counted by IP address, which others may share."
             )
-        elif kind == "unauthorized" and "denied" in (answer.get("message") or "").lower():
+        elif denied:
             # Docker Hub and GHCR say the same of a private image and of a missing one.
             others[name] = (
                 f"{name}:{tag}: there is no such image, or it is private. Check its name. "

@@ -3,8 +3,12 @@
 # machines without a network. In each mode what runs is named by digest.
 images_mode: build
 
-# First part of the names of what is built or loaded: where it is pushed to and pulled from.
+# First part of the names of what is built or loaded: where it is pushed to and pulled from. It may
+# end with a namespace, as in ghcr.io/acme.
 # images_registry: registry.swarm.internal:5443
+
+# A login for pushing built images, instead of the builder's own: {address, username, password}.
+images_push_login: {}
 
 # Images by the name that the compose file knows them by: {context, repository}; `context` is a
 # folder with a Dockerfile below the one named here, on the controller.

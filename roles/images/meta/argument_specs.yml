@@ -43,6 +43,10 @@ argument_specs:
         elements: str
         default: []
         description: Archives on the controller that hold the images, with O(images_mode=load).
+      images_push_login:
+        type: dict
+        default: {}
+        description: C(address), C(username) and C(password) for pushing built images. Without it the builder's own login is used.
       images_build_missing:
         type: bool
         default: true

@@ -31,31 +31,27 @@
   monsterstack.swarm.images_build:
     builds: "{{ __images_fresh }}"
     folder: "{{ images_build_dir }}"
+    login: "{{ images_push_login or omit }}"
   when: __images_fresh | length > 0 and not ansible_check_mode
 
 # The same sources, arguments and base images were built before: the image gets one more name.
 - name: Build | One more name for what the same gave before
+  monsterstack.swarm.images_build:
+    tags: "{{ dict(__images_again | map(attribute='name') | zip(__images_again | map(attribute='tag')) | map('join', ':')
+      | zip(__images_again | map(attribute='name') | zip(__images_again | map(attribute='name') | map('extract', __images_digests)) | map('join', '@'))) }}"
+    folder: "{{ images_build_dir }}"
+    login: "{{ images_push_login or omit }}"
   when: __images_again | length > 0 and not ansible_check_mode
-  block:
-    - name: Build | Fetch it
-      community.docker.docker_image_pull:
-        name: "{{ item.name }}@{{ __images_digests[item.name] }}"
-      loop: "{{ __images_again }}"
-
-    - name: Build | Give it the tag
-      community.docker.docker_image_tag:
-        name: "{{ item.name }}@{{ __images_digests[item.name] }}"
-        repository: ["{{ item.name }}:{{ item.tag }}"]
-      loop: "{{ __images_again }}"
-
-    - name: Build | Push the name
-      community.docker.docker_image_push:
-        name: "{{ item.name }}"
-        tag: "{{ item.tag }}"
-      loop: "{{ __images_again }}"
 
 - name: Build | Ask for the digests of what was pushed
   monsterstack.swarm.image_info:
     images: "{{ __images_missing | map(attribute='image') }}"
   register: __images_pushed
   when: not ansible_check_mode
+
+# The login that pushed may not be the one that the nodes pull with.
+- name: Build | Reject images that the nodes cannot pull
+  monsterstack.swarm.say:
+    lines: "{{ __images_pushed.images | monsterstack.swarm.image_refusals([], inventory_hostname) }}"
+    refuse: true
+  when: __images_pushed.images | default([]) | rejectattr('exists') | length > 0

@@ -6,13 +6,22 @@ registry_mode: managed
 # name. With `managed` the name is written into every node's /etc/hosts, pointing to the node itself: the
 # routing mesh leads to the one task wherever it runs.
 registry_host: registry.swarm.internal
-registry_port: 5443
+registry_port: "{{ 443 if registry_path else 5443 }}"
+
+# With `external`: the namespace of built images, such as an account at Docker Hub or GHCR, or a
+# GitLab project (acme/shop).
+registry_path: ""
 
 # Who may push and pull. The password is made once, in the credentials folder, unless it is given;
 # with `external` it must be given.
 registry_user: swarm
 registry_password: "{{ '' if registry_mode == 'external' else lookup('monsterstack.swarm.credential',
   'registry_password', folder=registry_credentials_dir) }}"
+
+# A second login for pushing only, such as a CI job's token. It is not stored, and no service gets it.
+# The login above then needs read access only.
+registry_push_user: ""
+registry_push_password: ""
 
 # Logins at registries of others, from which nodes pull: a list of {address, username, password}. An
 # account that may only read is enough.

@@ -16,8 +16,19 @@ argument_specs:
         description: Name by which the nodes know the registry.
       registry_port:
         type: int
-        default: 5443
-        description: Port by which the nodes know the registry.
+        description: Port by which the nodes know the registry. The default is 5443, or 443 with O(registry_path).
+      registry_path:
+        type: str
+        default: ""
+        description: The namespace of built images in an external registry, such as V(acme/shop).
+      registry_push_user:
+        type: str
+        default: ""
+        description: A user that only pushes, instead of O(registry_user). Its login is not stored.
+      registry_push_password:
+        type: str
+        default: ""
+        description: The password of O(registry_push_user), such as the token of a CI job.
       registry_user:
         type: str
         default: swarm

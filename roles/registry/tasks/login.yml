@@ -5,7 +5,7 @@
   block:
     - name: Login | Of the user that deploys
       community.docker.docker_login:
-        registry_url: "{{ __registry_address }}"
+        registry_url: "{{ 'https://index.docker.io/v1/' if __registry_address == 'docker.io' else __registry_address }}"
         username: "{{ registry_user }}"
         password: "{{ registry_password }}"
       register: __registry_login

@@ -441,6 +441,11 @@ def answer(name: str, error: str | None = None, **more: Any) -> dict[str, Any]:
 REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
     "all there": ([answer("reg:5/page")], [], []),
     "missing, may be built": ([answer("reg:5/page", "not_found")], ["reg:5/page"], []),
+    "a hosted repository before its first push": (
+        [answer("docker.io/a/page", "unauthorized", message="denied: requested access is denied")],
+        ["docker.io/a/page"],
+        [],
+    ),
     "missing": (
         [answer("reg:5/page", "not_found", tags=["1.0", "2.0"]), answer("reg:5/art", "not_found")],
         [],

@@ -99,3 +99,47 @@ def test_what_a_password_says_of_its_end(password: str, user: str, why: str) -> 
     assert bool(found) == bool(why)
     refused = registries.check_lasting([login("ghcr.io", username=user, password=password)], NOW)
     assert len(refused) == bool(why)
+
+
+NAMES = {
+    "the cluster's own": (("reg.internal", None, ""), "reg.internal:5443/shop/web"),
+    "an existing cluster keeps its port": (("a.example", 443, ""), "a.example:443/shop/web"),
+    "GHCR": (("ghcr.io", None, "Acme"), "ghcr.io/acme/shop/web"),
+    "GitLab": (("registry.gitlab.com", 443, "a/b/"), "registry.gitlab.com/a/b/shop/web"),
+    "an own GitLab": (("git.example", 5050, "a/b"), "git.example:5050/a/b/shop/web"),
+    "with the port in its host": (("git.example:5050", 443, "a"), "git.example:5050/a/shop/web"),
+    "Docker Hub": (("index.docker.io", 443, "acme"), "docker.io/acme/shop-web"),
+    "an image that has the namespace": (("docker.io", None, "shop"), "docker.io/shop/web"),
+}
+
+
+@pytest.mark.parametrize(("given", "expected"), NAMES.values(), ids=NAMES)
+def test_the_name_of_a_built_image(given, expected):
+    assert (
+        registries.image_in(f"{registries.address_of(*given)}/{given[2]}", "shop/web") == expected
+    )
+
+
+HOSTED = {"registry_mode": "external", "registry_host": "ghcr.io", "registry_path": "Acme/shop"}
+WRONG = {
+    "needs a namespace": {"registry_path": ""},
+    "is not a namespace": {"registry_path": "a b"},
+    "external registry only": {"registry_mode": "managed"},
+    "begins with the registry's host": {"registry_path": "ghcr.io/acme"},
+    "no nested namespaces": {"registry_host": "docker.io"},
+    "not loaded": {"images_mode": "load"},
+    "only one of": {"registry_push_user": "ci"},
+}
+
+
+@pytest.mark.parametrize(("problem", "change"), WRONG.items(), ids=WRONG)
+def test_settings_of_a_hosted_registry_that_cannot_work(problem, change):
+    assert registries.check_own_registry(HOSTED) == []
+    (finding,) = registries.check_own_registry({**HOSTED, **change})
+    assert problem in finding.problem
+
+
+def test_ecr_gets_advice_that_it_can_follow():
+    token = base64.b64encode(json.dumps({"expiration": NOW + 43200}).encode()).decode()
+    ecr = login("1.dkr.ecr.eu-west-3.amazonaws.com", password=token)
+    assert "another registry" in registries.check_lasting([ecr], NOW)[0].remedy

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter of the role registry: thin over module_utils/model/registries.py."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: registry_address
+author: the monsterstack.swarm contributors
+version_added: 0.1.0
+short_description: The address of the registry for built images
+description:
+  - Returns host and port as image names and logins have them.
+positional: port, path
+options:
+  _input:
+    description: The registry's host.
+    type: str
+    required: true
+  port:
+    description: Its port. The default is 443 with O(path), and 5443 without.
+    type: int
+  path:
+    description: The namespace of the images. With one, port 443 is left out of the address.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Gives ghcr.io
+  ansible.builtin.set_fact:
+    my_address: "{{ 'ghcr.io' | monsterstack.swarm.registry_address(443, 'acme') }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The address, without the namespace.
+  type: str
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import address_of
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"registry_address": address_of}
