@@ -8,13 +8,15 @@
   vars_files: [vars/common.yml]
   module_defaults:
     # A dry run logs nobody in, and this manager may not have been logged in yet.
-    monsterstack.swarm.image_info: {logins: "{{ __registries.logins }}"}
+    monsterstack.swarm.image_info: {logins: "{{ __registries_tried }}"}
   vars:
     registry_credentials_dir: "{{ credentials_folder }}"
     registry_secret_key: "{{ __secret_key }}"
     registry_manager: "{{ inventory_hostname }}"
     registry_nodes: "{{ __managers }}"
-    images_registry: "{{ registry_host }}:{{ registry_port }}"
+    images_registry: "{{ [__registry_own, registry_path | default('')] | select | join('/') }}"
+    images_push_login: "{{ {'address': __registry_own, 'username': registry_push_user, 'password': registry_push_password}
+      if registry_push_user | default('') else {} }}"
     images_build: "{{ __inputs.build }}"
     images_sources_dir: "{{ __stack_folder }}/../.."
     images_build_args: "{{ __inputs.build_args }}"
@@ -42,6 +44,7 @@
     stack_tag_from: "{{ __inputs.tag_from }}"
     stack_canary: "{{ __canary }}"
     stack_serial: "{{ serial | default(0) | int }}"
+    stack_pipeline: "{{ pipeline_number | default(0) | int }}"
     stack_keep_images: "{{ release_keeps_images }}"
     stack_force: "{{ __force }}"
     stack_lint_rules: "{{ __inputs.lint }}"

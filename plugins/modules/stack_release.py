@@ -30,9 +30,15 @@ options:
         C(com.docker.stack.image). Docker's client compares the file with that label, and keeps an
         image that somebody has set by hand since. An update that Swarm had paused goes on by it, so
         deploy at once. Jobs are removed instead, as any update would start them.
+      - V(admitted) fails if a pipeline with a higher number than O(pipeline) has released the
+        stack. It changes nothing.
+      - V(marked) stores O(pipeline) as the newest pipeline that has released the stack.
     type: str
-    choices: [read, recorded, labelled]
+    choices: [read, recorded, labelled, admitted, marked]
     default: read
+  pipeline:
+    description: The number of a CI pipeline, for V(admitted) and V(marked).
+    type: int
   compose:
     description:
       - The compose file as C(docker stack config) normalises it, parsed.
@@ -384,6 +390,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     adoption,
     history,
     jobs,
+    pipelines,
     verdict,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
@@ -612,7 +619,26 @@ def named_images(engine: Engine, new: history.Record, old: list[str]) -> list[st
     return running + [image for record in records for image in record["images"].values()]
 
 
-WORK = {"read": read, "recorded": record, "labelled": labelled}
+def admitted(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
+    """Fail for a pipeline that a newer one has overtaken."""
+    if why := pipelines.outdated(engine, module.params["stack"], module.params["pipeline"]):
+        module.fail_json(msg=why)
+    return {"changed": False}
+
+
+def marked(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
+    """Store the pipeline's number."""
+    stack, number = module.params["stack"], module.params["pipeline"]
+    return {"changed": pipelines.mark(engine, stack, number, module.check_mode)}
+
+
+WORK = {
+    "read": read,
+    "recorded": record,
+    "labelled": labelled,
+    "admitted": admitted,
+    "marked": marked,
+}
 
 
 def main() -> None:
@@ -627,6 +653,7 @@ def main() -> None:
             "jobs": {"type": "list", "elements": "str", "default": []},
             "standing": {"type": "dict"},
             "release": {"type": "int"},
+            "pipeline": {"type": "int"},
             "secret_names": {"type": "dict", "default": {}, "no_log": False},
             "replicas": {"type": "dict", "default": {}},
             "before": {"type": "dict", "default": {}},
@@ -643,6 +670,7 @@ def main() -> None:
             **ENGINE_OPTIONS,
         },
         mutually_exclusive=[("compose", "compose_text")],
+        required_if=[("state", "admitted", ["pipeline"]), ("state", "marked", ["pipeline"])],
         supports_check_mode=True,
     )
     try:

@@ -72,9 +72,9 @@ class Accounts:
 class Keys:
     """The pair by which the registry knows its token service, and that of its TLS."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, host: str = "127.0.0.1") -> None:
         self._key = ec.generate_private_key(ec.SECP256R1())
-        name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "127.0.0.1")])
+        name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, host)])
         now = datetime.now(UTC)
         certificate = (
             x509.CertificateBuilder()
@@ -85,7 +85,7 @@ class Keys:
             .not_valid_before(now - timedelta(hours=1))
             .not_valid_after(now + timedelta(days=1))
             .add_extension(
-                x509.SubjectAlternativeName([x509.IPAddress(IPv4Address("127.0.0.1"))]),
+                x509.SubjectAlternativeName([x509.IPAddress(IPv4Address(host))]),
                 critical=False,
             )
             .add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
@@ -175,17 +175,17 @@ class Place:
 
 
 @contextmanager
-def registry_and_engine(programs: Path, folder: Path, accounts: Accounts) -> Iterator[Place]:
-    """Both of them, empty. An engine takes a registry on 127.0.0.1 whatever its certificate."""
-    keys = Keys(folder)
+def registry(
+    programs: Path, folder: Path, accounts: Accounts, host: str = "127.0.0.1", port: int = 0
+) -> Iterator[tuple[str, Path]]:
+    """The registry and its token service at an address of this computer: (address, certificate)."""
+    keys = Keys(folder, host)
     with ExitStack() as stack:
-        server = stack.enter_context(
-            ThreadingHTTPServer(("127.0.0.1", 0), token_service(keys, accounts))
-        )
+        server = stack.enter_context(ThreadingHTTPServer((host, 0), token_service(keys, accounts)))
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         stack.callback(server.shutdown)
-        with ThreadingHTTPServer(("127.0.0.1", 0), BaseHTTPRequestHandler) as free:
-            address = f"127.0.0.1:{free.server_port}"
+        with ThreadingHTTPServer((host, port), BaseHTTPRequestHandler) as free:
+            address = f"{host}:{free.server_port}"
         config = {
             "version": "0.1",
             "storage": {"filesystem": {"rootdirectory": str(folder / "storage")}},
@@ -195,7 +195,7 @@ def registry_and_engine(programs: Path, folder: Path, accounts: Accounts) -> Ite
             },
             "auth": {
                 "token": {
-                    "realm": f"http://127.0.0.1:{server.server_port}/token",
+                    "realm": f"http://{host}:{server.server_port}/token",
                     "service": SERVICE,
                     "issuer": ISSUER,
                     "rootcertbundle": str(keys.certificate),
@@ -212,6 +212,14 @@ def registry_and_engine(programs: Path, folder: Path, accounts: Accounts) -> Ite
                 path=programs,
             )
         )
+        yield address, keys.certificate
+
+
+@contextmanager
+def registry_and_engine(programs: Path, folder: Path, accounts: Accounts) -> Iterator[Place]:
+    """Both of them, empty. An engine takes a registry on 127.0.0.1 whatever its certificate."""
+    with ExitStack() as stack:
+        address, certificate = stack.enter_context(registry(programs, folder, accounts))
         engine = f"unix://{folder}/docker.sock"
         stack.enter_context(
             program(
@@ -227,7 +235,7 @@ def registry_and_engine(programs: Path, folder: Path, accounts: Accounts) -> Ite
         )
         client = docker.DockerClient(base_url=engine, timeout=60)
         stack.callback(client.close)
-        yield Place(address, engine, client, accounts, keys.certificate)
+        yield Place(address, engine, client, accounts, certificate)
 
 
 def push(place: Place, name: str, tag: str, user: str) -> str:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import json
+import os
 import time
 from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -16,6 +18,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     image_info,
     images_absent,
@@ -228,6 +231,41 @@ def test_images_that_no_release_names_leave_the_node(place: real_registry.Place)
         assert set(there) - set(left) == {images[0]}
     finally:
         client.swarm.leave(force=True)
+
+
+def test_an_image_is_pushed_with_a_login_that_is_not_stored(place, other, tmp_path, monkeypatch):
+    digest = real_registry.push(place, "acme/web", "src-1", "ci")
+    programs = real_registry.unpack(tmp_path.parents[1] / "programs")
+    monkeypatch.setenv("PATH", f"{programs}/bin:{os.environ['PATH']}")
+    push = {
+        "tags": {f"{other}/acme/web:2": f"{other}/acme/web@{digest}"},
+        "folder": str(tmp_path / "builds"),
+        "login": {"address": other, "username": "ci", "password": "may-push"},
+    }
+    done = play(
+        place, tmp_path, monkeypatch, [{"address": other, **READS}], {f"{OURS}.images_build": push}
+    )
+    assert done.code == 0, done.output
+    assert place.client.api.inspect_distribution(f"{other}/acme/web:2", READS)
+    stored = json.loads((tmp_path / ".docker/config.json").read_text())["auths"][other]["auth"]
+    assert base64.b64decode(stored) == b"deploy:may-only-pull"
+    assert not list(tmp_path.glob(".ansible/**/config.json"))
+    place.client.images.remove(f"{other}/acme/web:2", force=True)
+
+
+def test_the_swarm_remembers_the_newest_pipeline_of_each_stack(place):
+    engine = Engine(place.engine)
+    place.client.swarm.init("127.0.0.1", "127.0.0.1:0")
+    try:
+        assert pipelines.mark(engine, "shop", 20, dry=True)
+        changed = [pipelines.mark(engine, "shop", number) for number in (9, 10, 10)]
+        assert changed == [True, True, False]
+        assert [n for n in (9, 10, 11) if pipelines.outdated(engine, "shop", n)] == [9]
+        assert not pipelines.outdated(engine, "shop-mr-1", 1)
+        pipelines.mark(engine, "shop", 1)  # as with force, after the numbering was restarted
+        assert list(pipelines.marks(engine, "shop")) == [1]
+    finally:
+        place.client.swarm.leave(force=True)
 
 
 class Hub(BaseHTTPRequestHandler):

@@ -88,6 +88,9 @@ stack_canary: {}
 # How many tasks this one rollout updates at once; 0: as many as the compose file says.
 stack_serial: 0
 
+# The number of the CI pipeline that releases; 0: none. It is rejected after a release by a higher one.
+stack_pipeline: 0
+
 # Refuse a release that would give a running service another image: for a run that is about something else.
 stack_keep_images: false
 

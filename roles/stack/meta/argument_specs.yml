@@ -164,6 +164,10 @@ argument_specs:
         type: dict
         default: {}
         description: How the lint judges, as C(lint) of a stack's definition.yml says it.
+      stack_pipeline:
+        type: int
+        default: 0
+        description: The number of the CI pipeline that releases, or 0. It is rejected after a release by a higher one, unless O(stack_force=true).
       stack_registries:
         type: list
         elements: str

@@ -1,4 +1,11 @@
 ---
+- name: Reject a pipeline that a newer one has overtaken
+  monsterstack.swarm.stack_release:
+    stack: "{{ stack_name }}"
+    state: admitted
+    pipeline: "{{ stack_pipeline }}"
+  when: stack_pipeline | int > 0 and not stack_force
+
 # Each part is entered only where the plan says that something is to be done.
 - name: Render, validate, plan and lint
   ansible.builtin.import_tasks: plan.yml
@@ -31,6 +38,18 @@
     - name: Write it down
       ansible.builtin.include_tasks: record.yml
       when: stack_plan.deploy_needed and not ansible_check_mode
+
+    # Also when there was nothing to deploy: an older pipeline would still bring other files.
+    - name: Store the pipeline's number
+      monsterstack.swarm.stack_release:
+        stack: "{{ stack_name }}"
+        state: marked
+        pipeline: "{{ stack_pipeline }}"
+      register: __stack_marked
+      until: __stack_marked is success or __stack_marked.msg | default('') is not search(__stack_passes)
+      retries: "{{ __stack_tries }}"
+      delay: "{{ __stack_pause }}"
+      when: stack_pipeline | int > 0 and (ansible_check_mode or __stack_good)
 
     - name: Go back if it is bad, and say so
       ansible.builtin.include_tasks: restore.yml
