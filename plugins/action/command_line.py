@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible import context
-from ansible.errors import AnsibleOptionsError
+from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 from ansible.utils.vars import load_extra_vars
@@ -43,8 +43,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     Finding,
     error,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import (
+    check_own_registry,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import inputs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import notifications
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phrases import (
     dropped,
     whole_phrases,
@@ -65,6 +69,13 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
 )
 
 NAME = "monsterstack.swarm."
+REGISTRY_VARIABLES = (
+    "images_mode",
+    *(
+        f"registry_{name}"
+        for name in ("mode", "host", "port", "path", "push_user", "push_password")
+    ),
+)
 
 SPEC: dict[str, Any] = {
     "tags": {"type": "list", "elements": "str", "default": []},
@@ -99,7 +110,11 @@ class ActionModule(ActionBase):
             *command_line.check_typed_words(typed, words, typed if operation == "scale" else ()),
             *command_line.check_readers(set(typed) - set(others), words, run or ()),
             *command_line.check_inherited(
-                typed, words, {name: set(hostvars[name]) for name in nodes}, set(task_vars)
+                typed,
+                # init.yml reads no inventory, so an inventory may use these names for itself.
+                {name: word for name, word in words.items() if word.playbooks != ["init.yml"]},
+                {name: set(hostvars[name]) for name in nodes},
+                set(task_vars),
             ),
             *command_line.check_tags_typed(
                 task_vars.get("ansible_run_tags") or (),
@@ -116,7 +131,7 @@ class ActionModule(ActionBase):
         findings += check_own(typed, TARGETS)  # also where other_variables names them
         # What a playbook gives where it imports the survey.
         findings += check_inputs("survey", self._task.get_play().vars, inputs_of("survey"))
-        findings += check_nobody(groups) if operation != "help" else []
+        findings += check_nobody(groups) if operation not in ("help", "init") else []
         if findings:
             return printing.refuse(self, [str(finding) for finding in findings])
         # What the inventory says is evaluated only when nothing that was typed is bad.
@@ -144,6 +159,8 @@ class ActionModule(ActionBase):
             findings = [*check_own(unknown, own), *check_typed(set(unknown) - own, known)]
             unknown = [name for name in unknown if name not in known]
         findings += self._check_settings(typed, words, task_vars, nodes)
+        if task_vars.get("survey_release") or task_vars.get("survey_lint"):
+            findings += self._prepare_release(task_vars, others)
         about = Asked(typed, stack, nodes, groups, unknown, playbooks)
         if said := [*map(str, findings), *refusals(operation, about)]:
             return printing.refuse(self, said)
@@ -177,6 +194,31 @@ class ActionModule(ActionBase):
             settings = self._templar.copy_with_new_env(available_variables=known).template(settings)
         settings = settings if isinstance(settings, Mapping) else {}
         return Stack(name, folder, definition, settings, described.tagged, bool(described.findings))
+
+    def _prepare_release(
+        self, task_vars: Mapping[str, Any], others: Sequence[str]
+    ) -> list[Finding]:
+        """Validates the registry's variables and the receivers, which it keeps for the callback."""
+        managers = task_vars["groups"].get("managers") or ["localhost"]
+        of_manager = task_vars["hostvars"][managers[0]]
+        given: dict[str, Any] = {}
+        findings: list[Finding] = []
+        for name in (*REGISTRY_VARIABLES, *notifications.VARIABLES):
+            try:
+                if name in of_manager and name not in others:
+                    given[name] = self._templar.template(of_manager[name])
+            except AnsibleError as problem:
+                text = f"it cannot be evaluated: {problem.message}"
+                findings.append(error(name, text, "Correct it, or define what it needs."))
+        findings = findings or check_own_registry(given)
+        receivers: list[notifications.Receiver] = []
+        for name in notifications.VARIABLES:
+            found, wrong = notifications.read_receivers(name, given.get(name))
+            receivers += found
+            findings += wrong
+        if receivers:
+            notifier.remember(receivers)
+        return findings
 
     def _stack_file(self) -> Any:
         """The lookup of that name."""

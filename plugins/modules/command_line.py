@@ -18,6 +18,7 @@ description:
   - Refuses misspelt words, and what the playbook cannot do with the words that were typed, such as
     C(teardown.yml) without the name of the stack.
   - Refuses variables of the play that begin with C(survey_) and are no inputs of that role.
+  - Before a release, validates the variables of an external registry and C(notifications).
   - Evaluates none of the words. Runs on the controller and contacts no host.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Writes result.json at the end of every run of a playbook of this collection.
+"""Writes result.json and junit.xml, and sends notifications, at the end of every playbook's run.
 
 playbooks/callback_plugins brings it: Ansible loads what lies there for whoever plays or imports one
 of the playbooks, whatever the configuration says.
@@ -9,6 +9,7 @@ of the playbooks, whatever the configuration says.
 from __future__ import annotations
 
 import json
+import os
 import time
 from collections.abc import Mapping
 from pathlib import Path
@@ -18,8 +19,9 @@ from ansible import context
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import junit, notifications
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier, printing
 
 OURS = "monsterstack.swarm."
 
@@ -41,6 +43,7 @@ class CallbackModule(CallbackBase):
         self._file = Path("artifacts", Path(name).stem, "result.json").absolute()
         # A run that does not come to its end must not leave the result of the one before.
         self._file.unlink(missing_ok=True)
+        self._file.with_name("junit.xml").unlink(missing_ok=True)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         del is_conditional
@@ -69,7 +72,7 @@ class CallbackModule(CallbackBase):
         self._unreachable.append(result.host.get_name())
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        if self._result.playbook == "help.yml":  # it does nothing, wherever somebody reads it
+        if self._result.playbook in ("help.yml", "init.yml"):  # run anywhere, about no cluster
             return
         document = self._result.document(
             time.time() - self._began, bool(stats.changed), self._failed, self._unreachable
@@ -77,8 +80,13 @@ class CallbackModule(CallbackBase):
         try:
             self._file.parent.mkdir(parents=True, exist_ok=True)
             self._file.write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")
+            self._file.with_name("junit.xml").write_text(junit.report(document), encoding="utf-8")
         except OSError as problem:
             self._display.warning(f"The result of this run was not written: {problem}")
+        url = notifications.job_url(os.environ)
+        if events := notifications.events(document, self._result.deploying, url):
+            for warning in notifier.send(notifier.remembered(), events):
+                self._display.warning(warning)
 
     def _take(self, result: Any) -> None:
         action, answer = str(result.task.action), result.result

@@ -64,6 +64,8 @@ class RunResult:
     dry_run: bool = False
     releases: list[Release] = field(default_factory=list)
     probes: list[Probe] = field(default_factory=list)
+    # Stacks for which the run planned a deployment.
+    deploying: set[str] = field(default_factory=set)
     _current: dict[str, Mapping[str, Any]] = field(default_factory=dict)
     _early: dict[str, dict[str, Service]] = field(default_factory=dict)
 
@@ -73,6 +75,8 @@ class RunResult:
         """Note what a module (the last part of its name) answered on a host."""
         stack = str(args.get("stack"))
         state = args.get("state")
+        if module == "stack_release" and answer.get("deploy_needed"):
+            self.deploying.add(stack)
         if (module, state) in (("stack_lock", "taken"), ("stack_release", "read")) and (
             "current" in answer
         ):

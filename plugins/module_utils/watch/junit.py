@@ -1,0 +1,39 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""result.json as a JUnit report, which CI systems display."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+from xml.etree.ElementTree import Element, SubElement, tostring
+
+# XML 1.0 cannot hold these, and applications' logs have them: colour codes, for example.
+FORBIDDEN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
+
+
+def report(result: Mapping[str, Any]) -> str:
+    """One test case for the run, and one for each release and each of its services."""
+    playbook = result["playbook"]
+    problems = [*result["errors"], *(f"{host} is unreachable" for host in result["unreachable"])]
+    cases = [(playbook, "run", result["seconds"], problems)]
+    for release in result["releases"]:
+        stack, verdict = release["stack"], release["verdict"]
+        lines = [] if verdict == "converged" else [f"release {release['tag']}: {verdict}"]
+        if back := release["put_back"]:
+            lines.append(f"rolled back to {back['tag']}: {back['verdict']}")
+        cases.append((stack, "release", release["seconds"], lines))
+        for name, one in release["services"].items():
+            lines = [f"{one['verdict']}: {one['message']}", *filter(None, [one["last_error"]])]
+            failed = one["verdict"] != "converged"
+            cases.append((stack, f"service {name}", one["seconds"], lines if failed else []))
+    counts = {"tests": str(len(cases)), "failures": str(sum(bool(case[3]) for case in cases))}
+    root = Element("testsuites", counts)
+    suite = SubElement(root, "testsuite", counts, name=playbook, time=str(result["seconds"]))
+    for group, name, seconds, lines in cases:
+        case = SubElement(suite, "testcase", classname=group, name=name, time=str(seconds or 0))
+        if lines:
+            SubElement(case, "failure", message=lines[0]).text = "\n".join(lines)
+    text = FORBIDDEN.sub("", tostring(root, encoding="unicode"))
+    return f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'

@@ -1,0 +1,82 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Sends the notifications of a run when it has ended, so that no receiver can affect a release."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+from urllib.error import HTTPError
+
+from ansible import constants
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import write
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.notifications import (
+    Receiver,
+    request,
+)
+
+SECONDS = 10.0  # for all receivers together
+
+
+def _file() -> Path:
+    # A callback has no variables. It shares the run's private temporary folder with the tasks.
+    return Path(constants.DEFAULT_LOCAL_TMP) / "monsterstack-receivers"
+
+
+def remember(receivers: Sequence[Receiver]) -> None:
+    """Keep the receivers for the end of the run."""
+    write(_file(), json.dumps([dataclasses.asdict(one) for one in receivers]))
+
+
+def remembered() -> list[Receiver]:
+    """The receivers of this run."""
+    if not _file().exists():
+        return []
+    return [Receiver(**one) for one in json.loads(_file().read_text(encoding="utf-8"))]
+
+
+def send(
+    receivers: Sequence[Receiver], events: Sequence[Mapping[str, Any]], seconds: float = SECONDS
+) -> list[str]:
+    """Post the events to all receivers in parallel; returns a warning for each that failed."""
+    problems = dict.fromkeys(receivers, f"no response within {seconds:g} s")
+
+    def deliver(receiver: Receiver) -> None:
+        requests = filter(None, (request(receiver, event) for event in events))
+        failures = [_post(receiver.url, *one, seconds) for one in requests]
+        problems[receiver] = next(filter(None, failures), "")
+
+    # Daemons: a receiver that sends its response byte by byte must not hold up the exit.
+    threads = [threading.Thread(target=deliver, args=(one,), daemon=True) for one in problems]
+    deadline = time.monotonic() + seconds
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(max(0.0, deadline - time.monotonic()))
+    return [f"The {one} was not notified: {why}." for one, why in problems.items() if why]
+
+
+def _post(url: str, headers: dict[str, str], body: bytes, seconds: float) -> str:
+    """Why the request failed, or "". Exceptions' texts are not used: they may hold the URL."""
+    # Imported here because it is slow, and most runs notify nobody.
+    from http.client import HTTPException
+
+    from ansible.module_utils.urls import ConnectionError as UrlError
+    from ansible.module_utils.urls import open_url
+
+    try:
+        # No redirects: the token is for this host only.
+        how = {"follow_redirects": "none", "use_netrc": False, "timeout": seconds}
+        open_url(url, body, headers, method="POST", **how).close()
+    except HTTPError as problem:
+        return f"HTTP status {problem.code}"
+    except (OSError, ValueError, HTTPException, UrlError) as problem:
+        cause = getattr(problem, "reason", problem)
+        return getattr(cause, "strerror", None) or type(cause).__name__
+    return ""
