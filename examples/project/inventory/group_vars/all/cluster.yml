@@ -1,0 +1,19 @@
+---
+ansible_user: root  # or a user with sudo
+# The first connection records each server's host key in known_hosts. Commit that file: the pipeline checks against it.
+ansible_ssh_common_args: -o UserKnownHostsFile=known_hosts -o StrictHostKeyChecking=accept-new
+
+# The application's name in DNS. Previews are served as NAME.preview.DOMAIN.
+domain: shop.example.com
+
+stacks: [shop, edge]
+stacks_dir: stacks
+credentials_dir: credentials
+backup_dir: backups
+
+# Certificates from Let's Encrypt, instead of a private CA.
+# edge_env: {ACME_EMAIL: ops@example.com}
+
+# Send the result of each release to a webhook, Slack or ntfy.
+# notifications:
+#   - slack: "{{ vault_slack_webhook }}"

@@ -1,0 +1,33 @@
+---
+services:
+  web:
+    image: shop/web:${TAG:-1.0}
+    build:
+      context: ../../app
+      args:
+        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.13-slim}
+    environment:
+      VERSION: ${TAG:-1.0}
+    secrets: [session_key]
+    read_only: true
+    cap_drop: [ALL]
+    ulimits:
+      nofile: 65536
+    healthcheck:
+      test: [CMD, python3, -I, -S, -c, "import socket; socket.create_connection(('127.0.0.1', 8000), 2)"]
+      interval: 5s
+      timeout: 3s
+      retries: 2
+      start_period: 30s
+    stop_grace_period: 6s
+    deploy:
+      replicas: 2
+      update_config: {order: start-first, parallelism: 1, monitor: 20s, failure_action: rollback}
+      rollback_config: {order: start-first, parallelism: 1}
+      restart_policy: {condition: any, delay: 2s}
+      resources:
+        limits: {memory: 128M}
+
+secrets:
+  session_key:
+    external: true  # definition.yml generates it

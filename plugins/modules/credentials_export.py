@@ -1,0 +1,59 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: credentials_export
+short_description: Write a cluster's credentials to an ansible-vault file
+version_added: 0.1.0
+description:
+  - Writes the files of the credentials directory as the inventory variables that replace them.
+  - Values that the vault file or the inventory has already are kept.
+  - Encrypts with C(ansible-vault) and the vault password file of this run.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.controller
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+options:
+  folder:
+    description: The credentials directory.
+    type: path
+    required: true
+  path:
+    description: The vault file.
+    type: path
+    required: true
+  stacks:
+    description: The stacks, each with C(name) and C(folder).
+    type: list
+    elements: dict
+    default: []
+  secrets:
+    description: The names of each stack's secrets, by stack.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Export the credentials
+  monsterstack.swarm.credentials_export:
+    folder: credentials
+    path: inventory/group_vars/all/credentials.yml
+    stacks: [{name: shop, folder: stacks/shop}]
+    secrets: {shop: [db_password]}
+"""
+
+RETURN = r"""
+added:
+  description: The names of the variables that the file has gained.
+  returned: success
+  type: list
+  elements: str
+"""

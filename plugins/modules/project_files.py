@@ -1,0 +1,55 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: project_files
+short_description: Create a project with an inventory, a stack and a CI/CD pipeline
+version_added: 0.1.0
+description:
+  - Writes the files of the collection's C(examples/project) that the directory does not have.
+  - A new project also gets a random vault password.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.controller
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+options:
+  path:
+    description: The project's directory. A relative path begins in the working directory.
+    type: path
+    required: true
+  stack:
+    description: The stack's name. By default it is made from the directory's name.
+    type: str
+  collection_url:
+    description:
+      - The git URL that the project installs this collection from, optionally with C(,VERSION).
+      - Without it the project gets an archive of the collection, in C(vendor/).
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Create the project shop
+  monsterstack.swarm.project_files:
+    path: shop
+"""
+
+RETURN = r"""
+created:
+  description: The files that were written, relative to O(path).
+  returned: success
+  type: list
+  elements: str
+kept:
+  description: The files that existed already.
+  returned: success
+  type: list
+  elements: str
+"""

@@ -1,0 +1,128 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The files of a user's new project, made from examples/project."""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import re
+import secrets
+import subprocess
+import sys
+import tarfile
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
+    check_stack_names,
+    stack_names,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
+    COLLECTION,
+    role_variables,
+)
+
+EXAMPLE = COLLECTION / "examples/project"
+EXAMPLE_NAME = re.compile(r"\bshop\b")
+# Part of host names, image names and variables, with room for a preview's ending.
+NAME = re.compile(r"[a-z](?:[a-z0-9-]{0,28}[a-z0-9])?")
+PASSWORD = ".vault-password"
+
+
+@dataclass(frozen=True)
+class File:
+    """`content` is called only if the file is written."""
+
+    content: Callable[[], bytes]
+    mode: int = 0o666
+
+
+def is_usable(name: str) -> bool:
+    """Whether a project's stack can have this name."""
+    taken = {"registry", *stack_names([str(COLLECTION / "stacks")])}
+    if not NAME.fullmatch(name) or name in taken or yaml.safe_load(name) != name:  # "no", "null"
+        return False
+    return not check_stack_names([name], role_variables()[0])
+
+
+def stack_name(folder: Path, given: str | None) -> str:
+    """The given name, else that of an earlier run, else the directory's. Raises ValueError."""
+    if given is not None and not is_usable(given):
+        raise ValueError(
+            f"stack: a new stack cannot be named {given}. Use up to 30 lower-case letters, digits "
+            "and hyphens, and not the name of a bundled stack."
+        )
+    script = folder / "ci/playbook"
+    earlier = re.findall(r"^stack=(\S+)$", _text(script), re.MULTILINE)
+    own = re.sub("[^a-z0-9]+", "-", folder.name.lower())[:30].strip("-")
+    return given or next(name for name in (*earlier, own, "main") if is_usable(name))
+
+
+def files(folder: Path, stack: str, url: str | None) -> dict[str, File]:
+    """All files of the project, by relative path. Raises ValueError for a URL with a password."""
+    if url and "://" in url and urlsplit(url).password:
+        raise ValueError("collection_url: it has a password, which would be committed. Remove it.")
+    found: dict[str, File] = {}
+    # Not in a clone of an existing project: its vault files have another password.
+    if not (folder / "ansible.cfg").exists():
+        found[PASSWORD] = File(lambda: f"{secrets.token_hex(24)}\n".encode(), 0o600)
+    for path in sorted(EXAMPLE.rglob("*")):
+        if path.is_file() and "__pycache__" not in path.parts:
+            text = EXAMPLE_NAME.sub(stack, _text(path))
+            name = EXAMPLE_NAME.sub(stack, path.relative_to(EXAMPLE).as_posix())
+            found[name] = File(text.encode, 0o777 if text.startswith("#!") else 0o666)
+    archive = f"vendor/monsterstack-swarm-{_version()}.tar.gz"
+    source = {"name": url, "type": "git"} if url else {"name": f"./{archive}", "type": "file"}
+    requirements = yaml.safe_dump({"collections": [source]}, explicit_start=True)
+    found["requirements.yml"] = File(requirements.encode)
+    if "vendor/" in (_text(folder / "requirements.yml") or requirements):
+        found[archive] = File(_packed if (COLLECTION / "MANIFEST.json").exists() else _built)
+    return found
+
+
+def create(path: Path, file: File) -> None:
+    """Write a file that does not exist. Raises OSError."""
+    content = file.content()
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with open(path, "xb", opener=partial(os.open, mode=file.mode)) as new:
+        new.write(content)
+
+
+def _text(path: Path) -> str:
+    return path.read_text("utf-8", "replace") if path.is_file() else ""
+
+
+def _version() -> str:
+    if manifest := _text(COLLECTION / "MANIFEST.json"):
+        return str(json.loads(manifest)["collection_info"]["version"])
+    return str(yaml.safe_load(_text(COLLECTION / "galaxy.yml"))["version"])
+
+
+def _packed() -> bytes:
+    """The archive of an installed collection: the files that its manifest lists."""
+    listed = [one["name"] for one in json.loads(_text(COLLECTION / "FILES.json"))["files"]]
+    data = io.BytesIO()
+    with tarfile.open(fileobj=data, mode="w:gz") as archive:
+        for name in ("MANIFEST.json", "FILES.json", *listed):
+            if name != ".":
+                archive.add(COLLECTION / name, name, recursive=False)
+    return data.getvalue()
+
+
+def _built() -> bytes:
+    """The archive of a clone."""
+    with tempfile.TemporaryDirectory() as folder:
+        command = [sys.executable, "-m", "ansible", "galaxy", "collection", "build"]
+        command += ["--output-path", folder, str(COLLECTION)]
+        done = subprocess.run(command, input="", capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise OSError(f"ansible-galaxy collection build failed: {done.stderr.strip()}")
+        return next(Path(folder).iterdir()).read_bytes()

@@ -1,0 +1,52 @@
+"""Which credentials go into the vault file, and under which names."""
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import export
+
+SECRETS = {"my-shop": {"db": "my-shop.db", "salt": "salt"}}
+FILES = {"secret_key": "k\n", "edge_ca.pem": "a\nb\n", "my-shop.db": "d\n", "salt": "s"}
+ALL = {
+    "secret_key": "k",
+    "edge_ca_certificate": "a\nb\n",
+    "my_shop_secrets": {"db": "d", "salt": "s"},
+}
+EDITED = {"secret_key": "new", "my_shop_secrets": {"db": "new"}, "mine": "x"}
+CASES = {
+    "the first export": ({}, {}, ALL),
+    "a second one": (ALL, ALL, ALL),
+    "the vault's values stay": (
+        EDITED,
+        EDITED,
+        {**ALL, **EDITED, "my_shop_secrets": {"db": "new", "salt": "s"}},
+    ),
+    "so do the inventory's": (
+        {},
+        {"secret_key": None, "my_shop_secrets": {"db": "1", "salt": "2"}},
+        {"edge_ca_certificate": "a\nb\n"},
+    ),
+}
+
+
+@pytest.mark.parametrize(("vault", "given", "expected"), CASES.values(), ids=CASES)
+def test_the_content(vault, given, expected):
+    content, added = export.exported(FILES, SECRETS, vault, given)
+    assert content == expected
+    assert bool(added) == (vault != expected)
+
+
+@pytest.mark.parametrize(
+    ("files", "given", "why"),
+    [
+        ({"my-shop.db.previous": "old"}, {}, "rotation is unfinished"),
+        ({"secret_key": "\n"}, {}, "secret_key is empty"),
+        ({}, {"my_shop_secrets": {"db": "1"}}, "sets it without salt"),
+    ],
+)
+def test_what_would_lose_a_value_is_rejected(files, given, why):
+    with pytest.raises(ValueError, match=why):
+        export.exported({**FILES, **files}, SECRETS, {}, given)
+
+
+def test_files_without_a_variable_are_named():
+    assert export.left_out([*FILES, "cluster_id", "edge.key", "blog.db"], SECRETS) == ["blog.db"]

@@ -1,0 +1,138 @@
+"""init.yml and export_credentials.yml, as a user runs them with an installed collection."""
+
+import json
+import os
+import re
+import subprocess
+import tarfile
+
+import pytest
+import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import project
+from tests.unit.playing import PROJECT
+
+
+def run(folder, *command, code=0, **variables):
+    clean = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    done = subprocess.run(
+        command,
+        cwd=folder,
+        env={**clean, "NO_COLOR": "1", **variables},
+        input="",
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=300,
+        check=False,
+    )
+    assert done.returncode == code, done.stdout
+    return done.stdout
+
+
+def playbook(folder, name, *words, **more):
+    return run(folder, "ansible-playbook", f"monsterstack.swarm.{name}", *words, **more)
+
+
+def contents(folder):
+    return {
+        file.relative_to(folder).as_posix(): file.read_bytes()
+        for file in folder.rglob("*")
+        if file.is_file() and "collections" not in file.parts
+    }
+
+
+def test_from_an_empty_directory_to_what_a_runner_needs(tmp_path):
+    """One test, because each step needs the one before it."""
+    home, clone = tmp_path / "My Café", {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
+    given = json.dumps({"dir": home.name})
+    assert "changed=1" in playbook(tmp_path, "init", "-e", given, "--check", **clone)
+    assert list(tmp_path.iterdir()) == []
+    playbook(tmp_path, "init", "-e", given, **clone)
+    assert (home / ".vault-password").stat().st_mode & 0o777 == 0o600
+    run(home, "ansible-galaxy", "collection", "install", "--no-deps", "-r", "requirements.yml")
+
+    # From here on the installed copy runs. It restores only what is missing.
+    (archive,) = (home / "vendor").iterdir()
+    with tarfile.open(archive) as built:
+        names = set(built.getnames())
+    archive.unlink()
+    (home / "app/server.py").write_text("mine")
+    before = contents(home)
+    playbook(home, "init", "-e", "dir=.")
+    assert contents(home) == {**before, f"vendor/{archive.name}": archive.read_bytes()}
+    with tarfile.open(archive) as packed:
+        assert set(packed.getnames()) == names
+
+    (home / "credentials").mkdir()
+    values = {"secret_key": "0123", "my-caf.session_key": "a{{ b }}", "edge.peers": "c"}
+    for name, value in values.items():
+        (home / "credentials" / name).write_text(f"{value}\n")
+    vault = home / "inventory/group_vars/all/credentials.yml"
+    output = playbook(home, "export_credentials")
+    encrypted = vault.read_text()
+    assert encrypted.startswith("$ANSIBLE_VAULT;")
+    assert "0123" not in output
+    assert "changed=0" in playbook(home, "export_credentials")
+    assert vault.read_text() == encrypted
+
+    # The runner has neither file, and a preview gets passwords of its own.
+    password = (home / ".vault-password").read_text().strip()
+    (home / ".vault-password").rename(tmp_path / "password")
+    (home / "credentials").rename(tmp_path / "credentials")
+    runner = {"SSH_PRIVATE_KEY": "unused", "VAULT_PASSWORD": password, "PREVIEW": "my-caf-mr-1"}
+    assert "WARNING" not in run(home, "ci/playbook", "lint", "-e", "offline=true", **runner)
+    assert json.loads((home / "artifacts/lint/result.json").read_text())["succeeded"]
+    show = "msg={{ [secret_key, my_caf_secrets, edge_secrets, preview_passwords] | to_json }}"
+    runner["ANSIBLE_VAULT_PASSWORD_FILE"] = str(tmp_path / "password")
+    shown = run(home, "ansible", "m1", "-m", "debug", "-a", show, **runner)
+    *exported, preview = json.loads(yaml.safe_load(shown.partition("=>")[2])["msg"])
+    assert exported == ["0123", {"session_key": "a{{ b }}"}, {"peers": "c"}]
+    assert re.fullmatch("[0-9a-f]{64}", preview["session_key"])
+
+
+@pytest.mark.parametrize(
+    ("folder", "expected"),
+    [
+        ("shop", "shop"),
+        ("My_Shop.v2", "my-shop-v2"),
+        *((name, "main") for name in ("edge", "registry", "2048", "no", "stack", "___")),
+    ],
+)
+def test_the_stack_is_named_after_the_directory(tmp_path, folder, expected):
+    assert project.stack_name(tmp_path / folder, None) == expected
+
+
+def test_a_renamed_clone_keeps_its_stack_and_gets_no_new_password(tmp_path):
+    for name, file in project.files(tmp_path, "blog", "git@example.com:a/b.git,v1").items():
+        project.create(tmp_path / name, file)
+    assert project.stack_name(tmp_path, None) == "blog"
+    assert project.PASSWORD not in project.files(tmp_path, "blog", None)
+    assert not [name for name in project.files(tmp_path, "blog", None) if "vendor" in name]
+    assert yaml.safe_load((tmp_path / "requirements.yml").read_text()) == {
+        "collections": [{"name": "git@example.com:a/b.git,v1", "type": "git"}]
+    }
+    assert not [name for name, text in contents(tmp_path).items() if b"shop" in text]
+
+
+def test_bad_input_is_rejected(tmp_path):
+    with pytest.raises(ValueError, match="cannot be named edge"):
+        project.stack_name(tmp_path, "edge")
+    with pytest.raises(ValueError, match="has a password"):
+        project.files(tmp_path, "shop", "https://me:token@example.com/a.git")
+
+
+def test_a_project_pins_the_versions_that_are_tested():
+    lines = (project.EXAMPLE / "requirements.txt").read_text().splitlines()
+    wanted = {line for line in lines if not line.startswith("#")}
+    assert wanted <= set((PROJECT / "requirements.in").read_text().splitlines())
+
+
+def test_github_runs_the_commands_that_the_scenario_proves_for_gitlab():
+    def commands(name):
+        text = (project.EXAMPLE / name).read_text()
+        text = text.replace("${GITHUB_SHA::8}", "$CI_COMMIT_SHORT_SHA")
+        return set(re.findall(r"ci/\w+.*", text.replace("GITHUB_RUN_NUMBER", "CI_PIPELINE_IID")))
+
+    assert len(commands(".gitlab-ci.yml")) == 7
+    assert commands(".github/workflows/deploy.yml") == commands(".gitlab-ci.yml")
