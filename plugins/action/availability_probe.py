@@ -30,7 +30,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import FROM_A_MANAGER
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import filtered_ports, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    deprecated,
+    filtered_ports,
+    printing,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe_relay import Relay
 
@@ -51,6 +55,7 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC, required_if=REQUIRED_IF)
+        deprecated.options(self, "wait")
         groups = (task_vars or {}).get("groups") or {}
         if args["probe"]["asked_from"] == HOST and not self._has_host(task_vars or {}):
             return printing.refuse(self, NOBODY.format(", ".join(groups.get("managers", []))))
@@ -65,7 +70,9 @@ class ActionModule(ActionBase):
             if args["state"] == "completed":
                 return self._complete(args, task_vars or {})
             folder = _own_folder(args)
-            return {"watched": self._watch, "stopped": self._stop}[args["state"]](folder, args)
+            if args["state"] == "stopped":
+                return self._stop(folder, args, args["wait"])
+            return self._watch(folder, args)
         except (ProbeError, ValueError, OSError) as problem:
             raise AnsibleActionFail(f"availability_probe: {problem}") from problem
 

@@ -23,13 +23,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup 
     plan_backup,
     plan_restore,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import inventory_hosts
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
+    Host,
+    inventory_hosts,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},
     "workers": {"type": "list", "elements": "str"},
-    "looked_variable": {"type": "str", "required": True},
+    "looked_variable": {"type": "str", "default": "__looked"},
     "volumes": {"type": "list", "elements": "dict", "default": []},
     "stack": {"type": "str", "default": ""},
     "force": {"type": "bool", "default": False},
@@ -37,6 +40,10 @@ SPEC: dict[str, Any] = {
     "aside": {"type": "bool", "default": False},
     "archives": {"type": "list", "elements": "dict", "default": []},
     "keys": KEYS,
+    "info_variable": {"type": "str"},
+    "not_kept": {"type": "list", "elements": "str", "default": []},
+    "manifest": {"type": "dict"},
+    "archive": {"type": "str", "default": "the archive"},
 }
 
 
@@ -50,14 +57,19 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        hosts = inventory_hosts(task_vars, args)
+        _validation, args = self.validate_argument_spec(
+            argument_spec=SPEC, mutually_exclusive=[("manifest", "archives")]
+        )
+        deprecated.options(self, "info_variable", "not_kept", "manifest", "archive")
+        hosts = inventory_hosts(deprecated.with_host_info(task_vars, args["info_variable"]), args)
         plan: BackupPlan | RestorePlan
         looked = {
             host.name: task_vars["hostvars"][host.name].get(args["looked_variable"]) or {}
             for host in hosts
         }
-        if not args["archives"]:
+        if args["manifest"] is not None:
+            plan = _restore_one(hosts, args["manifest"], args["archive"])
+        elif not args["archives"]:
             at = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
             plan = plan_backup(
                 hosts,
@@ -67,6 +79,8 @@ class ActionModule(ActionBase):
                 args["force"],
                 args["stack"],
             )
+            if names := ", ".join(args["not_kept"]):
+                plan.notices.append(f"not kept, because nobody asked to keep them: {names}.")
         else:
             archives = [
                 Archive(path.name, Path(one["folder"]).name, one["manifest"], one["path"])
@@ -86,3 +100,13 @@ class ActionModule(ActionBase):
             **dataclasses.asdict(plan),
             **printing.say(self._display, plan.steps + plan.notices),
         }
+
+
+def _restore_one(hosts: list[Host], manifest: dict[str, Any], name: str) -> RestorePlan:
+    """For the deprecated option `manifest`: one archive, opened directly into `local_dir`."""
+    plan = plan_restore(hosts, [Archive(name, ".", {"stack": "", **manifest}, name)], {})
+    plan.state_file = plan.state_file.removeprefix("./")
+    for volumes in plan.volumes.values():
+        for volume in volumes:
+            volume["file"] = volume["file"].removeprefix("./")
+    return plan

@@ -20,7 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recover
     Recovery,
     plan_recovery,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     read_all,
     stack_pins,
@@ -41,6 +41,8 @@ SPEC: dict[str, Any] = {
     "joins": {"type": "bool", "default": True},
     "needs_cluster": {"type": "bool", "default": False},
     "works_on": {"type": "list", "elements": "str"},
+    "info_variable": {"type": "str"},
+    "fail": {"type": "bool", "default": True},
 }
 
 
@@ -55,7 +57,8 @@ class ActionModule(ActionBase):
         super().run(tmp, task_vars)
         task_vars = task_vars or {}
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        hosts = inventory_hosts(task_vars, args)
+        deprecated.options(self, "info_variable", "fail")
+        hosts = inventory_hosts(deprecated.with_host_info(task_vars, args["info_variable"]), args)
         texts, unread = read_all(args["stacks_dir"]) if args["stacks_dir"] else ({}, [])
         other_pins, wrong = stack_pins(texts)
         unread += wrong
@@ -79,7 +82,7 @@ class ActionModule(ActionBase):
                 )
             else:
                 plan.notices.append(text)
-        if plan.errors:
+        if plan.errors and args["fail"]:
             return printing.refuse(self, plan.errors)
         result: dict[str, Any] = {"changed": False, **dataclasses.asdict(plan)}
         if isinstance(plan, Recovery):

@@ -18,8 +18,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts imp
     inventory_host,
     swarm_mtu,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis, status
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
 # What the nodes' tasks have registered: its kind, the variable, and a key that a failed one lacks.
 # What a node saw in the background comes with a task of its own.
@@ -38,9 +39,12 @@ READ = (HOST_INFO, "ansible_host", "ansible_connection", "swarm_advertise_addres
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},
     "workers": {"type": "list", "elements": "str", "required": True},
-    "data_port": {"type": "int", "required": True},
+    "data_port": {"type": "int"},
     "shared": {"type": "list", "elements": "str", "default": []},
     "report": {"type": "path"},
+    "info_variable": {"type": "str"},
+    "checkup_variable": {"type": "str"},
+    "status_variable": {"type": "str"},
     "paths": {
         "type": "dict",
         "options": {
@@ -62,11 +66,19 @@ class ActionModule(ActionBase):
         super().run(tmp, task_vars)
         task_vars = task_vars or {}
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        deprecated.options(self, "info_variable", "checkup_variable", "status_variable")
+        if args["data_port"] is None:
+            deprecated.notice("Calling doctor without data_port")
+        names = {
+            "__node_checkup": args["checkup_variable"],
+            status.REGISTERED: args["status_variable"],
+        }
+        hostvars = deprecated.Registered(task_vars["hostvars"], args["info_variable"], names)
         hosts: list[InventoryHost] = []
         found: dict[str, dict[str, Any]] = {"checkup": {}, "status": {}, "logins": {}}
         for group in ("managers", "workers"):
             for name in args[group]:
-                variables = task_vars["hostvars"][name]
+                variables = hostvars[name]
                 given = {key: variables[key] for key in READ if key in variables}
                 hosts.append(inventory_host(name, group, given))
                 for kind, variable, key in REGISTERED:
@@ -78,14 +90,14 @@ class ActionModule(ActionBase):
             found["checkup"],
             found["status"],
             time.time(),
-            args["data_port"],
+            args["data_port"] or DATA_PORT,
             {name: one["logins"] for name, one in found["logins"].items()},
             # keepalived adds one of /128 as deprecated, and such are not among a host's addresses.
             [one.partition("/")[0] for one in args["shared"] if not one.endswith("/128")],
         )
         paths = args["paths"]
         if paths:
-            mtu = swarm_mtu(task_vars["hostvars"], [host.name for host in hosts])
+            mtu = swarm_mtu(hostvars, [host.name for host in hosts])
             case = replace(case, joined=diagnosis.Joined(paths["encrypted"], mtu))
         findings = diagnosis.diagnose(case)
         report = diagnosis.report(case, findings)
@@ -94,7 +106,9 @@ class ActionModule(ActionBase):
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
         lines = diagnosis.lines(case, findings)
-        if (errors := report["counts"]["error"]) and (not paths or paths["fail"]):
+        # Callers of the deprecated form expect the findings in the result, and no failure.
+        fails = paths["fail"] if paths else not (hostvars.used or args["data_port"] is None)
+        if (errors := report["counts"]["error"]) and fails:
             there = f", and in {args['report']}" if args["report"] else ""
             lines.append(f"{errors} error{'s' * (errors > 1)}: what to do stands above{there}.")
             return printing.refuse(self, lines)

@@ -11,7 +11,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, smoke
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import filtered_ports
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, filtered_ports
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import (
     machine,
     told,
@@ -33,6 +33,7 @@ class ActionModule(ActionBase):
         # A form may have a password, which is not for the host's journal.
         task_vars = {**(task_vars or {}), "ansible_no_target_syslog": True}
         _validation, args = self.validate_argument_spec(argument_spec=smoke.SPEC)
+        deprecated.options(self, "request_timeout")
         if args["asked_from"] == "controller":
             result = self._from_here(args, task_vars)
         else:

@@ -70,7 +70,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes im
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import (
     mistakes,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    deprecated,
+    preflight_options,
+    printing,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import listed_stacks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
     known_variables,
@@ -129,6 +133,7 @@ SPEC: dict[str, Any] = {
     "stack_folders": {"type": "list", "elements": "str", "default": []},
     "known_variables": {"type": "list", "elements": "str", "default": []},
     "fail": {"type": "bool", "default": True},
+    **preflight_options.SPEC,
 }
 
 
@@ -142,7 +147,8 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        hosts = self._hosts(args, task_vars or {})
+        deprecated.options(self, *preflight_options.SPEC)
+        hosts = self._hosts(args, deprecated.with_host_info(task_vars, args["info_variable"]))
         findings = [
             error(one["where"], one["problem"], one["remedy"])
             for one in args["conditions"]
@@ -182,7 +188,8 @@ class ActionModule(ActionBase):
             findings += check_together(stacks, hosts, args["pins"])
         else:
             ports, stack = args["published_ports"], args["stack"]
-            findings += check_hosts(hosts, document, stack, ports, MEMORY_MIN)
+            memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
+            findings += check_hosts(hosts, document, stack, ports, memory)
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars or {}, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)
@@ -226,13 +233,16 @@ class ActionModule(ActionBase):
             for service in document.services.values()
             for preference in service.preferences
         )
+        if args["spread_by_zone"] is not None:
+            spread = args["spread_by_zone"]
         inputs, roles = role_variables()
         typed = typed_inputs()
         stacks = stack_names(args["stack_folders"]) | {args["stack"]} - {""}
         listed = {one.name for one in listed_stacks(task_vars, self._templar)}
         stacks |= listed
         has_edge = EDGE in {*listed, args["stack"]}
-        words = [*vocabulary()[0], *args["known_variables"]]
+        words = [*vocabulary()[0], *args["known_variables"], *args["words"]]
+        values = {n: self._templar.template(task_vars[n]) for n in args["words"] if n in task_vars}
         known = known_variables(words, inputs, stacks)
         prefixes = [inventory_variable(name, "") for name in [*roles, *sorted(stacks)]]
         return [
@@ -260,6 +270,7 @@ class ActionModule(ActionBase):
                 if has_edge
                 else ()
             ),
+            *preflight_options.check(args, values, known),
             *check_stack_names(stacks, inputs),
             *check_variables(hosts, known, prefixes),
             *check_values(_inputs(hosts, typed, task_vars["hostvars"]), typed),

@@ -13,7 +13,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import (
-    KEYS,
+    SPEC,
     ArchiveError,
     Keys,
     keep_pair,
@@ -21,19 +21,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive
     unseal,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
-
-SPEC: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["sealed", "opened", "unpacked"], "required": True},
-    "folder": {"type": "path", "required": True},
-    "local_dir": {"type": "path", "required": True},
-    "credentials_dir": {"type": "path", "required": True},
-    "stack": {"type": "str", "required": True},
-    "manifest": {"type": "dict"},
-    "packed_variables": {"type": "list", "elements": "str", "default": []},
-    "keep": {"type": "int", "default": 0},
-    "archives": {"type": "list", "elements": "str"},
-    "keys": KEYS,
-}
 
 
 class ActionModule(ActionBase):
@@ -45,13 +32,17 @@ class ActionModule(ActionBase):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
+        if "path" in self._task.args:  # deprecated; the module does that on the task's host
+            return printing.told(self, self._execute_module(task_vars=task_vars), task_vars)
+        needed = ["local_dir", "credentials_dir", "stack", "keys"]
         _validation, args = self.validate_argument_spec(
             argument_spec=SPEC,
             required_if=[
-                ("state", "sealed", ["keys", "manifest"]),
-                ("state", "opened", ["keys", "archives"]),
-                ("state", "unpacked", ["keys", "archives"]),
+                ("state", "sealed", [*needed, "manifest"]),
+                ("state", "opened", [*needed, "archives"]),
+                ("state", "unpacked", [*needed, "archives"]),
             ],
+            required_by={"key_file": "path", "leave_out": "path"},
         )
         try:
             if args["state"] == "sealed":

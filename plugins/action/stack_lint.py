@@ -18,7 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts imp
     inventory_host,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
 
 class ActionModule(printing.Speaking):
@@ -35,11 +35,13 @@ class ActionModule(printing.Speaking):
         if given.get("report"):
             _write(Path(given["report"]), given["stack"], planned, result["findings"])
             printing.say(self._display, _headline(given, planned, result["summary"]))
+        result["findings"] = deprecated.with_old_keys(result["findings"])
         if result["notices"]:
             printing.say(self._display, [f"Notice: {text}" for text in result["notices"]])
         if result["errors"] and boolean(given.get("fail", True), strict=False):
             # Nothing but what Ansible prints itself: people have read the rest.
-            return printing.refuse(self, result["errors"], warnings=result.get("warnings", []))
+            refusal = printing.refuse(self, result["errors"], warnings=result.get("warnings", []))
+            return {**result, **refusal} if deprecated.tolerates_failure(self) else refusal
         if planned:
             printing.say(self._display, [f"Error: {text}" for text in result["errors"]])
         return result

@@ -17,7 +17,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import (
     OwnedAction,
@@ -70,7 +70,7 @@ class ActionModule(OwnedAction):
             what = "cluster" if name == lock.CLUSTER else f"stack {args['stack']}"
             if time.monotonic() >= deadline:
                 text = lock.refusal(what, result["others"], waited)
-                return printing.refuse(self, text)
+                return printing.refuse(self, text, **self._holder(result["others"][0]))
             if not said:
                 held = "; ".join(map(lock.held_by, result["others"]))
                 self._display.display(f"waiting up to {args['wait']} s: {held}")
@@ -79,7 +79,12 @@ class ActionModule(OwnedAction):
         if result["held"]:
             self._keep(args, name, task_vars)
         worked = said or bool(result.get("recovered"))
-        return {**result, "waited": waited, "others_worked": worked}
+        return {**result, "waited": waited, "others_worked": worked, "holder": None}
+
+    def _holder(self, other: Mapping[str, Any]) -> dict[str, Any]:
+        """The deprecated results of a rejection, only where the play can read them."""
+        read = deprecated.tolerates_failure(self) or printing.is_rescued(self._task)
+        return {"held": False, "holder": other["holder"], "id": other["id"]} if read else {}
 
     def _try(self, args: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Take it, over the locks of runs that have ended on this controller."""

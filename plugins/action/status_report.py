@@ -11,13 +11,14 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import status, status_page
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},
     "releases": {"type": "str"},
     "template": {"type": "path"},
     "page": {"type": "path"},
+    "status_variable": {"type": "str"},
 }
 
 
@@ -34,9 +35,9 @@ class ActionModule(ActionBase):
         _validation, args = self.validate_argument_spec(
             argument_spec=SPEC, required_by={"page": "template"}
         )
-        statuses = {
-            name: task_vars["hostvars"][name].get(status.REGISTERED) for name in args["managers"]
-        }
+        deprecated.options(self, "status_variable")
+        variable = args["status_variable"] or status.REGISTERED
+        statuses = {name: task_vars["hostvars"][name].get(variable) for name in args["managers"]}
         found = status.first_answer(statuses)
         if not found:
             said = "; ".join(
@@ -58,7 +59,8 @@ class ActionModule(ActionBase):
             [],
         )
         view = status_page.make_view(found[1], found[0], time.time(), newest)
-        lines = status_page.table(view).splitlines()
+        table = status_page.table(view)
+        lines = table.splitlines()
         if args["page"]:
             page = status_page.render(view, Path(args["template"]).read_text(encoding="utf-8"))
             path = Path(args["page"])
@@ -66,4 +68,5 @@ class ActionModule(ActionBase):
             path.write_text(page, encoding="utf-8")
             lines += ["", f"The same for a browser: {path}"]
         # A page for people is no part of any host's state, so this is never a change.
-        return {**printing.say(self._display, lines), "view": view}
+        printed = printing.say(self._display, lines)
+        return {**printed, "view": view, "table": deprecated.value(table, "table of status_report")}

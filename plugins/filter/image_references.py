@@ -23,7 +23,16 @@ options:
     description: RV(monsterstack.swarm.image_info#module:images); the last answer counts.
     type: list
     elements: dict
-    required: true
+  found:
+    description:
+      - RV(monsterstack.swarm.image_info#module:by_name) before the builds, in place of O(answers).
+      - Deprecated. Use O(answers).
+    type: dict
+  pushed:
+    description:
+      - The same after the builds. It may follow O(found) as a positional argument.
+      - Deprecated. Use O(answers).
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -38,12 +47,22 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    image_references,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import images
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+
+
+def image_references(
+    wanted: Iterable[Mapping[str, Any]], answers: Any = (), pushed: Any = None, found: Any = None
+) -> dict[str, str]:
+    """See DOCUMENTATION."""
+    by_name = [one for one in (found, answers, pushed) if isinstance(one, Mapping)]
+    if by_name:
+        deprecated.notice("Passing by_name to image_references")
+        answers = [entry for one in by_name for entry in one.values()]
+    return images.image_references(wanted, answers)
 
 
 class FilterModule:

@@ -32,6 +32,11 @@ options:
     type: str
     choices: [swarm, controller, nodes]
     default: swarm
+  info_variable:
+    description:
+      - Name of the variable with the result of P(monsterstack.swarm.host_info#module).
+      - Deprecated. Register that result as C(survey_host).
+    type: str
 """
 
 EXAMPLES = r"""
@@ -49,7 +54,16 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import node_addresses
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import hosts
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+
+
+def node_addresses(
+    hostvars: Any, *given: Any, info_variable: str | None = None, **named: Any
+) -> Any:
+    """See DOCUMENTATION."""
+    found = deprecated.for_filter("node_addresses", hostvars, info_variable)
+    return hosts.node_addresses(found, *given, **named)
 
 
 class FilterModule:

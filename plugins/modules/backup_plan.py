@@ -20,6 +20,7 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
+  - monsterstack.swarm.deprecated
   - monsterstack.swarm.backup_keys
 options:
   managers:
@@ -35,7 +36,7 @@ options:
       - The same of M(monsterstack.swarm.node_archive), with its state V(looked) for a backup and
         V(found) for a restore.
     type: str
-    required: true
+    default: __looked
   keys:
     description:
       - For a backup. It is refused where nothing can be encrypted to them, before any engine stands
@@ -72,6 +73,24 @@ options:
     type: list
     elements: dict
     default: []
+  not_kept:
+    description:
+      - Names of volumes that nobody asked to keep, for a notice.
+      - Deprecated. With O(stack) the plan finds them itself.
+    type: list
+    elements: str
+    default: []
+  manifest:
+    description:
+      - The manifest of one archive to restore. The results are those of O(archives).
+      - Deprecated. Use O(archives).
+    type: dict
+  archive:
+    description:
+      - The name of the archive of O(manifest), for messages and volume labels.
+      - Deprecated. Use O(archives).
+    type: str
+    default: the archive
 seealso:
   - module: monsterstack.swarm.node_archive
   - module: monsterstack.swarm.sealed_archive

@@ -14,11 +14,13 @@ description:
     C(swarm_checkup) (or C(__node_checkup)) and C(__swarm_status).
   - What follows from another finding is left out.
   - Runs on the controller and contacts no host. Prints the findings, and fails if one is an error.
+  - A call in a deprecated form never fails because of its findings.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
+  - monsterstack.swarm.deprecated
 options:
   managers:
     description: Hosts of the inventory that are managers.
@@ -31,9 +33,9 @@ options:
     elements: str
     required: true
   data_port:
-    description: UDP port of the overlay networks.
+    description:
+      - UDP port of the overlay networks. Leaving it out is deprecated, and means Swarm's default.
     type: int
-    required: true
   shared:
     description: Addresses that move among the nodes, with or without the length of their network.
     type: list
@@ -54,6 +56,16 @@ options:
         description: Whether an error fails the task.
         type: bool
         default: true
+  checkup_variable:
+    description:
+      - Name of the variable with the result of M(monsterstack.swarm.node_checkup).
+      - Deprecated. Register that result as C(swarm_checkup).
+    type: str
+  status_variable:
+    description:
+      - Name of the variable with the result of M(monsterstack.swarm.swarm_info).
+      - Deprecated. Register that result as C(__swarm_status).
+    type: str
 seealso:
   - module: monsterstack.swarm.host_info
   - module: monsterstack.swarm.node_checkup

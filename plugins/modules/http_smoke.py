@@ -99,6 +99,11 @@ options:
     description: Seconds for all checks of one address together, with all attempts.
     type: int
     default: 60
+  request_timeout:
+    description:
+      - Seconds for one request, instead of 5.
+      - Deprecated.
+    type: int
 seealso:
   - module: monsterstack.swarm.availability_probe
 """

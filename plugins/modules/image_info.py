@@ -75,6 +75,16 @@ options:
       - Seconds after which the module ends. Registries that have not answered count as unreachable.
       - Without it each image may take half a minute.
     type: int
+  docker_config:
+    description:
+      - Directory of the C(config.json) with the logins, instead of C(~/.docker).
+      - Deprecated. Use O(logins).
+    type: path
+  timeout:
+    description:
+      - How many seconds a registry may take, instead of 30.
+      - Deprecated. Use O(within).
+    type: int
 """
 
 EXAMPLES = r"""
@@ -155,6 +165,10 @@ images:
       description: Whether both tags exist with one digest. Null without a source hash.
       returned: always
       type: bool
+by_name:
+  description: Deprecated. RV(images) by image name; of several tags of one name, the last.
+  returned: always
+  type: dict
 """
 
 import json
@@ -178,13 +192,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.docker_c
     read_config,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 
 # Where the engine keeps what it trusts a registry by.
 TIMEOUT = 30  # seconds that a registry may take
 CERTIFICATES = Path("/etc/docker/certs.d")
 
 
-def list_tags(name: str, login: Mapping[str, str] | None) -> list[str] | None:
+def list_tags(
+    name: str, login: Mapping[str, str] | None, timeout: float = TIMEOUT
+) -> list[str] | None:
     """The tags of an image, from the registry itself: the engine has no such question. Only to
     help somebody who named a tag that is not there, so whatever goes wrong is just no answer."""
     # Here, because importing it takes longer than the module's own work.
@@ -195,7 +212,7 @@ def list_tags(name: str, login: Mapping[str, str] | None) -> list[str] | None:
 
     def read(url: str, **how: Any) -> Any:
         ca = str(authority) if authority.is_file() else None
-        return json.loads(open_url(url, timeout=TIMEOUT, ca_path=ca, **how).read(2**20))
+        return json.loads(open_url(url, timeout=timeout, ca_path=ca, **how).read(2**20))
 
     url = f"https://{registry}/v2/{name.removeprefix(f'{registry}/')}/tags/list?n=1000"
     own: dict[str, Any] = {}
@@ -263,7 +280,7 @@ def look_up(
         source_digest = digest_of(ask(engine, name, f"src-{source}", header)[0])
     tags = None
     if error == "not_found" and module.params["list_tags"]:
-        tags = list_tags(name, login)
+        tags = list_tags(name, login, module.params.get("timeout") or TIMEOUT)
     return {
         "name": name,
         "tag": tag,
@@ -329,12 +346,14 @@ def main() -> None:
             },
             "list_tags": {"type": "bool", "default": False},
             "within": {"type": "int"},
+            "docker_config": {"type": "path", **DEPRECATED},
+            "timeout": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
     )
     images = wanted(module)
-    config = read_config(module)
+    config = read_config(module, module.params["docker_config"])
     logins = {
         registry: references.login_for(registry, config, partial(ask_helper, module))
         for registry in {references.registry_of(image["name"]) for image in images}
@@ -345,13 +364,15 @@ def main() -> None:
         logins[one["address"]] = login
     try:
         engine = Engine(
-            module.params["docker_host"], timeout=TIMEOUT, within=module.params["within"]
+            module.params["docker_host"],
+            timeout=module.params["timeout"] or TIMEOUT,
+            within=module.params["within"],
         )
         with ThreadPoolExecutor(max_workers=8) as pool:
             found = list(pool.map(lambda image: look_up(module, engine, image, logins), images))
     except EngineError as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=False, images=found)
+    module.exit_json(changed=False, images=found, by_name={one["name"]: one for one in found})
 
 
 if __name__ == "__main__":

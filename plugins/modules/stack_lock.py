@@ -67,6 +67,11 @@ options:
     type: list
     elements: str
     default: []
+  stale_after:
+    description:
+      - Seconds after which an older version's lock, which has no lease, counts as forgotten.
+      - Deprecated. A lease ends by itself, and is never taken over while it is renewed.
+    type: int
 attributes:
   check_mode:
     support: full
@@ -142,6 +147,14 @@ names:
   returned: when O(state=renewed)
   type: list
   elements: str
+holder:
+  description: Deprecated. The owner of the first lock in the way, or null. Use RV(others).
+  returned: when O(state=taken) succeeds, or the play handles its failure
+  type: dict
+id:
+  description: Deprecated. ID of the first lock in the way.
+  returned: when O(state=taken) is rejected and the play handles that
+  type: str
 """
 
 import time
@@ -156,6 +169,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     Engine,
     EngineError,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     look_at_releases,
@@ -232,7 +246,7 @@ def judge(
     """(the locks in the way, those among them that hold no more and are removed)."""
     others = lock.in_the_way(lock.find_all(engine), stack, owner)
     judged = [one for one in others if one.id in replaced(module)]
-    maybe = [one for one in others if one not in judged and one.end < time.time()]
+    maybe = [one for one in others if one not in judged and end_of(module, one) < time.time()]
     old = [one for one in maybe if one.lease is None]
     leased = [one for one in maybe if one.lease is not None]
     # Somebody who is alive anyway spares the watch.
@@ -240,6 +254,12 @@ def judge(
         leased = []
     over = [*judged, *old, *not_renewed(engine, leased, watch)]
     return [one for one in others if one not in over], over
+
+
+def end_of(module: AnsibleModule, one: lock.Lock) -> float:
+    """When a lock ends, with the deprecated option stale_after."""
+    seconds = module.params.get("stale_after")
+    return one.renewed + seconds if seconds and one.lease is None else one.end
 
 
 def not_renewed(engine: Engine, locks: Sequence[lock.Lock], seconds: float) -> list[lock.Lock]:
@@ -353,6 +373,7 @@ def main() -> None:
             "force": {"type": "bool", "default": False},
             "owner": {"type": "dict"},
             "replace": {"type": "list", "elements": "str", "default": []},
+            "stale_after": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,

@@ -54,6 +54,12 @@ options:
     type: list
     elements: str
     default: []
+  kind:
+    description:
+      - Work on one kind only. With V(config), O(secrets) holds the texts of configs.
+      - Deprecated. Use O(configs).
+    type: str
+    choices: [secret, config]
 attributes:
   check_mode:
     support: full
@@ -111,9 +117,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     stack_filter,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 
 KINDS = ("secret", "config")
+
+
+def kinds(module: AnsibleModule) -> dict[str, str]:
+    """The kinds to work on, each with the option that has its values."""
+    only = module.params.get("kind")
+    return {only: "secrets"} if only else {kind: f"{kind}s" for kind in KINDS}
 
 
 def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
@@ -121,8 +134,8 @@ def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     stack = module.params["stack"]
     names: dict[str, str] = {}
     created: list[str] = []
-    for kind in KINDS:
-        values = {name: str(value) for name, value in module.params[f"{kind}s"].items()}
+    for kind, option in kinds(module).items():
+        values = {name: str(value) for name, value in module.params[option].items()}
         if not values:
             continue
         try:
@@ -148,7 +161,7 @@ def prune(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     # Services of all stacks: a secret may be lent to another one as an external secret.
     services = engine.get("/services")
     removed: list[str] = []
-    for kind in KINDS:
+    for kind in kinds(module):
         mine = engine.get(f"/{kind}s", filters=stack_filter(module.params["stack"]))
         keep = set(module.params["keep"])
         if kind == "config":
@@ -171,8 +184,10 @@ def main() -> None:
             "key": {"type": "str", "no_log": True},
             "adopted": {"type": "dict", "default": {}, "no_log": False},
             "keep": {"type": "list", "elements": "str", "default": [], "no_log": False},
+            "kind": {"type": "str", "choices": list(KINDS), **DEPRECATED},
             **ENGINE_OPTIONS,
         },
+        mutually_exclusive=[("kind", "configs")],
         required_if=[("state", "present", ["key"])],
         supports_check_mode=True,
     )

@@ -70,6 +70,28 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
+  settle:
+    description:
+      - Seconds that tasks must have run if no update monitors them, instead of 3. Tasks without a
+        health check still need 10.
+      - Deprecated.
+    type: float
+  interval:
+    description:
+      - Seconds between two looks, instead of 1.
+      - Deprecated.
+    type: float
+  max_failures:
+    description:
+      - How many failed tasks in one slot are enough to give up, instead of 5.
+      - Deprecated. See O(patience).
+    type: int
+  log_lines:
+    description:
+      - How many lines of a failed task's log to return, instead of 20. Set V(0) for a service
+        that prints secrets.
+      - Deprecated.
+    type: int
 attributes:
   check_mode:
     support: full
@@ -231,6 +253,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock imp
     LockLostError,
     Renewal,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
     as_lines,
     headline,
@@ -238,6 +261,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, verdict
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import pull_error
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
+    LOG_LINES,
     look,
     read_log,
 )
@@ -259,6 +283,11 @@ def watch(
         wanted=params["services"],
         started=started,
         patience=params["patience"],
+        **{
+            name: params[name]
+            for name in ("settle", "max_failures")
+            if params.get(name) is not None
+        },
     )
     spared = set(params["ill_before"])
     judged_at = 0.0
@@ -291,7 +320,7 @@ def watch(
                 judged_at = judged_at or time.monotonic()
             if over:
                 return watcher, results, watcher.timeline(snapshot)
-        time.sleep(PAUSE)
+        time.sleep(params.get("interval") or PAUSE)
 
 
 def with_pull_error(result: verdict.Result) -> verdict.Result:
@@ -319,6 +348,10 @@ def main() -> None:
             "fail": {"type": "bool", "default": True},
             "settled": {"type": "dict"},
             "lock_owner": {"type": "dict"},
+            "settle": {"type": "float", **DEPRECATED},
+            "interval": {"type": "float", **DEPRECATED},
+            "max_failures": {"type": "int", **DEPRECATED},
+            "log_lines": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
@@ -331,8 +364,9 @@ def main() -> None:
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=f"no verdict on the stack {stack}: {error}")
     results = {name: with_pull_error(result) for name, result in results.items()}
+    most = LOG_LINES if module.params["log_lines"] is None else module.params["log_lines"]
     logs = {
-        name: read_log(engine, result.failed_task)
+        name: read_log(engine, result.failed_task, most) if most > 0 else ([], "not asked for")
         for name, result in results.items()
         if result.verdict != "converged"
     }

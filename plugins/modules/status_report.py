@@ -36,6 +36,11 @@ options:
   page:
     description: File on the controller that the page is written to.
     type: path
+  status_variable:
+    description:
+      - Name of the variable with the result of M(monsterstack.swarm.swarm_info).
+      - Deprecated. Register that result as C(__swarm_status).
+    type: str
 seealso:
   - module: monsterstack.swarm.swarm_info
 """
@@ -63,4 +68,8 @@ view:
   description: What the page shows, as data.
   returned: without O(releases)
   type: dict
+table:
+  description: Deprecated. The table as one text. Use RV(lines).
+  returned: without O(releases)
+  type: str
 """

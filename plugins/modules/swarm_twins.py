@@ -25,6 +25,12 @@ options:
         knows of a node that is listed as unknown whether it is down.
     type: int
     default: 120
+  hostnames:
+    description:
+      - Only nodes with these host names, instead of all.
+      - Deprecated.
+    type: list
+    elements: str
 attributes:
   check_mode:
     support: full
@@ -60,6 +66,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     EngineError,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
     Heir,
     heirs,
@@ -102,7 +109,8 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     while undecided(nodes) and time.monotonic() < end:
         time.sleep(1)
         nodes = engine.get("/nodes")
-    found = heirs(nodes)
+    only = module.params.get("hostnames")
+    found = [one for one in heirs(nodes) if only is None or node_name(one.node) in only]
     removed: list[dict[str, Any]] = []
     before, after = {}, {}
     for heir in found:
@@ -131,6 +139,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "timeout": {"type": "int", "default": 120},
+            "hostnames": {"type": "list", "elements": "str", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,

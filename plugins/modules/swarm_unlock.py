@@ -21,6 +21,8 @@ options:
   keys:
     description:
       - Keys as C(docker swarm unlock-key) shows them. The first that the manager accepts is taken.
+      - The alias is deprecated.
+    aliases: [key]
     type: list
     elements: str
     required: true
@@ -77,6 +79,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     Engine,
     EngineError,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import GOSSIP_PORT
 
 
@@ -157,7 +160,13 @@ def run(module: AnsibleModule, engine: Engine) -> None:
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "keys": {"type": "list", "elements": "str", "required": True, "no_log": True},
+            "keys": {
+                "type": "list",
+                "elements": "str",
+                "required": True,
+                "no_log": True,
+                **old_name("key"),
+            },
             "timeout": {"type": "int", "default": 120},
             "restarts": {"type": "int", "default": 0},
             **ENGINE_OPTIONS,

@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
+from typing import Any
 
 from ansible import constants, context
 from ansible.parsing.dataloader import DataLoader
@@ -19,6 +20,11 @@ WORDS = ("stack", "stacks_dir")
 COMMAND = re.compile(r"(?<=ansible-playbook )(?:playbooks/)?([a-z_]+)\.yml")
 
 
+def extra_variables() -> dict[str, Any]:
+    """What this run was given with -e."""
+    return dict(load_extra_vars(DataLoader()))
+
+
 def as_typed(text: str) -> str:
     """The text, whose commands have the inventory and the stack that this run was given.
 
@@ -27,7 +33,7 @@ def as_typed(text: str) -> str:
     """
     if "ansible-playbook " not in text:
         return text
-    typed = load_extra_vars(DataLoader())
+    typed = extra_variables()
     words = [f"-i {shlex.quote(_short(one))}" for one in _inventories()]
     words += [f"-e {name}={shlex.quote(str(typed[name]))}" for name in WORDS if name in typed]
 

@@ -23,6 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose i
     Service,
     Volume,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
@@ -63,7 +64,7 @@ SPEC: dict[str, Any] = {
     "strict": {"type": "bool", "default": False},
     "ignore": {"type": "dict", "default": {}},
     "client_warnings": {"type": "list", "elements": "str", "default": []},
-    "to_come": {"type": "list", "elements": "str", "default": []},
+    "to_come": {"type": "list", "elements": "str", "default": [], **old_name("secrets_to_come")},
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},
     "pins": {"type": "dict", "default": {}},

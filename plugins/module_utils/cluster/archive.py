@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credent
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
     private,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 
 MANIFEST = "manifest.json"
 BUFFER = 1 << 20
@@ -44,6 +45,22 @@ KEYS: dict[str, Any] = {
         "key_file": {"type": "path", "required": True, "no_log": False},
         "key": {"type": "str", "no_log": True},
     },
+}
+# The options of sealed_archive.
+SPEC: dict[str, Any] = {
+    "state": {"type": "str", "choices": ["sealed", "opened", "unpacked"], "required": True},
+    "folder": {"type": "path", "required": True},
+    "local_dir": {"type": "path"},
+    "credentials_dir": {"type": "path"},
+    "stack": {"type": "str"},
+    "manifest": {"type": "dict"},
+    "packed_variables": {"type": "list", "elements": "str", "default": []},
+    "keep": {"type": "int", "default": 0},
+    "archives": {"type": "list", "elements": "str"},
+    "keys": KEYS,
+    "path": {"type": "path", **DEPRECATED},
+    "key_file": {"type": "path", "no_log": False, **DEPRECATED},
+    "leave_out": {"type": "list", "elements": "str", **DEPRECATED},
 }
 
 
@@ -198,13 +215,32 @@ def seal(
     """
     # Who can open it may be elsewhere. This one is written nowhere, and is gone with this call.
     throw_away = age.make_identity()
+    return write(
+        path,
+        folder,
+        names,
+        manifest,
+        lambda raw: age.Writer(raw, [*to, throw_away.to_public()]),
+        lambda raw: age.Reader(raw, [throw_away]),
+    )
+
+
+def write(
+    path: Path,
+    folder: Path,
+    names: Iterable[str],
+    manifest: Mapping[str, Any],
+    encrypt: Callable[[IO[bytes]], io.RawIOBase],
+    opener: Opener,
+) -> dict[str, Any]:
+    """`seal` in any format: `encrypt` writes what `opener` reads."""
     files = _digests(folder, names)
     head = json.dumps({"manifest": manifest, "files": files}).encode()
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     part = path.with_name(path.name + ".part")
     with open(part, "wb", opener=private) as raw:
         with (
-            age.Writer(raw, [*to, throw_away.to_public()]) as writer,
+            encrypt(raw) as writer,
             # A link goes in as what it leads to: elsewhere it would lead nowhere.
             tarfile.open(fileobj=writer, mode="w|gz", dereference=True) as tar,
         ):
@@ -215,7 +251,7 @@ def seal(
                 tar.add(folder / name, arcname=name, recursive=False)
         raw.flush()
         os.fsync(raw.fileno())
-    found = read(part, lambda raw: age.Reader(raw, [throw_away]), None)
+    found = read(part, opener, None)
     part.rename(path)
     return found
 

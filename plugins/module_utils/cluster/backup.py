@@ -183,7 +183,7 @@ def plan_backup(
         f"not kept: the data of the stack {other} ({', '.join(its)}). They need a run of their "
         f"own: backup.yml -e stack={other}."
         for other, its in stored["stacks"].items()
-        if its and other != stack
+        if other != stack and not kept.issuperset(its)
     ]
     plan.manifest = {
         "format": FORMAT,

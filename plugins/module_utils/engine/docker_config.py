@@ -32,9 +32,9 @@ def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[st
     return known if isinstance(known, dict) else None
 
 
-def read_config(module: AnsibleModule) -> dict[str, Any]:
+def read_config(module: AnsibleModule, folder: str | None = None) -> dict[str, Any]:
     """The config.json of the user who runs the module, empty when there is none."""
-    path = Path("~/.docker/config.json").expanduser()
+    path = Path(folder or "~/.docker", "config.json").expanduser()
     try:
         config = json.loads(path.read_text(encoding="utf-8"))
     except FileNotFoundError:

@@ -51,6 +51,7 @@ SPEC: dict[str, Any] = {
     },
     "edge": {"type": "dict", "options": OPTIONS},
     "timeout": {"type": "int", "default": 60},
+    "request_timeout": {"type": "int"},
 }
 # For a controller that reaches the nodes' SSH and not what they publish.
 FROM_A_MANAGER = (
@@ -160,7 +161,7 @@ def _ask_node(node: str, ways: Ways, params: Mapping[str, Any]) -> list[dict[str
         attempts = 0
         while True:
             attempts += 1
-            problem = run_check(node, ways, check, REQUEST_TIMEOUT)
+            problem = run_check(node, ways, check, params.get("request_timeout") or REQUEST_TIMEOUT)
             if problem is None or time.monotonic() + PAUSE > deadline:
                 break
             time.sleep(PAUSE)

@@ -62,7 +62,7 @@ docker_engine_firewall_ssh_port: "{{ ansible_port | default(22) }}"
 # Literal addresses of all nodes, the UDP port of their overlay networks, and the published TCP ports
 # that nodes alone may reach; the playbook passes them in.
 docker_engine_firewall_nodes: []
-# docker_engine_firewall_data_port: "{{ swarm_data_path_port }}"
+docker_engine_firewall_data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port([inventory_hostname]) }}"
 docker_engine_firewall_node_ports: []
 
 # With `tasks_from: changes.yml`: the group for the nodes of a running cluster whose engines would be

@@ -107,8 +107,7 @@ argument_specs:
         description: Addresses of all nodes of the cluster, none of them a name.
       docker_engine_firewall_data_port:
         type: int
-        required: true
-        description: UDP port of the overlay networks.
+        description: UDP port of the overlay networks. By default C(swarm_data_path_port), else Swarm's own.
       docker_engine_firewall_node_ports:
         type: list
         elements: int

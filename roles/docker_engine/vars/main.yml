@@ -5,7 +5,7 @@ __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(in
   settings={'config': docker_engine_config, 'mirrors': docker_engine_registry_mirrors, 'insecure': docker_engine_insecure_registries,
     'log_max_size': docker_engine_log_max_size, 'log_max_file': docker_engine_log_max_file | int, 'mtu': docker_engine_mtu | int},
   source=docker_engine_source, version=docker_engine_version, builds=docker_engine_builds | bool,
-  peers={'nodes': docker_engine_firewall_nodes, 'data_port': docker_engine_firewall_data_port | default(0),
+  peers={'nodes': docker_engine_firewall_nodes, 'data_port': docker_engine_firewall_data_port | int,
     'vrrp': virtual_address is defined} if docker_engine_open_ports | bool else none,
   sysctl=docker_engine_sysctl, firewall=docker_engine_firewall | bool,
   take_over=docker_engine_take_over | bool, dry=ansible_check_mode) }}"

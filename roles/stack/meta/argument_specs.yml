@@ -173,6 +173,12 @@ argument_specs:
         elements: str
         default: ["*"]
         description: Hosts of the registries whose images need a login, which services get to pull with; C(*) for all.
+      stack_login:
+        type: bool
+        default: false
+        description:
+          - Log in at the registry of P(monsterstack.swarm.registry#role), with that role's variables, before something is deployed.
+          - Deprecated. Include C(login.yml) of that role before this one.
       stack_releases_kept:
         type: int
         default: 10

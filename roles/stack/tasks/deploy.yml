@@ -8,6 +8,10 @@
     adopted: "{{ stack_running.adopted | default({}) }}"
   when: __stack_secrets_missing or (stack_configs | length > 0 and stack_plan.deploy_needed)
 
+- name: Deploy | Log in for the deprecated stack_login
+  ansible.builtin.include_tasks: login.yml
+  when: stack_login | bool and stack_plan.deploy_needed and not ansible_check_mode
+
 - name: Deploy | What runs once, before the services change
   ansible.builtin.include_tasks: before.yml
   loop: "{{ stack_plan.steps | default([]) if stack_plan.deploy_needed and not ansible_check_mode else [] }}"

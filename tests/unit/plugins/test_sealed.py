@@ -16,8 +16,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.sealed 
     SALT,
     TAG,
     Reader,
+    Writer,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.earlier_archives import Writer
 
 HEAD = len(MAGIC) + SALT
 
