@@ -4,6 +4,7 @@ requires_ansible: ">=2.19.0"
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
+    - _task_stats_info
     - cis_checks
     - engine_start
     - host_info
@@ -33,7 +34,6 @@ action_groups:
     - swarm_settings
     - swarm_twins
     - swarm_unlock
-    - task_stats_info
 
 # Modules without an action of their own take the one that prints why a module fails, as lines, or the one
 # that also renews the run's locks and prints the lines of the result.
@@ -51,7 +51,7 @@ plugin_routing:
       action_plugin: monsterstack.swarm.stack_absent
     job_absent:
       action_plugin: monsterstack.swarm.service_spread
-    kernel_settings:
+    _kernel_settings:
       action_plugin: monsterstack.swarm.stack_absent
     private_file:
       action_plugin: monsterstack.swarm.stack_absent
@@ -77,7 +77,7 @@ plugin_routing:
       action_plugin: monsterstack.swarm.stack_absent
     swarm_unlock:
       action_plugin: monsterstack.swarm.stack_absent
-    task_stats_info:
+    _task_stats_info:
       action_plugin: monsterstack.swarm.stack_absent
     # Old names; docs/upgrading.md lists them.
     image_digests:

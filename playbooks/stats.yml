@@ -11,7 +11,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Sample the containers
-      monsterstack.swarm.task_stats_info:
+      monsterstack.swarm._task_stats_info:
         stack: "{{ stack | default('') }}"
         service: "{{ service | default('') }}"
       register: __task_stats
@@ -22,7 +22,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Tasks against their limits
-      monsterstack.swarm.stats_report:
+      monsterstack.swarm._stats_report:
         nodes: "{{ __nodes }}"
         wanted: "{{ [stack | default(''), service | default('')] | select | join('_') }}"
         report: "{{ [__here, report | default('artifacts/stats.json') | expanduser] | path_join }}"

@@ -52,7 +52,7 @@ __registries_tried: "{{ __registries.logins + ([{'address': __registry_own,
 
 # UDP port and MTU of the overlay networks, and published ports that are for the nodes alone.
 __data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(__nodes) }}"
-__mtu: "{{ hostvars | monsterstack.swarm.swarm_mtu(__nodes) }}"
+__mtu: "{{ hostvars | monsterstack.swarm._swarm_mtu(__nodes) }}"
 __node_ports: "{{ [registry_port | default(5443) | int] if registry_mode | default('managed') == 'managed' else [] }}"
 
 # Whether this run builds images, which any manager must be able to do.
@@ -182,7 +182,7 @@ __edge_values: "{{ (stacks | default([], true) | select('mapping') | selectattr(
 __edge_names: "{{ (lookup('monsterstack.swarm.stack_inputs', *query('monsterstack.swarm.stack_file', __stack, all=true)).values()
   | map(attribute='hosts') | flatten + [edge_names | default([], true)] | flatten) | unique }}"
 # Those that ACME is to bring: the others have certificates of the inventory, or its CA cannot issue them.
-__edge_ordered: "{{ __edge_lacking | monsterstack.swarm.acme_names(private_ca=__edge_values.ACME_ROOT | default('', true) | length > 0)
+__edge_ordered: "{{ __edge_lacking | monsterstack.swarm._acme_names(private_ca=__edge_values.ACME_ROOT | default('', true) | length > 0)
   if __edge_acme else __edge_lacking }}"
 __edge_lacking: "{{ lookup('monsterstack.swarm.certificates', *__edge_names, folder=credentials_folder, given=edge_certificates, lacking=true).split()
   if edge_certificates | default([], true) else lookup('ansible.builtin.vars', '__edge_names') }}"

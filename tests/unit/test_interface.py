@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.interface.record import interface
+from tests.unit.interface.record import documentation, interface
 from tests.unit.playing import PROJECT
 
 RECORDS = sorted(Path(__file__).with_name("interface").glob("format-*.json"))
@@ -98,3 +98,12 @@ CHANGES = {
 def test_what_counts_as_a_break(old, new, problem):
     found = problems({"module m": {}, **old}, {"module m": {}, **new})
     assert [problem in one for one in found] == ([True] if problem else [])
+
+
+def test_private_plugins_say_so():
+    kinds = ("modules", "filter", "lookup")
+    private = [path for kind in kinds for path in PROJECT.glob(f"plugins/{kind}/_[a-z]*.py")]
+    assert private
+    for path in private:
+        doc, _results = documentation(PROJECT, path)
+        assert doc["short_description"].startswith("[PRIVATE] "), path

@@ -7,7 +7,7 @@ from tests.unit.stand_ins import OURS, Stage
 
 def test_a_setting_that_cannot_be_set_is_skipped_and_named(tmp_path):
     file, results = tmp_path / "sysctl.conf", tmp_path / "results.json"
-    task = {f"{OURS}.kernel_settings": {"settings": {"net.no_such.key": 1}, "path": str(file)}}
+    task = {f"{OURS}._kernel_settings": {"settings": {"net.no_such.key": 1}, "path": str(file)}}
     keep = {"content": "{{ [first, second] | to_json }}", "dest": str(results), "mode": "0600"}
     tasks = [task | {"register": "first"}, task | {"register": "second"}, {"copy": keep}]
     done = Stage(tmp_path, {}).play([{"hosts": "m1", "gather_facts": False, "tasks": tasks}])

@@ -11,7 +11,7 @@ from tests.unit.stand_ins import OURS, Answers, Stage
 
 def test_a_node_that_fails_is_named_and_the_others_are_shown(tmp_path: Path) -> None:
     answers: Answers = {
-        f"{OURS}.task_stats_info": [
+        f"{OURS}._task_stats_info": [
             ({}, {"tasks": [task()]}),
             ({}, {"failed": True, "msg": "the engine is silent"}),
         ]

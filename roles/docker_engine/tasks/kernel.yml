@@ -1,6 +1,6 @@
 ---
 - name: Kernel | Set the sysctls that the host accepts
-  monsterstack.swarm.kernel_settings:
+  monsterstack.swarm._kernel_settings:
     settings: "{{ docker_engine_sysctl }}"
   register: __docker_engine_kernel
 

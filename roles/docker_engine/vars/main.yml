@@ -25,7 +25,7 @@ __docker_engine_key: /etc/monsterstack-swarm-docker.asc
 # What follows the pinned version in a package's: 28.5 is 28.5.*, and 28.5.2 is 28.5.2-*.
 __docker_engine_pin: "{{ docker_engine_version }}[.-]*"
 # The version for `__docker_engine_names`, after choose.yml.
-__docker_engine_release: "{{ __docker_engine_offered.stdout_lines | monsterstack.swarm.engine_release(names=__docker_engine_names,
+__docker_engine_release: "{{ __docker_engine_offered.stdout_lines | monsterstack.swarm._engine_release(names=__docker_engine_names,
   manager=__docker_engine_manager, pin=docker_engine_version, encrypted=swarm_encryption | default(true) | bool,
   installed=docker_engine_host.engine.version) }}"
 

@@ -41,7 +41,7 @@
         cap_drop: [ALL]  # it owns its volume and listens on a high port: it needs none
         limits: {memory: "{{ registry_limit_memory }}", cpus: "{{ registry_limit_cpus }}"}
       vars:
-        __registry_container: "{{ __registry_before.service | default(none) | monsterstack.swarm.registry_container(registry_image) }}"
+        __registry_container: "{{ __registry_before.service | default(none) | monsterstack.swarm._registry_container(registry_image) }}"
         __registry_environment:
           REGISTRY_AUTH: htpasswd
           REGISTRY_AUTH_HTPASSWD_PATH: /run/secrets/htpasswd

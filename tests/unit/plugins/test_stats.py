@@ -11,7 +11,9 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import stats
-from ansible_collections.monsterstack.swarm.plugins.modules import task_stats_info
+from ansible_collections.monsterstack.swarm.plugins.modules import (
+    _task_stats_info as task_stats_info,
+)
 
 RECORDED = json.loads((Path(__file__).parent / "recorded/stats.json").read_text(encoding="utf-8"))
 FIRST, LIMITS = RECORDED["stats"], RECORDED["HostConfig"]

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: registry_container
+name: _registry_container
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The image of the cluster's registry, and the settings that come with it
+short_description: "[PRIVATE] The image of the cluster's registry, and its settings"
 description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
   - A new registry gets the default image. One that runs an earlier default keeps it, and is not
     restarted, until another image is named.
 positional: _input, named
@@ -27,7 +29,7 @@ options:
 EXAMPLES = r"""
 - name: The image of a new registry
   ansible.builtin.debug:
-    msg: "{{ (none | monsterstack.swarm.registry_container('')).image }}"
+    msg: "{{ (none | monsterstack.swarm._registry_container('')).image }}"
 """
 
 RETURN = r"""
@@ -46,4 +48,4 @@ class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"registry_container": container}
+        return {"_registry_container": container}

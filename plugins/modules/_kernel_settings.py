@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: kernel_settings
-short_description: Set the sysctls that a host accepts, and keep them over a reboot
+module: _kernel_settings
+short_description: "[PRIVATE] Set the sysctls that a host accepts, and keep them over a reboot"
 version_added: 0.1.0
 description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
   - Private to the role C(docker_engine).
   - A setting that the kernel lacks or protects, as in a container, is skipped and named.
   - An upper limit that the host has set higher is not lowered.
@@ -33,7 +35,7 @@ attributes:
 
 EXAMPLES = r"""
 - name: Allow more inotify instances
-  monsterstack.swarm.kernel_settings:
+  monsterstack.swarm._kernel_settings:
     settings: {fs.inotify.max_user_instances: 1024}
 """
 

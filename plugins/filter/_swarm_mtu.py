@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: swarm_mtu
+name: _swarm_mtu
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The MTU of the links between the nodes
+short_description: "[PRIVATE] The MTU of the links between the nodes"
 description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
   - Private to the playbooks.
   - The inventory's C(swarm_mtu), else what the engines of a running cluster have, else the smallest
     MTU of the interfaces that the nodes will use, 1500 at most.
@@ -29,7 +31,7 @@ options:
 EXAMPLES = r"""
 - name: The MTU of the links between the nodes
   ansible.builtin.debug:
-    msg: "{{ hostvars | monsterstack.swarm.swarm_mtu(groups['all']) }}"
+    msg: "{{ hostvars | monsterstack.swarm._swarm_mtu(groups['all']) }}"
 """
 
 RETURN = r"""
@@ -48,4 +50,4 @@ class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"swarm_mtu": swarm_mtu}
+        return {"_swarm_mtu": swarm_mtu}

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: task_stats_info
-short_description: CPU, memory and I/O of the containers on this node, with their limits
+module: _task_stats_info
+short_description: "[PRIVATE] CPU, memory and I/O of the containers on this node, with their limits"
 version_added: 0.1.0
 description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
   - Samples every running container twice, two seconds apart, as C(docker stats) does.
   - Needs no manager.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -26,12 +28,12 @@ options:
     type: str
     default: ""
 seealso:
-  - module: monsterstack.swarm.stats_report
+  - module: monsterstack.swarm._stats_report
 """
 
 EXAMPLES = r"""
 - name: Measure the tasks of a stack on this node
-  monsterstack.swarm.task_stats_info:
+  monsterstack.swarm._task_stats_info:
     stack: shop
   register: __task_stats
 """

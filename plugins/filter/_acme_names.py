@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: acme_names
+name: _acme_names
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The names that can be ordered from an ACME server
+short_description: "[PRIVATE] The names that can be ordered from an ACME server"
 description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
   - Leaves out IP addresses. For a public CA also leaves out names without a dot and names under
     reserved or private top-level domains, such as C(.local) and C(.internal).
 options:
@@ -27,7 +29,7 @@ options:
 EXAMPLES = r"""
 - name: Keep shop.example.com only
   ansible.builtin.set_fact:
-    ordered: "{{ ['shop.example.com', 'shop.local', '192.0.2.1'] | monsterstack.swarm.acme_names }}"
+    ordered: "{{ ['shop.example.com', 'shop.local'] | monsterstack.swarm._acme_names }}"
 """
 
 RETURN = r"""
@@ -49,4 +51,4 @@ class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"acme_names": acme_names}
+        return {"_acme_names": acme_names}

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: stats_report
-short_description: The resource use of all nodes' tasks as one table
+module: _stats_report
+short_description: "[PRIVATE] The resource use of all nodes' tasks as one table"
 version_added: 0.1.0
 description:
-  - Prints what M(monsterstack.swarm.task_stats_info) registered on the nodes as C(__task_stats),
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Prints what M(monsterstack.swarm._task_stats_info) registered on the nodes as C(__task_stats),
     and writes it as JSON. Nodes without it are named at the end.
   - Runs on the controller and contacts no host.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -31,12 +33,12 @@ options:
     description: File on the controller that the JSON is written to.
     type: path
 seealso:
-  - module: monsterstack.swarm.task_stats_info
+  - module: monsterstack.swarm._task_stats_info
 """
 
 EXAMPLES = r"""
 - name: Show the table
-  monsterstack.swarm.stats_report:
+  monsterstack.swarm._stats_report:
     nodes: "{{ groups['managers'] + groups['workers'] }}"
     report: artifacts/stats.json
 """
@@ -49,7 +51,7 @@ lines:
   elements: str
 tasks:
   description:
-    - The tasks of M(monsterstack.swarm.task_stats_info), each with its C(node).
+    - The tasks of M(monsterstack.swarm._task_stats_info), each with its C(node).
     - C(near_limit) lists those of V(cpus), V(memory) and V(pids) that are at 90 % of their limit.
   returned: success
   type: list

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: engine_release
+name: _engine_release
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The version of Docker Engine to install
+short_description: "[PRIVATE] The version of Docker Engine to install"
 description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
   - Private to the role C(docker_engine).
   - Chooses the newest version that matches the pin and has no bug that breaks a Swarm.
 options:
@@ -41,7 +43,7 @@ options:
 EXAMPLES = r"""
 - name: The version of Docker Engine to install
   ansible.builtin.debug:
-    msg: "{{ lines | monsterstack.swarm.engine_release(names=['docker-ce'], manager='apt') }}"
+    msg: "{{ lines | monsterstack.swarm._engine_release(names=['docker-ce'], manager='apt') }}"
 """
 
 RETURN = r"""
@@ -84,4 +86,4 @@ class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"engine_release": engine_release}
+        return {"_engine_release": engine_release}
