@@ -29,6 +29,7 @@ nav:
       - tutorial.fr.md
       - concepts.md
       - install.md
+      - project.md
       - servers.md
       - lab.md
       - upgrading.md
@@ -42,6 +43,8 @@ nav:
       - templates.md
   - Releases:
       - rollouts.md
+      - ci.md
+      - notifications.md
       - health-checks.md
       - probe.md
       - hooks.md

@@ -41,6 +41,8 @@ playbooks:
   restore.yml: makes the cluster of a backup on empty machines
   recover_quorum.yml: makes one manager the quorum after the majority was lost
   rotate_ca.yml: replaces the swarm's own CA
+  export_credentials.yml: writes the cluster's credentials to an ansible-vault file in the inventory
+  init.yml: creates a project with an inventory, a stack and a CI/CD pipeline
   help.yml: prints the playbooks and their words
 
 # Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
@@ -48,7 +50,9 @@ playbooks:
 of_all_stacks:
   - audit.yml
   - doctor.yml
+  - export_credentials.yml
   - help.yml
+  - init.yml
   - locks.yml
   - maintenance.yml
   - node_remove.yml
@@ -334,6 +338,23 @@ words:
     kind: name
     help: the lock to free
     playbooks: [locks.yml]
+  pipeline_number:
+    kind: whole
+    least: 1
+    help: the number of the CI pipeline; it is rejected if one with a higher number has released the stack
+    playbooks: [rollback.yml, rolling_update.yml]
+  export_file:
+    kind: file
+    help: the vault file to write; without it group_vars/all/credentials.yml in the inventory
+    playbooks: [export_credentials.yml]
+  dir:
+    kind: path
+    help: the directory of the new project
+    playbooks: [init.yml]
+  collection_url:
+    kind: text
+    help: the git URL that the project installs this collection from; without it the project gets an archive
+    playbooks: [init.yml]
   playbook:
     kind: name
     help: the playbook to explain; without it all

@@ -20,6 +20,8 @@ DRY: dict[str, tuple[list[str], int]] = {
     "adopt": (["-e", "stack=monsterstack"], 2),  # it is no stack of somebody else's
     "backup": (["-e", "backup_dir={tmp}/backups"], 0),
     "exec": (["-e", "service=frontend", "-e", "cmd=true"], 0),
+    "export_credentials": (["-e", "export_file={tmp}/vault.yml"], 2),  # no vault password
+    "init": (["-e", "dir={tmp}/shop"], 0),
     "maintenance": (["-e", "do=nothing", "-e", "node=w1,w2"], 0),
     "maintenance_page": (["-e", "state=on"], 2),  # there is no edge
     "node_remove": (["-e", "node=w2"], 0),

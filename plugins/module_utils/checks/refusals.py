@@ -121,6 +121,10 @@ def _exec(asked: Asked) -> list[str]:
     return ["Say what to run, and in which service: -e service=frontend -e cmd='ls -l /tmp'"]
 
 
+def _init(asked: Asked) -> list[str]:
+    return [] if "dir" in asked.typed else ["Name the project's directory: -e dir=shop"]
+
+
 def _logs(asked: Asked) -> list[str]:
     try:
         seconds(asked.typed.get("since", "1s"), "since")
@@ -264,6 +268,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "adopt": _adopt,
     "exec": _exec,
     "help": _help,
+    "init": _init,
     "logs": _logs,
     "maintenance": _maintenance,
     "maintenance_page": _maintenance_page,

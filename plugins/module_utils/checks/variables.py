@@ -37,6 +37,8 @@ INVENTORY_VARIABLES = (
     "monitoring_receivers",
     "node_availability",
     "node_labels",
+    "notifications",
+    "notify",
     "other_variables",
     "registries",
     "secret_key",

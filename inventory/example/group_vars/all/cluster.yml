@@ -23,7 +23,7 @@ ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new
 # A registry that you have already, instead of one in the cluster.
 # registry_mode: external
 # registry_host: registry.example.org
-# registry_port: 443
+# registry_path: acme/shop
 # registry_user: deploy
 # registry_password: "{{ vault_registry_password }}"
 
