@@ -17,9 +17,10 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from tests.machines.cluster import Node, cluster, until
+from tests.machines.cluster import Node, Run, cluster, until
 
 DOMAIN = "monsterstack.local"
+PORTS = {"prometheus": 9090, "alertmanager": 9093, "map": 8090}
 RECEIVER = ("198.18.30.254", 9099)
 # The receiver listens only while a test runs, so deliveries between two runs fail. Three machines
 # on two cores are always busy.
@@ -42,16 +43,31 @@ def password(name: str, stack: str = "monitoring") -> str:
     return cluster().secret(name, stack).read_text().strip()
 
 
+@functools.cache
+def has_edge() -> bool:
+    return "edge" in cluster().managers[0].run("docker stack ls --format '{{.Name}}'").split()
+
+
+def play(playbook: str, *flags: str, **variables: Any) -> Run:
+    """Runs a playbook for the cluster without the edge and Portainer."""
+    given = {"stacks": ["monsterstack", "monitoring", "map"], **variables}
+    return cluster().playbook(playbook, *flags, "-e", json.dumps(given))
+
+
 def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, bytes]:
-    """A GET through the edge, whose certificate must be valid. `login` is admin's password."""
+    """A GET through the edge, whose certificate must be valid, or else to the published port.
+
+    `login` is admin's password."""
     host = f"{name}.{DOMAIN}".lstrip(".")
     context = ssl.create_default_context(cafile=cluster().credentials / "edge_ca.pem")
     headers = {}
     if login:
         headers["Authorization"] = "Basic " + base64.b64encode(f"admin:{login}".encode()).decode()
-    with contextlib.closing(http.client.HTTPSConnection(host, context=context)) as connection:
-        plain = socket.create_connection((home().address, 443), timeout=20)
-        connection.sock = context.wrap_socket(plain, server_hostname=host)
+    with contextlib.closing(http.client.HTTPConnection(host)) as connection:
+        port = 443 if has_edge() else PORTS[name]
+        connection.sock = socket.create_connection((home().address, port), timeout=20)
+        if has_edge():
+            connection.sock = context.wrap_socket(connection.sock, server_hostname=host)
         connection.request("GET", path, headers=headers)
         response = connection.getresponse()
         return response.status, response.read()

@@ -11,6 +11,8 @@ from tests.machines.cluster import cluster, everything_said_on, note, open_ports
 from tests.machines.dashboards import queries
 from tests.machines.monitoring import DOMAIN, api, get, home, nodes_on_the_map, password, query
 
+pytestmark = pytest.mark.usefixtures("with_edge")
+
 PASSWORDS = {
     "grafana": ("grafana_password", "monitoring"),
     "prometheus": ("prometheus_password", "monitoring"),

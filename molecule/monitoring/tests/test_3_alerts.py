@@ -4,17 +4,21 @@ from __future__ import annotations
 
 import time
 
+import pytest
+
 from tests.machines.cluster import cluster, note, until
-from tests.machines.monitoring import nodes_on_the_map, others, query, wait_until_healthy
+from tests.machines.monitoring import nodes_on_the_map, others, play, query, wait_until_healthy
+
+pytestmark = pytest.mark.usefixtures("without_edge")
 
 
 def test_a_good_release_and_a_maintenance_raise_no_alert(inbox):
     tag = str(int(time.time()))
-    run = cluster().playbook("rolling_update.yml", "-e", f"tag={tag}")
+    run = play("rolling_update.yml", stack="monsterstack", tag=tag)
     assert run.code == 0, run.output
     until(lambda: bool(query(f'swarm_release_info{{tag="{tag}"}}')), 60, "the release's metric")
     node = others()[0].name
-    run = cluster().playbook("playbooks/maintenance.yml", "-e", "do=reboot", "-e", f"node={node}")
+    run = play("playbooks/maintenance.yml", do="reboot", node=node, rebalance=False)
     assert run.code == 0, run.output
     wait_until_healthy()
     # Prometheus saw the node go, and the receiver was reachable.
@@ -37,7 +41,7 @@ def test_a_full_disk_is_reported(inbox):
 
 def test_a_crash_loop_is_reported(inbox):
     manager = cluster().managers[0]
-    image = cluster().service("portainer_agent")["TaskTemplate"]["ContainerSpec"]["Image"]
+    image = cluster().service("monitoring_socket")["TaskTemplate"]["ContainerSpec"]["Image"]
     since = time.monotonic()
     manager.run(f"docker service create -qd --name crashing --entrypoint false {image}")
     try:
