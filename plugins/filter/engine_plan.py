@@ -56,7 +56,7 @@ options:
     description: Whether images are built on this host, which needs buildx.
     type: bool
   peers:
-    description: C(nodes), C(data_port) and C(vrrp) to let in through an active ufw or firewalld.
+    description: C(nodes), C(data_port), TCP C(ports) and C(vrrp) to let through ufw or firewalld.
     type: dict
   firewall:
     description: Whether the firewall is wanted, which needs a package.

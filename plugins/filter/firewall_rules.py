@@ -34,6 +34,11 @@ options:
     type: list
     elements: int
     default: []
+  peer_ports:
+    description: TCP ports of the host itself that the nodes may reach, beside Swarm's.
+    type: list
+    elements: int
+    default: []
   published_from:
     description: Networks that may reach the other published ports.
     type: list

@@ -115,5 +115,6 @@ def _peer_commands(seen: Mapping[str, Any], peers: Mapping[str, Any] | None) -> 
         return []
     own = own_addresses(seen)
     nodes = [one for one in peers["nodes"] if one not in own and (other["ipv6"] or ":" not in one)]
-    rules = peer_rules.wanted(nodes, int(peers["data_port"]), peers["vrrp"] and other["vrrp"])
+    vrrp = peers["vrrp"] and other["vrrp"]
+    rules = peer_rules.wanted(nodes, int(peers["data_port"]), vrrp, peers.get("ports") or ())
     return peer_rules.changes(other["name"], other["rules"], rules)

@@ -55,12 +55,13 @@ def rules(
     node_ports: Iterable[int] = (),
     published_from: Sequence[str] = EVERYWHERE,
     extra: Iterable[str] = (),
+    peer_ports: Iterable[int] = (),
 ) -> str:
     """The file: what comes in to the host itself, and what is forwarded to containers.
 
     `nodes` are the addresses of all nodes, `node_ports` published TCP ports that nodes alone may
     reach, `published_from` the networks that may reach the other ones, `extra` rules of the
-    operator for what comes in, before ours.
+    operator for what comes in, before ours, `peer_ports` TCP ports of the host for the nodes.
     """
     inside = networks(nodes, "docker_engine_firewall_nodes")
     world = networks(published_from, "docker_engine_published_from")
@@ -72,7 +73,7 @@ def rules(
         *_set("nodes", inside),
         *_set("published", world),
         "  chain swarm {",
-        f"    tcp dport {{ {CLUSTER_PORT}, {GOSSIP_PORT} }} accept",
+        f"    tcp dport {_ports({CLUSTER_PORT, GOSSIP_PORT, *peer_ports})} accept",
         f"    udp dport {_ports({GOSSIP_PORT, data_port})} accept",
         # 112 is VRRP, by number: not every host has a list of such names.
         "    meta l4proto { esp, 112 } accept",

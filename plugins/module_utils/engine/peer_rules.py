@@ -26,10 +26,12 @@ PRIORITY = "-2377"
 _UFW_VRRP = "'vrrp'"
 
 
-def wanted(nodes: Iterable[str], data_port: int, vrrp: bool = False) -> list[str]:
-    """The rules that let these addresses in."""
+def wanted(
+    nodes: Iterable[str], data_port: int, vrrp: bool = False, more: Iterable[int] = ()
+) -> list[str]:
+    """The rules that let these addresses in; `more` are further TCP ports."""
     ports = [f"{CLUSTER_PORT}/tcp", f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{data_port}/udp"]
-    channels = [*ports, "esp", *(["vrrp"] if vrrp else [])]
+    channels = [*ports, *(f"{port}/tcp" for port in more), "esp", *(["vrrp"] if vrrp else [])]
     return [f"{address} {channel}" for address in nodes for channel in channels]
 
 

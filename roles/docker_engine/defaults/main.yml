@@ -64,6 +64,8 @@ docker_engine_firewall_ssh_port: "{{ ansible_port | default(22) }}"
 docker_engine_firewall_nodes: []
 docker_engine_firewall_data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port([inventory_hostname]) }}"
 docker_engine_firewall_node_ports: []
+# TCP ports of this host that the other nodes may reach, beside Swarm's; also opened in ufw or firewalld.
+docker_engine_firewall_peer_ports: []
 
 # With `tasks_from: changes.yml`: the group for the nodes of a running cluster whose engines would be
 # restarted, so that a playbook can do that one node at a time, without work on it.

@@ -108,6 +108,11 @@ argument_specs:
       docker_engine_firewall_data_port:
         type: int
         description: UDP port of the overlay networks. By default C(swarm_data_path_port), else Swarm's own.
+      docker_engine_firewall_peer_ports:
+        type: list
+        elements: int
+        default: []
+        description: TCP ports of this host that the other nodes may reach, beside Swarm's.
       docker_engine_firewall_node_ports:
         type: list
         elements: int

@@ -6,7 +6,7 @@ __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(in
     'log_max_size': docker_engine_log_max_size, 'log_max_file': docker_engine_log_max_file | int, 'mtu': docker_engine_mtu | int},
   source=docker_engine_source, version=docker_engine_version, builds=docker_engine_builds | bool,
   peers={'nodes': docker_engine_firewall_nodes, 'data_port': docker_engine_firewall_data_port | int,
-    'vrrp': virtual_address is defined} if docker_engine_open_ports | bool else none,
+    'ports': docker_engine_firewall_peer_ports, 'vrrp': virtual_address is defined} if docker_engine_open_ports | bool else none,
   sysctl=docker_engine_sysctl, firewall=docker_engine_firewall | bool,
   take_over=docker_engine_take_over | bool, dry=ansible_check_mode) }}"
 # No part of that plan, because who only changes the engine's settings gives no inputs for the rules. They are looked up:
@@ -35,7 +35,7 @@ __docker_engine_firewall_path: /etc/monsterstack-swarm-firewall.nft
 __docker_engine_ssh_ports: "{{ [docker_engine_firewall_ssh_port | int] + docker_engine_host.ssh.ports }}"
 __docker_engine_firewall_text: "{{ docker_engine_firewall_nodes | monsterstack.swarm.firewall_rules(ssh_ports=__docker_engine_ssh_ports,
   data_port=docker_engine_firewall_data_port | int, node_ports=docker_engine_firewall_node_ports | map('int') | list,
-  published_from=docker_engine_published_from, extra=docker_engine_firewall_rules) }}"
+  published_from=docker_engine_published_from, extra=docker_engine_firewall_rules, peer_ports=docker_engine_firewall_peer_ports) }}"
 # The files, or what is in force now and at the next boot.
 __docker_engine_firewall_differs: "{{ not (docker_engine_host.firewall.loaded and docker_engine_host.firewall.enabled)
   or docker_engine_host.files[__docker_engine_firewall_path] | default('') != __docker_engine_firewall_text | hash('sha256')
