@@ -4,7 +4,11 @@ requires_ansible: ">=2.19.0"
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
+    - _stack_data
     - _task_stats_info
+    - _volume_copy
+    - _volume_move_plan
+    - _volume_probe
     - cis_checks
     - engine_start
     - host_info
@@ -78,6 +82,14 @@ plugin_routing:
     swarm_unlock:
       action_plugin: monsterstack.swarm.stack_absent
     _task_stats_info:
+      action_plugin: monsterstack.swarm.stack_absent
+    _stack_data:
+      action_plugin: monsterstack.swarm.stack_absent
+    _volume_copy:
+      action_plugin: monsterstack.swarm.stack_absent
+    _volume_move_plan:
+      action_plugin: monsterstack.swarm.stack_absent
+    _volume_probe:
       action_plugin: monsterstack.swarm.stack_absent
     # Old names; docs/upgrading.md lists them.
     image_digests:

@@ -26,6 +26,12 @@
       register: __registry_logins
       when: inventory_hostname in __managers and survey_host.engine.running and __registries_tried | length > 0
 
+    - name: Write to the shared storage
+      monsterstack.swarm._volume_probe:
+        writes: [{place: shared, path: /mnt/shared, read_only: false}]
+      register: __shared_writes
+      when: "'/etc/systemd/system/mnt-shared.mount' in survey_host.files | default({})"
+
     - name: Check up on every node
       ansible.builtin.import_role:
         name: monsterstack.swarm.swarm

@@ -29,6 +29,7 @@
         stack: "{{ __stack }}"
         compose: "{{ __compose_draft }}"
         pins: "{{ __pins }}"
+        volumes: "{{ __inputs.volumes }}"
         strict: "{{ __inputs.lint.strict | default(false) }}"
         ignore: "{{ __inputs.lint.ignore | default({}) }}"
         report: "{{ __lint_report }}"

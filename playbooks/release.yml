@@ -38,6 +38,7 @@
     stack_host_info: "{{ survey_host }}"
     stack_running: "{{ __stack_running }}"
     stack_secret_key: "{{ __secret_key }}"
+    stack_volumes: "{{ __inputs.volumes }}"
     stack_before: "{{ __inputs.before }}"
     stack_hooks: "{{ __hooks }}"
     stack_scale: "{{ __inputs.scale }}"
@@ -50,7 +51,7 @@
     stack_lint_rules: "{{ __inputs.lint }}"
     stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own]) | map('regex_replace', '/.*', '') | list }}"
     stack_smoke: "{{ __stack_smoke }}"
-    stack_nodes: "{{ dict(__present | map('extract', hostvars, ['survey_host', 'hostname']) | map('default', '') | zip(__present)) }}"
+    stack_nodes: "{{ __nodes_by_hostname }}"
   roles:
     # What a playbook means with it are inputs of the role, given where it imports this one.
     - role: monsterstack.swarm.release

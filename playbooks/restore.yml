@@ -65,6 +65,7 @@
       docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
       docker_engine_firewall_data_port: "{{ __data_port }}"
       docker_engine_firewall_node_ports: "{{ __node_ports }}"
+      docker_engine_firewall_peer_ports: "{{ __storage_ports }}"
       when: not survey_host.engine.running or survey_host.swarm.state == 'inactive'
     - <<: *archive
       archive_step: restore

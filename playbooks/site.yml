@@ -3,14 +3,14 @@
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
-    survey_parts: [docker_engine, swarm, registry, virtual_address, images, stack]
+    survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack]
     survey_start: true  # engines that are stopped are started
     survey_stacks: true
     survey_credentials: true
     survey_release: true
     survey_unlock: true  # managers that restarted and wait for their key get it
     survey_join: true
-    survey_roles: [docker_engine, swarm, registry, virtual_address]
+    survey_roles: [docker_engine, swarm, registry, shared_storage, virtual_address]
     survey_lock: changes
 
 - name: Check each of several stacks
@@ -61,6 +61,7 @@
       docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
       docker_engine_firewall_data_port: "{{ __data_port }}"
       docker_engine_firewall_node_ports: "{{ __node_ports }}"
+      docker_engine_firewall_peer_ports: "{{ __storage_ports }}"
     - role: monsterstack.swarm.swarm
       tags: [swarm]
       swarm_credentials_dir: "{{ credentials_folder }}"
@@ -100,6 +101,19 @@
       delegate_to: "{{ survey_plan.primary | default(inventory_hostname, true) }}"
       run_once: true
       tags: [always]
+
+- name: Shared storage
+  hosts: "{{ 'shared_storage_work' if 'shared_storage_work' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  vars_files: [vars/common.yml]
+  roles:
+    - role: monsterstack.swarm.shared_storage
+      tags: [shared_storage]
+      shared_storage_nodes: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes, known_to='nodes') }}"
+      shared_storage_host_info: "{{ survey_host | default({}) }}"
+      shared_storage_force: "{{ __force }}"
 
 - name: One address for the edge
   hosts: "{{ 'virtual_address_work' if 'virtual_address_work' in groups else 'all:!all' }}"

@@ -20,6 +20,7 @@
       guard_work: {name: monsterstack.swarm.stack, tasks_from: remove.yml}
       vars:
         stack_name: "{{ __stack }}"
+        stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
         stack_alone: "{{ swarm | default(false) | bool }}"  # the swarm would take the stacks of others with it
 
 - name: Remove its volumes

@@ -32,6 +32,8 @@ __workers: "{{ groups['workers'] | default([]) }}"
 __nodes: "{{ __managers + __workers }}"
 # Without those that do not answer or are in no swarm: the survey has said which.
 __present: "{{ __nodes | reject('in', (survey_plan | default({})).silent | default([]) + (survey_plan | default({})).outside | default([])) | list }}"
+# Their inventory names by the names that Swarm knows.
+__nodes_by_hostname: "{{ dict(__present | map('extract', hostvars, ['survey_host', 'hostname']) | map('default', '') | zip(__present)) }}"
 # Whether the survey has to start an engine or to unlock a manager. Looked up, because few playbooks do.
 __asleep: "{{ (survey_start | default(false) or survey_unlock | default(false)) and lookup('ansible.builtin.vars', '__sleeping') }}"
 __sleeping: "{{ (survey_start | default(false) and __seen | map(attribute='survey_host.engine') | selectattr('installed') | rejectattr('running') | length > 0)
@@ -55,6 +57,9 @@ __registries_tried: "{{ __registries.logins + ([{'address': __registry_own,
 __data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(__nodes) }}"
 __mtu: "{{ hostvars | monsterstack.swarm._swarm_mtu(__nodes) }}"
 __node_ports: "{{ [registry_port | default(5443) | int] if registry_mode | default('managed') == 'managed' else [] }}"
+# TCP ports of the shared storage, which its servers open to the nodes.
+__storage_ports: "{{ {'nfs': [2049], 'glusterfs': [24007, 49152, 49153, 49154]}[shared_storage_type | default('')] | default([])
+  if inventory_hostname in [shared_storage_servers | default([])] | flatten else [] }}"
 
 # Whether this run builds images, which any manager must be able to do.
 __builds: "{{ inventory_hostname in __managers and images_mode | default('build') == 'build' and build | default(true) | bool

@@ -25,6 +25,7 @@ playbooks:
   rotate_secrets.yml: replaces passwords while the services run
   lint.yml: lists what in the stack will cause trouble on this cluster
   probe.yml: requests the page through every node and counts what is lost
+  volume_move.yml: moves a volume and its services to another node or to the shared storage
   teardown.yml: removes the stack
   maintenance.yml: drains one node after the other and works on it
   rebalance.yml: spreads tasks over nodes that are new or were away
@@ -165,7 +166,7 @@ words:
     playbooks:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
-       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml]
+       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml]
   new_credentials:
     kind: bool
     default: false
@@ -237,6 +238,14 @@ words:
     default: false
     help: removes the stack's volumes too
     playbooks: [teardown.yml]
+  volume:
+    kind: name
+    help: the volume, by its name in the stack file
+    playbooks: [volume_move.yml]
+  to:
+    kind: name
+    help: where the volume goes, a node or `shared`
+    playbooks: [volume_move.yml]
   swarm:
     kind: bool
     default: false
@@ -333,7 +342,7 @@ words:
     playbooks:
       [adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
-       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml]
+       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml]
   release_lock:
     kind: name
     help: the lock to free

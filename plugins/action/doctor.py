@@ -31,6 +31,7 @@ REGISTERED = (
     ("checkup", "swarm_checkup_late", "peers"),
     ("status", status.REGISTERED, "answers"),
     ("logins", "__registry_logins", "logins"),
+    ("storage", "__shared_writes", "writes"),
 )
 
 # Of a host's own variables nothing else is evaluated: one that is wrong must not hide the findings.
@@ -75,7 +76,7 @@ class ActionModule(ActionBase):
         }
         hostvars = deprecated.Registered(task_vars["hostvars"], args["info_variable"], names)
         hosts: list[InventoryHost] = []
-        found: dict[str, dict[str, Any]] = {"checkup": {}, "status": {}, "logins": {}}
+        found: dict[str, dict[str, Any]] = {kind: {} for kind, _name, _key in REGISTERED}
         for group in ("managers", "workers"):
             for name in args[group]:
                 variables = hostvars[name]
@@ -94,6 +95,7 @@ class ActionModule(ActionBase):
             {name: one["logins"] for name, one in found["logins"].items()},
             # keepalived adds one of /128 as deprecated, and such are not among a host's addresses.
             [one.partition("/")[0] for one in args["shared"] if not one.endswith("/128")],
+            storage={name: one["writes"]["shared"] for name, one in found["storage"].items()},
         )
         paths = args["paths"]
         if paths:

@@ -52,17 +52,21 @@ class ActionModule(printing.Speaking):
         wishes = {key: args[key] for key in ("strict", "ignore")}
         if wrong := [str(one) for one in definition.check_lint("lint", wishes)]:
             return printing.refuse(self, wrong)
-        try:
-            document = compose.parse(args["compose"])
-        except compose.ComposeError as problem:
-            return printing.refuse(self, f"the stack {args['stack']} cannot be checked: {problem}")
         hosts = [
             inventory_host(name, group, task_vars["hostvars"][name])
             for group in ("managers", "workers")
             for name in task_vars["groups"].get(group, [])
         ]
         swarm = lint.planned(hosts, args["pins"])
-        result = lint.outcome(lint.judge(lint.lint(document, args["stack"], swarm), wishes))
+        stack, document, said = args["stack"], args["compose"], args["volumes"]
+        try:
+            if said is None:
+                found = lint.lint(compose.parse(document), stack, swarm)
+            else:
+                found = lint.planned_findings(stack, document, swarm, said, args["ignore"])
+        except compose.ComposeError as problem:
+            return printing.refuse(self, f"the stack {stack} cannot be checked: {problem}")
+        result = lint.outcome(lint.judge(found, wishes))
         return {"changed": False, "room": [], **result}
 
 

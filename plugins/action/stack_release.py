@@ -20,7 +20,8 @@ class ActionModule(Speaking):
     ) -> dict[str, Any]:
         given = self._task.args
         standing, text = given.get("standing"), given.get("compose_text")
-        made_of = given_sha256(text, given.get("jobs") or ()) if standing and text else None
+        beside = (given.get("jobs") or (), given.get("volumes"), given.get("ignore") or ())
+        made_of = given_sha256(text, *beside) if standing and text else None
         if made_of and standing["given_sha256"] == made_of:
             return {"changed": False, **standing}
         return super().run(tmp, task_vars)

@@ -40,7 +40,7 @@ class ActionModule(ActionBase):
             for role in roles
         ]
         if refusals := [line for *_of, one in needs for line in one.get("refusals", ())]:
-            return printing.refuse(self, refusals)
+            return printing.refuse(self, list(dict.fromkeys(refusals)))
         if kept := [host for host, _role, one in needs if one.get("kept")]:
             # Before the work: an image may not come without the mirrors that they do not get.
             printing.say(self._display, KEPT.format(", ".join(kept)))

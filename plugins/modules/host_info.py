@@ -338,10 +338,13 @@ PID_FILE = Path("/run/docker.pid")  # written when the engine starts
 # Whatever the roles write on a host for good, daemon.json aside.
 WRITTEN_BY_ROLES = (
     "/etc/docker/certs.d/*/ca.crt",
+    "/etc/exports.d/monsterstack-swarm.exports",
     "/etc/keepalived/keepalived.conf",
     "/etc/monsterstack-swarm-address",
     "/etc/monsterstack-swarm-firewall.nft",
     "/etc/monsterstack-swarm-registry",
+    "/etc/monsterstack-swarm-storage*",
+    "/etc/systemd/system/mnt-shared.*mount",
     host.SYSCTL_FILE,
     host.UNCHECKED_FILE,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",

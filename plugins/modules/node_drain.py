@@ -215,6 +215,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     room = drain.without_room(snapshot.services, snapshot.nodes, node)
     problems += room
     stuck = _services(problems)
+    problems += drain.without_data(moves, snapshot)
     # What is not whole before is not asked for a settling time.
     problems += drain.not_whole(moved, snapshot, settle=0)
     if problems and not force:

@@ -42,7 +42,9 @@ options:
     type: bool
     default: true
   keep:
-    description: With O(scope=volumes), only say which there are.
+    description:
+      - With O(scope=volumes), only say which there are.
+      - With O(scope=swarm), keep the node labels that tell where they are.
     type: bool
     default: false
   timeout:
@@ -104,6 +106,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
     summarise_services,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import config_name
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 
 PAUSE = 0.5  # seconds between two looks
@@ -211,7 +215,25 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                     msg=f"the {kind} {name} is still in use after {timeout} s. See what uses it "
                     "(another stack, a container by hand), then run this again."
                 )
+    if not module.params["keep"]:
+        unpin(engine, services)
     return result
+
+
+def unpin(engine: Engine, removed: list[dict[str, Any]]) -> None:
+    """Take the pins of the volumes off the nodes that only these services had."""
+    had, have = (
+        {mounts.PIN + mount.name for one in services for mount in mounts.of_spec(one["Spec"])}
+        for services in (removed, engine.get("/services") if removed else ())
+    )
+
+    def without(spec: dict[str, Any]) -> dict[str, Any]:
+        labels = spec["Labels"].items()
+        return {**spec, "Labels": {key: text for key, text in labels if key not in had - have}}
+
+    for node in engine.get("/nodes") if had else ():
+        if (had - have) & set(node["Spec"].get("Labels") or ()):
+            update(engine, f"/nodes/{node['ID']}", without)
 
 
 def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:

@@ -67,6 +67,25 @@ options:
     description: With O(inventory), labels that one node each will get, with the hosts for it.
     type: dict
     default: {}
+  volumes:
+    description:
+      - C(volumes) of the stack's C(definition.yml).
+      - With it, also if it is empty, the mounts are compared with what the nodes hold, and nodes
+        are chosen for the pins.
+    type: dict
+  touched:
+    description: RV(monsterstack.swarm.stack_release#module:touched). Without it all services.
+    type: list
+    elements: str
+  probes:
+    description: What the role C(stack) found of the mounts on the nodes.
+    type: list
+    elements: dict
+    default: []
+  hooked:
+    description: Whether tasks run before the deployment, which may create folders on the nodes.
+    type: bool
+    default: false
   to_come:
     description:
       - Full names of secrets, configs and networks that are made before the deployment.
@@ -125,8 +144,12 @@ summary:
   description: How many lines of each kind there are, for example C(no errors, 2 warnings).
   returned: success
   type: str
+prepare:
+  description: The C(labels) to set and the C(folders) to create before the deployment, if any.
+  returned: when O(volumes) is given
+  type: dict
 room:
-  description: What the updates of O(updating) need for a while, and where that is free.
+  description: What the updates of O(updating) need for a while, and where that is free. New pins.
   returned: success
   type: list
   elements: str
@@ -175,7 +198,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import room_lines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
@@ -183,6 +206,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     Engine,
     EngineError,
     short_name,
+    stack_filter,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     compose,
@@ -198,6 +222,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     as_lines,
     headline,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
 
 
 def references_of(image: dict[str, Any]) -> list[str]:
@@ -321,6 +346,20 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
     )
 
 
+def release_of(engine: Engine, module: AnsibleModule, document: compose.Compose) -> data.Release:
+    """The stack file with what runs and what the nodes hold."""
+    stack, touched = module.params["stack"], module.params["touched"]
+    mine = stack_filter(stack)
+    services, tasks = engine.get("/services", filters=mine), engine.get("/tasks", filters=mine)
+    return data.Release(
+        stack,
+        document,
+        set(document.services if touched is None else touched),
+        volumes.cluster_of(stack, (), services, tasks),
+        {one["node"]: one for one in module.params["probes"]},
+    )
+
+
 def main() -> None:
     module = AnsibleModule(argument_spec={**lint.SPEC, **ENGINE_OPTIONS}, supports_check_mode=True)
     stack = module.params["stack"]
@@ -329,12 +368,22 @@ def main() -> None:
         module.fail_json(msg=headline(wrong), findings=as_lines(wrong))
     try:
         document = compose.parse(module.params["compose"])
-        swarm = look(Engine(module.params["docker_host"]), module, document)
+        engine, said = Engine(module.params["docker_host"]), module.params["volumes"]
+        swarm = look(engine, module, document)
+        if said is None:
+            found, prepared = lint.lint(document, stack, swarm), data.Outcome(swarm.free)
+        else:
+            release = release_of(engine, module, document)
+            found, prepared = lint.with_data(release, swarm, said, module.params["hooked"])
     except (compose.ComposeError, EngineError) as problem:
         module.fail_json(msg=f"the stack {stack} cannot be checked: {problem}")
     has_workers = any(node.role == "worker" for node in swarm.free)
-    result = lint.outcome(lint.judge(lint.lint(document, stack, swarm), wishes))
-    result["room"] = room_lines(document, swarm.free, has_workers, module.params["updating"])
+    result = lint.outcome(lint.judge(found, wishes))
+    result["room"] = room_lines(document, prepared.nodes, has_workers, module.params["updating"])
+    result["room"] += prepared.lines
+    if said is not None:
+        steps = {"labels": prepared.labels, "folders": prepared.folders}
+        result["prepare"] = {name: value for name, value in steps.items() if value}
     for text in result.pop("warnings"):
         module.warn(text)
     # Errors fail the task in its action, which writes the report first.

@@ -62,6 +62,17 @@ options:
     type: list
     elements: str
     default: []
+  volumes:
+    description:
+      - C(volumes) of the stack's C(definition.yml), which are applied to O(compose_text).
+      - With it, also if it is empty, services are pinned to the nodes with their local volumes.
+        M(monsterstack.swarm.stack_lint) then says which nodes get the labels.
+    type: dict
+  ignore:
+    description: Lint rules that the stack may break. With V(volume-moves) nothing is pinned.
+    type: list
+    elements: str
+    default: []
   standing:
     description:
       - What RV(monsterstack.swarm.host_info#module:releases) has under this name.
@@ -221,6 +232,16 @@ steps:
   returned: when O(state=read) and O(compose_text) is given
   type: list
   elements: dict
+data_questions:
+  description: The mounts to inspect on the nodes, each entry with its C(node).
+  returned: when O(state=read), and O(compose_text) and O(volumes) are given
+  type: list
+  elements: dict
+touched:
+  description: Short names of the services and jobs that a deployment would create or change.
+  returned: when O(state=read), and O(compose_text) and O(volumes) are given
+  type: list
+  elements: str
 secrets:
   description: Names of all secrets in Swarm, those of other stacks included.
   returned: when O(state=read)
@@ -365,10 +386,12 @@ retired:
 
 import hashlib
 import time
+from itertools import takewhile
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     rehearsal,
     stack_client,
@@ -392,11 +415,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     jobs,
     pipelines,
     verdict,
+    volumes,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     config_name,
     look,
     look_at_releases,
+    look_at_volumes,
     store,
 )
 
@@ -406,6 +431,8 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     stack, document, number = (module.params[key] for key in ("stack", "compose", "release"))
     records, _ids, running = look_at_releases(engine, stack)
     result = {"changed": False, **history.summary(records, running, engine.get("/secrets"))}
+    wishes, ignored = module.params["volumes"], module.params["ignore"]
+    cluster = volumes.Cluster() if wishes is None else look_at_volumes(engine, stack)
     if number is not None:
         whole = next((record for record in records if record["number"] == number), None)
         if not whole:
@@ -418,7 +445,10 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         else:
             names, replicas = module.params["secret_names"], module.params["replicas"]
             result["release"] = whole
-            again = history.redeployable(whole["compose"], names, replicas)
+            # A release from before a pin must not take the service from its data.
+            kept = whole["compose"]
+            kept = kept if wishes is None else volumes.pinned(stack, kept, cluster, new=False)
+            again = history.redeployable(kept, names, replicas)
             every = {name: {"action": "changed"} for name in again["services"]}
             result["seconds_needed"] = history.seconds_needed(again, every)
             result["services"] = sorted(again["services"])
@@ -432,9 +462,15 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     steps: list[dict[str, Any]] = []
     if (text := module.params["compose_text"]) is not None:
         docker = module.get_bin_path("docker", required=True)
-        given, result["client_warnings"] = stack_client.normalised(docker, text)
+        written, result["client_warnings"] = stack_client.normalised(docker, text)
+        given = written
+        if wishes is not None:
+            given = volumes.pinned(stack, volumes.prepared(stack, given, wishes, ignored), cluster)
         document, result["jobs"] = jobs.split(given, module.params["jobs"])
-        result["text"] = compose.dump(history.redeployable(document)) if result["jobs"] else text
+        result["text"] = text
+        if document != written:
+            head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
+            result["text"] = "".join(head) + compose.dump(history.redeployable(document))
         if result["jobs"] and jobs.is_new(document, result["jobs"], records):
             # Not by what runs: a first try may have left a database that does not start.
             good = (history.current_record(records) or {}).get("images", ())
@@ -443,11 +479,13 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         result["registries"] = sorted({references.registry_of(image.name) for image in images})
         result["steps"] = steps
         result["compose"] = document
-        result["given_sha256"] = history.given_sha256(text, module.params["jobs"])
+        result["given_sha256"] = history.given_sha256(text, module.params["jobs"], wishes, ignored)
         result["compose_sha256"] = hashlib.sha256(result["text"].encode()).hexdigest()
     if document is not None:
         good = history.current_record(records)
         entries = history.plan(document, running, good)
+        if text is not None and wishes is not None:
+            result |= of_data(stack, given, entries, steps, cluster)
         snapshot = look_once(engine, stack)
         if text is not None and good and snapshot:
             for name, lines in by_hand(docker, engine, stack, good, entries, snapshot).items():
@@ -475,6 +513,23 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             settled(stack, module.params["before"], snapshot) if snapshot and not needed else None
         )
     return result
+
+
+def of_data(
+    stack: str,
+    given: dict[str, Any],
+    entries: dict[str, Any],
+    steps: list[dict[str, Any]],
+    cluster: volumes.Cluster,
+) -> dict[str, Any]:
+    """`touched` and `data_questions`. A service whose pin no node has becomes a changed one."""
+    for name in volumes.unplaced(given, cluster):
+        if entries.get(name, {}).get("action") == "unchanged":
+            entries[name] |= {"action": "changed", "reasons": ["config"]}
+    touched = {name for name, one in entries.items() if one["action"] in ("new", "changed")}
+    touched.update(name for step in steps for name in step["services"])
+    release = data.Release(stack, compose.parse(given), touched, cluster)
+    return {"touched": sorted(touched), "data_questions": data.questions(release)}
 
 
 def by_hand(
@@ -651,6 +706,8 @@ def main() -> None:
             "compose_text": {"type": "str"},
             "services": {"type": "list", "elements": "str", "default": []},
             "jobs": {"type": "list", "elements": "str", "default": []},
+            "volumes": {"type": "dict"},
+            "ignore": {"type": "list", "elements": "str", "default": []},
             "standing": {"type": "dict"},
             "release": {"type": "int"},
             "pipeline": {"type": "int"},

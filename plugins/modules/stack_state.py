@@ -29,6 +29,10 @@ options:
     type: str
     choices: [stopped, started]
     required: true
+  services:
+    description: Short names of the services that are meant. Without it all.
+    type: list
+    elements: str
   timeout:
     description: Seconds that the containers may take to end.
     type: int
@@ -87,7 +91,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.service
 
 def run(module: AnsibleModule, engine: Engine) -> None:
     stack, stops = module.params["stack"], module.params["state"] == "stopped"
-    services = choose(stack, None, look(engine, stack_filter(stack)))
+    services = choose(stack, module.params.get("services"), look(engine, stack_filter(stack)))
     if not services:
         raise ServiceError(f"the stack {stack} has no services.")
     lines: list[str] = []
@@ -130,6 +134,7 @@ def main() -> None:
         argument_spec={
             "stack": {"type": "str", "required": True},
             "state": {"type": "str", "choices": ["stopped", "started"], "required": True},
+            "services": {"type": "list", "elements": "str"},
             "timeout": {"type": "int", "default": 300},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,

@@ -41,7 +41,9 @@ NFS = {
     "Source": "d",
     "VolumeOptions": {"DriverConfig": {"Options": {"type": "nfs"}}},
 }
+SHARED = {**NFS, "VolumeOptions": {"DriverConfig": {"Options": {"device": "/mnt/shared/s/d"}}}}
 LOSSES = {
+    "a shared volume": ("w1", {"Mounts": [SHARED]}, "restarts"),
     "a replica elsewhere": ("w1 w2", {}, "continues"),
     "all replicas here": ("w1 w1", {}, "restarts"),
     "pinned": ("w1", {"Placement": {"Constraints": ["node.hostname == w1"]}}, "stops"),

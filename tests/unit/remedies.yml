@@ -20,6 +20,7 @@ docker image prune:
 docker node update --label-add:
   test: "molecule/nodes/tests/test_nodes.py::test_a_pin_that_somebody_took_off_is_not_given_to_another_node"
   where:
+    - plugins/module_utils/checks/data.py
     - plugins/module_utils/cluster/pins.py
 docker node update --label-rm:
   test: "molecule/nodes/tests/test_nodes.py::test_data_are_moved_to_another_node"
@@ -80,9 +81,11 @@ systemctl restart docker:
     - plugins/module_utils/watch/diagnosis.py
 # In adoption.py it takes nothing away: tests/unit/test_adoption.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/plugins/test_node_modules.py.
+# In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.
 -e force:
   test: "tests/unit/plugins/test_backup.py::test_two_managers_that_are_left_are_kept_too"
   where:
+    - plugins/module_utils/checks/data.py
     - plugins/module_utils/checks/stacks.py
     - plugins/module_utils/cluster/backup.py
     - plugins/module_utils/release/adoption.py

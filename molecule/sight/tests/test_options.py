@@ -39,6 +39,7 @@ DRY: dict[str, tuple[list[str], int]] = {
     "start": ([], 0),
     "stop": ([], 0),
     "teardown": (["-e", "confirm=monsterstack"], 0),
+    "volume_move": (["-e", "volume=redis_data", "-e", "to=m1"], 0),
 }
 LOOKING: dict[str, list[str]] = {
     "audit": ["-e", "table={tmp}/audit.md"],

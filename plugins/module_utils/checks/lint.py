@@ -13,15 +13,18 @@ from dataclasses import dataclass, field, replace
 from itertools import combinations
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
     check_room,
     inventory_nodes,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import check_ports
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
     Compose,
     Service,
     Volume,
+    parse,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
@@ -51,6 +54,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules imp
     RULES,
     ignored_rule,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
 
 ROUTE_TWICE = (
     "Give each a host or path of its own; a router's name is made from those of stack and service."
@@ -68,6 +72,10 @@ SPEC: dict[str, Any] = {
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},
     "pins": {"type": "dict", "default": {}},
+    "volumes": {"type": "dict"},
+    "touched": {"type": "list", "elements": "str"},
+    "probes": {"type": "list", "elements": "dict", "default": []},
+    "hooked": {"type": "bool", "default": False},
     "report": {"type": "path"},
     "fail": {"type": "bool", "default": True},
 }
@@ -91,11 +99,6 @@ DATABASE_FOLDERS = (
     "/var/opt/mssql",
 )
 USES_DATA = ("keydb", "redis", "redis-stack-server", "valkey")
-# Folders and files that every Linux host has, with what a container expects there.
-COMMON = re.compile(
-    r"/|/(?:dev|proc|run|sys|tmp|var/run|var/log|var/lib/docker|lib/modules)(?:/.*)?"
-    r"|/etc/(?:localtime|timezone|hostname|hosts|machine-id|os-release|passwd|group|ssl(?:/.*)?)"
-)
 SOCKET = re.compile(r"(?:/var)?/run/docker\.sock")
 # Servers with a file for each connection that do not raise their own limit.
 MANY_FILES = ("haproxy", "mariadb", "mongo", "mysql", "nginx", "rabbitmq")
@@ -151,7 +154,8 @@ class Swarm:
     go only after this release. `networks` are the engine's entries by name. `images` is what
     image_info said of each reference (its `error`, or None) where it was asked, `facts` what else
     is known of it. `ssh_ports` are those by which SSH comes in. `containerd` is the version of the
-    manager's, and `said` is what Docker's client warned of when it read the file.
+    manager's, and `said` is what Docker's client warned of when it read the file. `caches` are the
+    volumes of the file that definition.yml calls so.
     """
 
     free: Sequence[Node] = ()
@@ -168,12 +172,50 @@ class Swarm:
     ssh_ports: frozenset[int] = frozenset()
     containerd: str = ""
     said: Sequence[str] = ()
+    caches: frozenset[str] = frozenset()
 
 
 def planned(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -> Swarm:
     """The swarm that an inventory describes, before there is one."""
     ports = frozenset(host.ssh_port for host in hosts)
     return Swarm(free=inventory_nodes(hosts, pins), ssh_ports=ports)
+
+
+def with_data(
+    release: data.Release, swarm: Swarm, wishes: Mapping[str, Any], hooked: bool = False
+) -> tuple[list[Finding], data.Outcome]:
+    """(all findings, what to prepare) of a release, for the nodes as they are with its pins.
+
+    `wishes` are `volumes` of definition.yml."""
+    cluster = replace(release.cluster, nodes=swarm.free)
+    outcome = data.check(replace(release, cluster=cluster), hooked)
+    caches = frozenset(key for key, wish in wishes.items() if (wish or {}).get("cache"))
+    found = lint(release.compose, release.stack, replace(swarm, free=outcome.nodes, caches=caches))
+    known = ", ".join(sorted(release.compose.volumes)) or "none"
+    text = f"the stack file has no such volume; it has {known}"
+    found += [
+        Finding("warning", f"volumes.{key}", text, "Correct definition.yml.", "volume-unknown")
+        for key in wishes
+        if key not in release.compose.volumes
+    ]
+    return _sorted([*outcome.findings, *found]), outcome
+
+
+def planned_findings(
+    stack: str,
+    document: Mapping[str, Any],
+    swarm: Swarm,
+    wishes: Mapping[str, Any],
+    ignored: Iterable[str],
+) -> list[Finding]:
+    """The findings of a first release on the swarm of an inventory. Raises ComposeError."""
+    nodes = [replace(node, node_id=node.name) for node in swarm.free]
+    cluster = volumes.Cluster(nodes)
+    parse(document)  # first: it names a file that has no services
+    whole = volumes.pinned(stack, volumes.prepared(stack, document, wishes, set(ignored)), cluster)
+    parsed = _judgeable(parse(whole), swarm)
+    release = data.Release(stack, parsed, set(parsed.services), cluster)
+    return with_data(release, replace(swarm, free=nodes), wishes)[0]
 
 
 def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
@@ -505,12 +547,7 @@ def _rollback(service: Service) -> Iterator[Finding]:
 
 
 def _is_remote(volume: Volume, compose: Compose) -> bool:
-    """Whether every node finds the same data in it: NFS, CIFS, a plugin's volume."""
-    body = compose.volumes.get(volume.source) or {}
-    kind = str((body.get("driver_opts") or {}).get("type") or "")
-    return volume.kind == "volume" and (
-        str(body.get("driver") or "local") != "local" or kind.startswith(("nfs", "cifs"))
-    )
+    return mounts.of_volume("", compose, volume).is_remote
 
 
 def _holds_database(service: Service, volume: Volume) -> bool:
@@ -528,6 +565,13 @@ def _databases(service: Service, compose: Compose, swarm: Swarm) -> Iterator[Fin
     if volume is None:
         return
     remote = _is_remote(volume, compose)
+    if remote and mounts.of_volume("", compose, volume).driver == "local":
+        text = f"keeps a database on a network file system, in {volume.source}"
+        remedy = (
+            "Use a local volume and backups: after a network failure Swarm starts a second server "
+            "while the first one may still write."
+        )
+        yield _found("database-remote", service, text, remedy, volume.source)
     apart = service.max_replicas_per_node == 1 and not remote
     if service.update.order == "start-first" and not apart:
         text = f"its update starts a second server on {volume.source} before the first has stopped"
@@ -586,12 +630,14 @@ def _volumes(service: Service, compose: Compose, swarm: Swarm) -> Iterator[Findi
         volume.source
         for volume in service.volumes
         if volume.kind == "volume" and volume.source and not _is_remote(volume, compose)
+        if volume.source not in swarm.caches
     ]
     if not own or service.mode.startswith("global") or not _moves(service, swarm):
         return
     text = f"can move to another node, where its volume {own[0]} is empty"
     remedy = (
-        "Pin it to one node: name a label under `pins` in definition.yml, and constrain it to it."
+        "Constrain it to one node, or mark the volume as `shared` or as a `cache` in "
+        "definition.yml."
     )
     yield _found("volume-moves", service, text, remedy, own[0])
 
@@ -605,7 +651,8 @@ def _binds(service: Service, swarm: Swarm) -> Iterator[Finding]:
         yield _found("bind-relative", service, text, remedy, relative[0])
     if not _moves(service, swarm):
         return
-    if own := [path for path in paths if path[:1] == "/" and not COMMON.fullmatch(path)]:
+    local = [path for path in paths if not mounts.Mount("bind", path, "").is_shared]
+    if own := [path for path in local if path[:1] == "/" and not mounts.COMMON.fullmatch(path)]:
         text = f"needs {own[0]} on every node that may run it"
         text += "" if binds[own[0]] else ", and what it writes stays on one"
         remedy = (

@@ -254,6 +254,15 @@ def _teardown(asked: Asked) -> list[str]:
     return [f"This removes the stack {name}. If that is meant: -e confirm={name}"]
 
 
+def _volume_move(asked: Asked) -> list[str]:
+    to = str(asked.typed.get("to"))
+    if {"volume", "to"} - set(asked.typed):
+        return ["Name the volume and where it goes: -e volume=data -e to=NODE, or -e to=shared."]
+    if to not in (*asked.nodes, "shared"):
+        return [f"to={to}: there is no such node. Use one of {_listed(asked.nodes)}, or shared."]
+    return []
+
+
 def _parted(value: Any) -> list[str]:
     """`w1, w2` as a list."""
     return [one.strip() for one in str(value or "").split(",") if one.strip()]
@@ -278,6 +287,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "rolling_update": _rolling_update,
     "scale": _scale,
     "teardown": _teardown,
+    "volume_move": _volume_move,
 }
 # Those whose rule reads the stack's own file.
 READING_THE_STACK = frozenset({"adopt", "probe", "rolling_update", "scale"})

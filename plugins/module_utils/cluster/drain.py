@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import same_node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
     parse_services,
     task_ids,
@@ -199,6 +200,27 @@ def without_place(
                 "node_availability into the inventory)"
             )
         found.append(text)
+    return found
+
+
+def without_data(moves: Sequence[Move], snapshot: Snapshot) -> list[str]:
+    """The services that would leave their only copy of some data on the node."""
+    leaving = {
+        one.service_id for one in moves if one.how in ("roll", "drain") and not one.elsewhere
+    }
+    found: list[str] = []
+    for service in snapshot.services:
+        free = mounts.movable(service["Spec"].get("Labels"))
+        left = [
+            mount.place
+            for mount in mounts.of_spec(service["Spec"])
+            if mount.is_data and not (mount.is_remote or mount.read_only or mount.name in free)
+        ]
+        if left and service["ID"] in leaving:
+            found.append(
+                f"{name_of(service)} would start on another node without its data in {left[0]} "
+                "(site.yml pins it to a plain volume; for other mounts see docs/storage.md)"
+            )
     return found
 
 

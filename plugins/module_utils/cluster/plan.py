@@ -18,6 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses
     with_port,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import inventory_labels
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import PIN
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import CLUSTER_PORT
 
@@ -344,7 +345,8 @@ def _plan_pins(
         *(_machine(host, host.name in gone) for host in hosts),
         *(pins.Machine(name, lost=True) for name in gone if name not in names),
     ]
-    for lost in pins.lost_pins(wishes.pins, bound, listed, machines):
+    named = [*wishes.pins, *(label for label in bound if label.startswith(PIN))]
+    for lost in pins.lost_pins(named, bound, listed, machines):
         told = wishes.lose_data and lost.proven
         if wishes.labels and (told or lost.remembered):
             plan.given_up.append(lost.label)
@@ -353,7 +355,7 @@ def _plan_pins(
             )
         else:
             (plan.errors if wishes.labels else plan.notices).append(lost.why)
-    plan.errors += pins.doubled_pins(wishes.pins, bound, listed, machines)
+    plan.errors += pins.doubled_pins(named, bound, listed, machines)
     others = set(wishes.other_pins) - set(wishes.pins)
     plan.notices += pins.doubled_pins(others, bound, listed, machines)
     plan.notices += pins.older_copies(bound, listed, machines)

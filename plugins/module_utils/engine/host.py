@@ -15,7 +15,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import swarm_spec
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, stopped
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    mounts,
+    objects,
+    stopped,
+)
 
 # Where an engine keeps its data that was told nothing else.
 DATA_ROOT = "/var/lib/docker"
@@ -574,8 +578,8 @@ def bound_labels(
     for service in services:
         spec = service["Spec"]
         template = spec.get("TaskTemplate") or {}
-        mounts = (template.get("ContainerSpec") or {}).get("Mounts") or []
-        stores = [mount for mount in mounts if _stores(mount)]
+        mounted = (template.get("ContainerSpec") or {}).get("Mounts") or []
+        stores = [mount for mount in mounted if _stores(mount)]
         if not stores or "Global" in (spec.get("Mode") or {}):
             continue
         for text in (template.get("Placement") or {}).get("Constraints") or []:
@@ -598,5 +602,5 @@ def _stores(mount: Mapping[str, Any]) -> bool:
     source = mount.get("Source") or ""
     if mount.get("ReadOnly") or not source or source.endswith(".sock"):
         return False
-    driver = ((mount.get("VolumeOptions") or {}).get("DriverConfig") or {}).get("Name") or "local"
-    return mount.get("Type") == "bind" or (mount.get("Type") == "volume" and driver == "local")
+    found = mounts.of_spec({"TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}})
+    return any(not one.is_remote for one in found)

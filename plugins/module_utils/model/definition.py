@@ -193,6 +193,17 @@ SCHEMA = Key(
             "labels, each with the hosts to choose from: one node gets the label and keeps it",
             each=TEXTS,
         ),
+        "volumes": Key(
+            "dictionary",
+            "volumes of the stack file that are not pinned to one node: [storage](storage.md)",
+            each=Key(
+                "dictionary",
+                keys={
+                    "shared": Key("truth", "whether the volume is on the shared storage"),
+                    "cache": Key("truth", "whether a service may start with an empty one"),
+                },
+            ),
+        ),
         "backup": Key(
             "list",
             "volumes that `backup.yml` keeps",

@@ -47,6 +47,8 @@ MISSED = (
 )
 REPLACED = ("restart", "links", "external_links", "depends_on", "container_name", "domainname")
 IGNORED = (*MISSED, *REPLACED)
+# Whoever ignores one of these lint rules accepts that such mounts are left behind.
+MOVES = {"volume-moves": "volume", "bind-moves": "bind"}
 
 
 def ignored_rule(option: str) -> str:
@@ -91,9 +93,16 @@ RULES: dict[str, Rule] = {
     "database-start-first": _error("`start-first` for a database: two servers write to one volume"),
     "database-shared": _error("several tasks of a database that write to one volume"),
     "database-replicas": _warning("several tasks of a database, each with data of its own"),
+    "database-remote": _warning("a database on shared storage, NFS or another network file system"),
+    "data-left-behind": _error("a change after which a service would find other data than before"),
+    "volume-options": _error("a volume that a node has with other options than the file's"),
+    "volume-external": _warning("an external volume that no node has"),
+    "volume-unwritable": _error("shared storage or NFS that an eligible node cannot write to"),
+    "volume-unknown": _warning("a volume in definition.yml that the stack file does not have"),
     "volume-moves": _warning("a volume of one node, for a service that can move to another"),
     "volume-unnamed": _notice("a volume without a name, which is new in every task"),
     "bind-relative": _error("a relative path of a folder: on a node there is no such folder"),
+    "bind-missing": _error("a path of the host that an eligible node does not have"),
     "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),
     # Places

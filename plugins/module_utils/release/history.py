@@ -18,7 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.reference
     familiar,
     parse_reference,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import IGNORED
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import IGNORED, MOVES
 
 Api = Mapping[str, Any]
 Record = dict[str, Any]
@@ -42,9 +42,13 @@ def sha256(value: Any) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def given_sha256(text: str, jobs: Iterable[str] = ()) -> str:
-    """What tells a compose file and its jobs from others without a Docker client that reads it."""
-    return sha256([text, sorted(jobs)])
+def given_sha256(
+    text: str, jobs: Iterable[str] = (), volumes: Api | None = None, ignored: Iterable[str] = ()
+) -> str:
+    """What tells a compose file, its jobs and what is said of its volumes from others, without a
+    Docker client that reads it. `ignored` are lint rules."""
+    moving = sorted(rule for rule in ignored if rule in MOVES)
+    return sha256([text, sorted(jobs), *([volumes or {}, moving] if volumes or moving else [])])
 
 
 def spec_hash(spec: Api) -> str:

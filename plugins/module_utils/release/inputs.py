@@ -98,6 +98,7 @@ class Inputs:
     tag_from: dict[str, Any]
     links: list[dict[str, Any]]
     shared_networks: list[str]
+    volumes: dict[str, Any]
 
 
 def stack_inputs(
@@ -206,6 +207,7 @@ def stack_inputs(
         tag_from=dict(tag_from or {}),
         links=links_of({**definition, "settings": settings}, edge),
         shared_networks=list(definition.get("shared_networks") or ()),
+        volumes=dict(definition.get("volumes") or {}),
     )
 
 

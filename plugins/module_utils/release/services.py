@@ -19,7 +19,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import demultiplex
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    history,
+    verdict,
+    volumes,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
 
 PAUSE = 1.0  # seconds between two looks
@@ -58,6 +62,13 @@ def look_at_releases(
     return history.read_records(configs), ids, history.running_state(services, stack)
 
 
+def look_at_volumes(engine: Engine, stack: str) -> volumes.Cluster:
+    """The nodes, and where the services of a stack have their mounts."""
+    mine = stack_filter(stack)
+    services, tasks = engine.get("/services", filters=mine), engine.get("/tasks", filters=mine)
+    return volumes.cluster_of(stack, engine.get("/nodes"), services, tasks)
+
+
 def standing(
     engine: Engine,
     stack: str,
@@ -84,6 +95,10 @@ def standing(
         snapshot = look(engine, stack_filter(stack))
     except EngineError:
         return None  # a change of the leader, say
+    cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
+    with_pins = volumes.pinned(stack, good["compose"], cluster)
+    if with_pins != good["compose"] or volumes.unplaced(with_pins, cluster):
+        return None
     versions = {name: int(entry["version"]) for name, entry in running.items()}
     settled = verdict.settled(verdict.Watch(stack, versions, started=snapshot.now), snapshot)
     return settled and {

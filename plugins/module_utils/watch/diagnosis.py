@@ -82,6 +82,8 @@ class Case:
     logins: Mapping[str, Sequence[Mapping[str, Any]]] = field(default_factory=dict)
     shared: Sequence[str] = ()
     joined: Joined | None = None  # then the paths alone are judged
+    # By node: why it cannot write to the shared storage, or an empty text.
+    storage: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def encrypted(self) -> bool:
@@ -159,6 +161,7 @@ def diagnose(case: Case) -> list[Finding]:
         *check_paths(case, explained),
         *check_mtu(case, explained),
         *check_cluster(case, explained),
+        *check_storage(case),
         *check_services(case, explained),
         *check_names(case, explained),
         *check_published(case, explained),
@@ -879,6 +882,19 @@ def check_shared(case: Case) -> list[Finding]:
             remedy = "On a node of the edge: journalctl -n 50 -u keepalived -u edge-health."
             findings.append(error(where, "no node has it, so no visitor comes by it", remedy))
     return findings
+
+
+def check_storage(case: Case) -> list[Finding]:
+    """Nodes that cannot write to the shared storage."""
+    failing: dict[str, list[str]] = {}
+    for name, why in case.storage.items():
+        if why:
+            failing.setdefault(why, []).append(name)
+    remedy = "Check its servers, and read 'journalctl -u mnt-shared.mount' there."
+    return [
+        error(", ".join(names), f"the shared storage takes no writes: {why}", remedy)
+        for why, names in failing.items()
+    ]
 
 
 def check_logins(case: Case) -> list[Finding]:

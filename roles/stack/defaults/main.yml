@@ -70,6 +70,13 @@ stack_recorded: 0
 # are no part of the release: a recorded one, a scaling or a renewed secret does not run them again.
 stack_before: []
 
+# `volumes` of the stack's definition.yml: {name in the stack file: {shared, cache}}.
+stack_volumes: {}
+
+# With `tasks_from: move.yml`: {volume: its name in the stack file, to: a node's host name or `shared`,
+# pins: the labels under `pins`, encryption: whether the copy's network is encrypted}.
+stack_move: {}
+
 # Files of tasks that run on the controller: {before: before a release, after: after it, also after a
 # bad one}. They see what the release does and became as `hook`.
 stack_hooks: {}

@@ -117,6 +117,14 @@ argument_specs:
         elements: str
         default: []
         description: Services that run once per release, to their end, before the others change.
+      stack_volumes:
+        type: dict
+        default: {}
+        description: C(volumes) of the stack's C(definition.yml), each with C(shared) or C(cache).
+      stack_move:
+        type: dict
+        default: {}
+        description: For C(move.yml), the C(volume), where it goes (C(to)), the stack's C(pins), and C(encryption).
       stack_hooks:
         type: dict
         default: {}

@@ -6,6 +6,8 @@
     compose_text: "{{ __stack_rendered }}"
     # Of a recorded release they are no part, unless they were services then.
     jobs: "{{ stack_before | select('in', __stack_recorded.services) if stack_recorded | int > 0 else stack_before }}"
+    volumes: "{{ stack_volumes }}"
+    ignore: "{{ stack_lint_rules.ignore | default({}) | list }}"
     canary_seconds: "{{ stack_canary.seconds | default(0) }}"
     serial: "{{ stack_serial }}"
     before: "{{ stack_running.versions }}"

@@ -12,6 +12,12 @@
   ansible.builtin.include_tasks: login.yml
   when: stack_login | bool and stack_plan.deploy_needed and not ansible_check_mode
 
+- name: Deploy | Pin volumes to their nodes, and create shared folders
+  monsterstack.swarm._stack_data:
+    labels: "{{ __stack_lint.prepare.labels | default({}) }}"
+    folders: "{{ __stack_lint.prepare.folders | default([]) }}"
+  when: stack_plan.deploy_needed and __stack_lint.prepare | default({}) | length > 0
+
 - name: Deploy | What runs once, before the services change
   ansible.builtin.include_tasks: before.yml
   loop: "{{ stack_plan.steps | default([]) if stack_plan.deploy_needed and not ansible_check_mode else [] }}"

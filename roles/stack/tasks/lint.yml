@@ -6,6 +6,17 @@
   register: __stack_images
   when: stack_lint
 
+- name: Lint | Inspect the volumes and folders on the nodes
+  monsterstack.swarm._volume_probe:
+    node: "{{ item.node }}"
+    volumes: "{{ item.volumes }}"
+    paths: "{{ item.paths }}"
+    writes: "{{ item.writes }}"
+  loop: "{{ stack_plan.data_questions | default([]) | selectattr('node', 'in', stack_nodes) }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ stack_nodes[item.node] }}"
+  register: __stack_probes
+
 - name: Lint | Look for what will hurt
   monsterstack.swarm.stack_lint:
     stack: "{{ stack_name }}"
@@ -19,6 +30,10 @@
     ssh_ports: "{{ stack_host_info.ssh.ports | default([]) }}"
     images: "{{ __stack_images.images | default([]) }}"
     updating: "{{ stack_plan.plan | dict2items | selectattr('value.action', 'equalto', 'changed') | map(attribute='key') }}"
+    volumes: "{{ stack_volumes }}"
+    touched: "{{ stack_plan.touched | default([]) }}"
+    probes: "{{ __stack_probes.results | default([]) }}"
+    hooked: "{{ stack_hooks.before is defined }}"
     report: "{{ stack_lint_report or omit }}"
     fail: false
   register: __stack_lint

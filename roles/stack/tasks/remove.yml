@@ -9,4 +9,5 @@
   monsterstack.swarm.stack_absent:
     stack: "{{ stack_name }}"
     alone: "{{ stack_alone }}"
+    keep: "{{ stack_keep_volumes }}"
   register: stack_removed

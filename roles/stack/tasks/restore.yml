@@ -9,6 +9,7 @@
         stack: "{{ stack_name }}"
         state: read
         release: "{{ stack_running.current.number }}"
+        volumes: "{{ stack_volumes }}"
       register: __stack_last
       until: __stack_last is success or __stack_last.msg | default('') is not search(__stack_passes)
       retries: "{{ __stack_tries }}"

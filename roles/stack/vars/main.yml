@@ -102,3 +102,8 @@ __stack_said: |-
   {% for line in stack_result.report %}
   {{ line }}
   {% endfor %}
+
+# For move.yml: its plan, and the one or two nodes that copy, the sender first.
+__stack_move: "{{ __stack_move_plan.move }}"
+__stack_move_nodes: "{{ [__stack_move.sender, __stack_move.receiver] | select | unique }}"
+__stack_move_network: monsterstack-move

@@ -25,7 +25,7 @@
   ansible.builtin.add_host:
     name: "{{ item.0 }}"
     groups: "{{ item.1 }}"
-  loop: "{{ [[survey_plan.primary, ['swarm_primary'] + __survey_marks]] + __survey_address_work }}"
+  loop: "{{ [[survey_plan.primary, ['swarm_primary'] + __survey_marks]] + __survey_storage_work + __survey_address_work }}"
   loop_control:
     label: "{{ item.0 }}: {{ item.1 | join(', ') }}"
   changed_when: false

@@ -23,6 +23,7 @@ RELEASE = "monsterstack.swarm.release"
 LOCK = "monsterstack.swarm.lock"
 LEASE = "monsterstack.swarm.lease"
 LONGEST_LEASE = 7200
+SHARED_STORAGE = "/mnt/shared/"
 
 MODES = {
     "Replicated": "replicated",
@@ -194,9 +195,13 @@ def _mount(mount: Api) -> Mount | None:
         return None
     if kind == "volume":
         driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-        remote = (driver.get("Options") or {}).get("type", "").startswith(("nfs", "cifs", "ceph"))
+        options = driver.get("Options") or {}
+        remote = options.get("type", "").startswith(("nfs", "cifs", "ceph"))
+        remote = remote or options.get("device", "").startswith(SHARED_STORAGE)
         shared = remote or (driver.get("Name") or "local") != "local"
         return Mount("shared" if shared else "volume", source)
+    if kind == "bind" and f"{source}/".startswith(SHARED_STORAGE):
+        return Mount("shared", source)
     return {"bind": Mount("folder", source), "cluster": Mount("shared", source)}.get(kind)
 
 

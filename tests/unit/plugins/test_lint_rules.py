@@ -290,7 +290,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "two databases on NFS": (
         {**database(replicas=2), "volumes": {"data": NFS}},
         KNOWN,
-        ["database-shared"],
+        ["database-remote", "database-shared"],
     ),
     "two databases on two nodes": (
         database(replicas=2),
@@ -323,7 +323,10 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         [],
     ),
     "a volume stays behind": (database(), KNOWN, ["volume-moves"]),
-    "NFS is everywhere": ({**database(), "volumes": {"data": NFS}}, KNOWN, []),
+    "NFS is everywhere": ({**database("/srv"), "volumes": {"data": NFS}}, KNOWN, []),
+    "a database on NFS": ({**database(), "volumes": {"data": NFS}}, KNOWN, ["database-remote"]),
+    "a folder of the shared storage": (web(volumes=["/mnt/shared/a:/a"]), KNOWN, []),
+    "a cache": (database("/srv"), known(caches=frozenset({"data"})), []),
     "a plugin's volume is everywhere": (
         {**database(), "volumes": {"data": {"driver": "ceph"}}},
         KNOWN,
@@ -541,6 +544,9 @@ def test_every_rule_has_a_case() -> None:
     # Judged before the lint: nodes that did not answer, routes of several stacks. Said after it:
     # entries without a use.
     elsewhere = {"place-away", "ignore-unused", "route-neighbour"}
+    # test_data.py has those that need the nodes' disks or definition.yml.
+    elsewhere |= {"data-left-behind", "bind-missing"}
+    elsewhere |= {f"volume-{end}" for end in ("options", "external", "unwritable", "unknown")}
     tried = {rule for _document, _swarm, rules in CASES.values() for rule in rules}
     assert tried | DEFAULTS | elsewhere == set(RULES)
 
@@ -569,8 +575,8 @@ def test_services_with_the_same_trouble_share_a_line() -> None:
         "service web0: a failed update stops half-way and stays so (failure_action: pause); the "
         "same for web1, web2. Set deploy.update_config.failure_action to rollback. [update-pause]",
         "service web0: can move to another node, where its volume v0 is empty; the same for web1 "
-        "(v1), web2 (v2). Pin it to one node: name a label under `pins` in definition.yml, and "
-        "constrain it to it. [volume-moves]",
+        "(v1), web2 (v2). Constrain it to one node, or mark the volume as `shared` or as a "
+        "`cache` in definition.yml. [volume-moves]",
     ]
     assert result["summary"] == "no errors, 3 warnings"
     assert len(result["findings"]) == 9

@@ -1,0 +1,29 @@
+---
+# ansible-playbook playbooks/volume_move.yml -e stack=shop -e volume=data -e to=w2: moves a volume and its services to
+# another node, or with to=shared to the shared storage. The source is kept.
+- name: Preflight
+  ansible.builtin.import_playbook: survey.yml
+  vars:
+    survey_operation: volume_move
+    survey_cluster: true
+
+- name: Move the volume
+  hosts: swarm_primary
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  roles:
+    - role: monsterstack.swarm.guard
+      guard_cluster: true
+      guard_stack: "{{ __stack }}"
+      guard_lock_wait: "{{ __lock_wait }}"
+      guard_work: {name: monsterstack.swarm.stack, tasks_from: move.yml}
+      vars:
+        stack_name: "{{ __stack }}"
+        stack_volumes: "{{ __inputs.volumes }}"
+        stack_nodes: "{{ __nodes_by_hostname }}"
+        stack_move:
+          volume: "{{ volume | string }}"
+          to: "{{ hostvars[to].survey_host.hostname | default(to) }}"
+          pins: "{{ __inputs.pins | list }}"
+          encryption: "{{ __stack_cluster.encryption }}"

@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The filter storage_plan."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _storage_plan
+short_description: "[PRIVATE] What a host needs for the shared storage"
+version_added: 0.1.0
+author: The monsterstack.swarm contributors (@monsterstack)
+description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Validates the inputs of the role C(shared_storage), and compares them with a host's files.
+positional: _input, host, wanted
+options:
+  _input:
+    description: The result of P(monsterstack.swarm.host_info#module); empty for other hosts.
+    type: dict
+    required: true
+  host:
+    description: The host's inventory name.
+    type: str
+    required: true
+  wanted:
+    description: The role's inputs.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Plan a host without shared storage
+  ansible.builtin.debug:
+    msg: "{{ survey_host | monsterstack.swarm._storage_plan(inventory_hostname, {}) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: Whether there is C(work), the C(refusals), and what the role's tasks read.
+  type: dict
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import storage
+
+
+def storage_plan(seen: Mapping[str, Any], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
+    """See DOCUMENTATION."""
+    return storage.plan(host, seen, storage.Wanted(**wanted))
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
+        return {"_storage_plan": storage_plan}

@@ -1,0 +1,452 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether a release would part a service from its data, and which nodes get the pins.
+
+Pure. `questions` says what to look at on the nodes, and `check` judges with their answers.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import demands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
+    Compose,
+    Service,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import Mount
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import GIVEN_UP
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node, fit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.volumes import Cluster
+
+# What volume_probe answered, by the nodes' host names.
+Seen = Mapping[str, Mapping[str, Any]]
+
+ALWAYS_THERE = re.compile(r"/|/(?:dev|proc|run|sys|tmp|etc|var/run)|(?:/var)?/run/docker\.sock")
+MEANT = "If that is meant, add -e force=true: the old data stays where it is."
+
+
+@dataclass
+class Outcome:
+    """What to do before the deploy: `labels` are pins with the ID of the node that gets each, and
+    `folders` are made on the shared storage. `nodes` are as they will be, `lines` for people."""
+
+    nodes: Sequence[Node]
+    findings: list[Finding] = field(default_factory=list)
+    labels: dict[str, str] = field(default_factory=dict)
+    folders: list[str] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Release:
+    """A stack file, the names of its services that this release changes, and what runs."""
+
+    stack: str
+    compose: Compose
+    touched: Collection[str]
+    cluster: Cluster
+    seen: Seen = field(default_factory=dict)
+
+    @property
+    def services(self) -> list[Service]:
+        return [one for name, one in self.compose.services.items() if name in self.touched]
+
+    def mounts_of(self, service: Service) -> list[Mount]:
+        return mounts.of_service(self.stack, self.compose, service)
+
+    def is_reshaped(self, service: Service) -> bool:
+        """Whether its mounts change, or the nodes on which it may find them."""
+        before = self.cluster.running.get(service.name)
+        return (
+            before is None
+            or sorted(map(repr, map(_bare, self.mounts_of(service))))
+            != sorted(map(repr, map(_bare, before.mounts)))
+            or set(service.constraints) != set(before.constraints)
+            or self.grows(service)
+            or not self.cluster.places(before.constraints)
+        )
+
+    def grows(self, service: Service) -> bool:
+        before = self.cluster.running.get(service.name)
+        return before is not None and service.replicas > max(before.replicas or 1, 1)
+
+    def is_mounted(self, mount: Mount) -> bool:
+        """Whether a running service has this data."""
+        running = self.cluster.running.values()
+        return any(old.place == mount.place for one in running for old in one.mounts)
+
+    def entry(self, node: Node, mount: Mount) -> Mapping[str, Any] | None:
+        """What a node has of a mount: empty for nothing, None where that is not known."""
+        section, key = ("paths", mount.path) if mount.path else ("volumes", mount.name)
+        found: Mapping[str, Any] | None = self.seen.get(node.name, {}).get(section, {}).get(key)
+        return found
+
+    def holds(self, node: Node, mount: Mount) -> bool | None:
+        """Whether a node's own disk has data of a mount; None where that is not known."""
+        entry = self.entry(node, mount)
+        if entry is None:
+            return None
+        there = replace(mount, driver=entry.get("driver", "local"))
+        there = replace(there, options=entry.get("options") or {})
+        remote = entry.get("remote") or (not mount.path and there.is_remote)
+        return bool(entry) and not entry["empty"] and not remote
+
+    def homes(self, mount: Mount, service: Service) -> list[Node]:
+        """The nodes that have the data which a service is to find in a mount."""
+        running = self.cluster.running
+        own = [running[service.name]] if service.name in running else []
+        for users in (own, running.values()):
+            found = [
+                node
+                for one in users
+                if mount.place in (old.place for old in one.mounts)
+                for node in self.cluster.homes(one)
+            ]
+            if found:
+                return list({node.node_id: node for node in found}.values())
+        if mount.path:
+            return []
+        pinned = self.cluster.holders(mounts.PIN + mount.name)
+        pinned = [node for node in pinned if self.holds(node, mount) is not False]
+        return pinned or [node for node in self.cluster.nodes if self.holds(node, mount)]
+
+
+def _bare(mount: Mount) -> Mount:
+    return replace(mount, external=False, options=dict(sorted(mount.options.items())))
+
+
+def questions(release: Release) -> list[dict[str, Any]]:
+    """[{node, volumes, paths, writes}] for volume_probe; empty where no mount is at stake."""
+    looked: list[Mount] = []
+    writes: dict[str, list[dict[str, Any]]] = {}
+    for service in release.services:
+        own, before = release.mounts_of(service), release.cluster.running.get(service.name)
+        if release.is_reshaped(service):
+            looked += [*own, *(before.mounts if before else ())]
+        looked += [mount for mount in own if mount.options]
+        rules = [text for text in service.constraints if not mounts.pinned_volume(text)]
+        for node in release.cluster.places(rules):
+            tries = writes.setdefault(node.name, [])
+            wanted = filter(None, map(_write, own)) if node.available else ()
+            tries += [one for one in wanted if one not in tries]
+    looked = [mount for mount in looked if "{{" not in mount.name]
+    volumes = sorted({mount.name for mount in looked if mount.kind == "volume"})
+    paths = {mount.path for mount in looked if mount.path.startswith("/")}
+    paths = {path for path in paths if not ALWAYS_THERE.fullmatch(path)}
+    return [
+        {"node": node.name, "volumes": volumes, "paths": sorted(paths), "writes": tries}
+        for node in release.cluster.nodes
+        for tries in [writes.get(node.name, [])]
+        if not node.down and (volumes or paths or tries)
+    ]
+
+
+def _write(mount: Mount) -> dict[str, Any] | None:
+    """The test of a mount on shared storage or NFS. Other options may have a password."""
+    test = {"place": mount.place, "read_only": mount.read_only or "ro" in mount.flags}
+    if "{{" in f"{mount.name}{mount.options}":
+        return None
+    if mount.is_shared:
+        return {**test, "path": mount.path}
+    is_nfs = mount.driver == "local" and mount.options.get("type", "").startswith("nfs")
+    return {**test, "options": dict(mount.options)} if is_nfs else None
+
+
+def check(release: Release, hooked: bool = False) -> Outcome:
+    """The findings, and what to prepare. The nodes of the cluster have their free resources.
+
+    `hooked`: the stack has tasks that run before the deploy, and these may make host folders.
+    """
+    outcome = Outcome(release.cluster.nodes)
+    for volumes, services in _groups(release):
+        if any(service.name in release.touched for service in services):
+            _place(release, volumes, services, outcome)
+    after = replace(release.cluster, nodes=outcome.nodes)
+    for service in release.services:
+        places = after.places(service.constraints)
+        usable = [node for node in places if node.available]
+        outcome.findings += _replaced(release, service)
+        for mount in release.mounts_of(service):
+            if _is_new_folder(release, mount):
+                outcome.folders += [mount.path] if mount.path not in outcome.folders else []
+            elif not hooked:
+                outcome.findings += _missing(release, service, mount, usable)
+            outcome.findings += _left(release, service, mount, places)
+            outcome.findings += _other_options(release, service, mount, places)
+            outcome.findings += _unwritable(release, service, mount, usable)
+    return outcome
+
+
+def _is_new_folder(release: Release, mount: Mount) -> bool:
+    """One that a running service has is never made again: it would be empty."""
+    return mount.kind == "volume" and mount.is_shared and not release.is_mounted(mount)
+
+
+def _found(rule: str, service: Service, problem: str, remedy: str) -> Finding:
+    return Finding(RULES[rule].level, f"service {service.name}", problem, remedy, rule)
+
+
+def _names(nodes: Iterable[Node]) -> str:
+    return ", ".join(sorted(node.name for node in nodes))
+
+
+# Pins
+
+
+def _groups(release: Release) -> list[tuple[set[str], list[Service]]]:
+    """Pinned volumes that must be on one node, with the services that mount them."""
+    groups: list[tuple[set[str], list[Service]]] = []
+    for service in release.compose.services.values():
+        if volumes := set(filter(None, map(mounts.pinned_volume, service.constraints))):
+            joined = [group for group in groups if group[0] & volumes]
+            groups = [group for group in groups if group not in joined]
+            members = [one for _volumes, services in joined for one in services]
+            groups.append((volumes.union(*(one for one, _s in joined)), [*members, service]))
+    return groups
+
+
+def _place(release: Release, volumes: set[str], services: list[Service], outcome: Outcome) -> None:
+    """Give a group's pins to the node with the data, or for new volumes to one with room."""
+    cluster = replace(release.cluster, nodes=outcome.nodes)
+    tied = [
+        one
+        for one in release.compose.services.values()
+        if one not in services and one.mode == "replicated" and cluster.is_tied(one.constraints)
+        if volumes & {mount.name for mount in release.mounts_of(one)}
+    ]
+    rules = [text for one in services for text in one.constraints if not mounts.pinned_volume(text)]
+    allowed = cluster.places(rules)
+    ids = [node.node_id for node in allowed]
+    preferred: list[Node] = []
+    for volume in sorted(volumes):
+        service, mount = next(
+            (one, mount)
+            for one in services
+            for mount in release.mounts_of(one)
+            if mount.name == volume
+        )
+        homes = [node for node in release.homes(mount, service) if node.node_id in ids]
+        outcome.findings += _in_doubt(release, service, mount, homes)
+        preferred += homes
+    preferred.sort(key=lambda node: not _has_any(release, node, volumes))
+    preferred += [node for one in tied for node in cluster.places(one.constraints)]
+    running = [cluster.running[one.name] for one in services if one.name in cluster.running]
+    preferred += [node for one in running for node in cluster.homes(one) if node.available]
+    chosen = next((node for node in preferred if node.node_id in ids), None)
+    chosen = chosen or _roomiest(release, services, allowed)
+    for volume in sorted(volumes) if chosen else ():
+        label = mounts.PIN + volume
+        if chosen and [node.node_id for node in cluster.holders(label)] != [chosen.node_id]:
+            outcome.labels[label] = chosen.node_id
+            outcome.nodes = [_labelled(node, label, chosen) for node in outcome.nodes]
+            outcome.lines.append(f"volume {volume}: pinned to {chosen.name}, with its services")
+
+
+def _has_any(release: Release, node: Node, volumes: Iterable[str]) -> bool:
+    return any(release.holds(node, Mount("volume", one, "")) is not False for one in volumes)
+
+
+def _labelled(node: Node, label: str, holder: Node) -> Node:
+    labels = {name: value for name, value in node.labels.items() if name != label}
+    mine = {label: "true"} if node.node_id == holder.node_id else {}
+    return replace(node, labels={**labels, **mine})
+
+
+def _roomiest(release: Release, services: list[Service], allowed: Sequence[Node]) -> Node | None:
+    """The node for new volumes: one that runs the services, with the fewest pins."""
+    wanted = demands([replace(one, constraints=()) for one in services], has_workers=True)[0]
+    ports = {port for one in services for port in one.ports if port.mode == "host"}
+    rivals = [
+        one
+        for one in release.compose.services.values()
+        if one not in services and ports & set(one.ports)
+    ]
+    taken = [node.node_id for one in rivals for node in release.cluster.places(one.constraints)]
+    paths = [mount for one in services for mount in release.mounts_of(one) if mount.path]
+
+    def rank(node: Node) -> tuple[Any, ...]:
+        lacks = any(release.entry(node, mount) == {} and not mount.is_shared for mount in paths)
+        pins = sum(label.startswith(mounts.PIN) for label in node.labels)
+        unfit = bool(fit(wanted, [node])) or lacks
+        return unfit, node.node_id in taken, pins, node.role != "worker", -node.memory, node.name
+
+    return min(allowed, key=rank, default=None)
+
+
+def _in_doubt(
+    release: Release, service: Service, mount: Mount, homes: Sequence[Node]
+) -> Iterator[Finding]:
+    """A pin without a node, where nothing says which copy counts."""
+    label, cluster = mounts.PIN + mount.name, release.cluster
+    users = [one for one in cluster.running.values() if mount.name in (m.name for m in one.mounts)]
+    known = cluster.holders(label) or any(cluster.homes(one) for one in users)
+    if known or cluster.holders(GIVEN_UP + label):
+        return
+    remedy = (
+        "Label the node that has the right data. On a manager: docker node update --label-add "
+        f"{label}=true NODE"
+    )
+    if len(homes) > 1:
+        text = f"{_names(homes)} each have data in its volume {mount.name}"
+        yield _found("data-left-behind", service, text, remedy)
+    elif any(mounts.pin_constraint(mount.name) in one.constraints for one in users):
+        text = f"no node has the pin of its volume {mount.name} any more"
+        yield _found("data-left-behind", service, text, remedy)
+
+
+# Mounts
+
+
+def _key(release: Release, mount: Mount) -> str:
+    """A volume's name in the stack file, or an empty text."""
+    named = {
+        mounts.volume_name(release.stack, key, body).removesuffix(mounts.SHARED): key
+        for key, body in release.compose.volumes.items()
+    }
+    return named.get(mount.name.removesuffix(mounts.SHARED), "") if mount.kind == "volume" else ""
+
+
+def _move(release: Release, mount: Mount, to: str) -> str:
+    return (
+        f"Move the data first: ansible-playbook playbooks/volume_move.yml -e stack={release.stack} "
+        f"-e volume={_key(release, mount)} -e to={to}."
+    )
+
+
+def _replaced(release: Release, service: Service) -> Iterator[Finding]:
+    """Data that the running service has, and that the new one no longer mounts."""
+    before = release.cluster.running.get(service.name)
+    if before is None:
+        return
+    wanted = release.mounts_of(service)
+    free = {*before.movable, *mounts.movable(service.labels)}
+    for old in before.mounts:
+        new = next((mount for mount in wanted if mount.target == old.target), None)
+        kept = new.place == old.place if new else old.place in (one.place for one in wanted)
+        if kept or not old.is_data or old.read_only or old.name in free:
+            continue
+        homes = release.cluster.homes(before) or release.cluster.nodes
+        entries = [release.entry(node, old) for node in homes]
+        if (
+            not old.is_remote
+            and (old.path or old.is_plain)
+            and all(one == {} or (one or {}).get("empty") for one in entries)
+        ):
+            continue
+        where = "" if old.is_remote else f" on {_names(homes)}"
+        text = f"has its data at {old.target} in {old.place}{where}, and would get "
+        text += f"{new.place} there" if new else "no mount there"
+        remedy = f"Keep the mount as it was. {MEANT}"
+        if new and new.name == old.name + mounts.SHARED:
+            remedy = _move(release, new, "shared")
+        elif new and old.name == new.name + mounts.SHARED:
+            remedy = f"Keep `shared: true`, or: {_move(release, new, 'NODE')}"
+        yield _found("data-left-behind", service, text, remedy)
+
+
+def _left(
+    release: Release, service: Service, mount: Mount, places: Sequence[Node]
+) -> Iterator[Finding]:
+    """Data on some nodes' disks, where the service may run on other nodes."""
+    local = mount.is_data and not mount.is_remote
+    if not local or not places or mount.name in mounts.movable(service.labels):
+        return
+    if not release.is_reshaped(service):
+        return
+    homes = [n for n in release.homes(mount, service) if release.holds(n, mount) is not False]
+    if not homes:
+        answers = [release.entry(node, mount) for node in release.cluster.nodes]
+        if mount.external and {} in answers and not any(answers):
+            text = f"no node has its external volume {mount.name}, so Docker makes an empty one"
+            remedy = "Correct the name, or take `external` out."
+            yield _found("volume-external", service, text, remedy)
+        return
+    ids = {node.node_id for node in homes}
+    others = [node for node in places if node.node_id not in ids]
+    if len(others) == len(places) or (others := _strangers(release, service, mount, others)):
+        text = f"its data is in {mount.place} on {_names(homes)}, and it could run on "
+        text += f"{_names(others)} without that data"
+        remedy = f"Constrain it to {homes[0].name}."
+        if mount.is_plain and len(others) == len(places) and release.is_mounted(mount):
+            remedy = f"{_move(release, mount, others[0].name)} Or keep it on {homes[0].name}."
+        elif mount.is_plain and not mount.external:
+            remedy = "Make the volume `shared` in definition.yml, or mark it there as a `cache`."
+        yield _found("data-left-behind", service, text, f"{remedy} {MEANT}")
+
+
+def _strangers(
+    release: Release, service: Service, mount: Mount, others: Sequence[Node]
+) -> list[Node]:
+    """Of the nodes without the data, those that this release opens to the service."""
+    if service.mode.startswith("global") or service.max_replicas_per_node == 1 < service.replicas:
+        return []  # each node has data of its own on purpose
+    before = release.cluster.running.get(service.name)
+    if before is None or mount.place not in (old.place for old in before.mounts):
+        return [node for node in others if mount.external and not release.holds(node, mount)]
+    known = [] if release.grows(service) else release.cluster.places(before.constraints)
+    return [node for node in others if node.node_id not in (one.node_id for one in known)]
+
+
+def _missing(
+    release: Release, service: Service, mount: Mount, usable: Sequence[Node]
+) -> Iterator[Finding]:
+    lacking = [node for node in usable if mount.path and release.entry(node, mount) == {}]
+    before = release.cluster.running.get(service.name)
+    if before and _bare(mount) in map(_bare, before.mounts) and len(lacking) < len(usable):
+        # Swarm has been finding a node for it so far: only further ones count.
+        known = {node.node_id for node in release.cluster.places(before.constraints)}
+        lacking = [node for node in lacking if node.node_id not in known]
+    if lacking:
+        text = f"mounts {mount.path}, which does not exist on {_names(lacking)}"
+        remedy = "Create it there, or constrain the service to the nodes that have it."
+        if mount.is_shared and release.is_mounted(mount):
+            remedy = f"Check what these nodes have mounted at {mounts.SHARED_ROOT}."
+        yield _found("bind-missing", service, text, remedy)
+
+
+def _other_options(
+    release: Release, service: Service, mount: Mount, places: Sequence[Node]
+) -> Iterator[Finding]:
+    if mount.kind != "volume" or mount.external or mount.driver != "local":
+        return
+    if not mount.options and release.is_mounted(mount):
+        return
+    wanted = mounts.masked(mount.options)
+    differing: dict[str, list[Node]] = {}
+    for node in places:
+        entry = release.seen.get(node.name, {}).get("volumes", {}).get(mount.name)
+        if entry and (entry["driver"], entry["options"]) != ("local", wanted):
+            differing.setdefault(_options(entry["options"]), []).append(node)
+    for old, nodes in differing.items():
+        text = (
+            f"its volume {mount.name} exists on {_names(nodes)} with {old}, and Docker would "
+            f"ignore the file's ({_options(wanted)})"
+        )
+        remedy = "Give the volume a new `name` in the stack file. The old one stays as it is."
+        yield _found("volume-options", service, text, remedy)
+
+
+def _options(options: Mapping[str, str]) -> str:
+    return " ".join(f"{key}={value}" for key, value in sorted(options.items())) or "no options"
+
+
+def _unwritable(
+    release: Release, service: Service, mount: Mount, usable: Sequence[Node]
+) -> Iterator[Finding]:
+    failing: dict[str, list[Node]] = {}
+    for node in usable:
+        if why := release.seen.get(node.name, {}).get("writes", {}).get(mount.place):
+            failing.setdefault(why, []).append(node)
+    for why, nodes in failing.items():
+        text = f"{_names(nodes)} cannot use {mount.place}: {why}"
+        remedy = "Check the server, its exports and the firewall."
+        if mount.is_shared:
+            remedy = "Set shared_storage_type and run site.yml, or check the storage's servers."
+        yield _found("volume-unwritable", service, text, remedy)

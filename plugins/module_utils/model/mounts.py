@@ -1,0 +1,160 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Where the data of a mount is: the same answer for a stack file and for a running service."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
+    Compose,
+    Service,
+    Volume,
+)
+
+# Before a volume's name: the label of the one node that has its data.
+PIN = "monsterstack.volume."
+# A service label: the volumes and host folders that the service may leave behind.
+MOVABLE = "monsterstack.swarm.movable"
+# Where every node mounts the shared storage, and how the name of a volume on it ends.
+SHARED_ROOT = "/mnt/shared"
+SHARED = "-shared"
+# Types of file systems that several nodes can mount at once.
+NETWORK_TYPES = ("nfs", "cifs", "smb", "ceph", "glusterfs", "fuse.", "lustre", "gfs2", "ocfs2")
+# Folders and files that every Linux host has, with what a container expects there.
+COMMON = re.compile(
+    r"/|/(?:dev|proc|run|sys|tmp|var/run|var/log|var/lib/docker|lib/modules)(?:/.*)?"
+    r"|/etc/(?:localtime|timezone|hostname|hosts|machine-id|os-release|passwd|group|ssl(?:/.*)?)"
+)
+
+
+@dataclass(frozen=True)
+class Mount:
+    """A named volume or a bind mount. `name` is the volume's name in Docker, or the host's path."""
+
+    kind: str
+    name: str
+    target: str
+    read_only: bool = False
+    driver: str = "local"
+    options: Mapping[str, str] = field(default_factory=dict)
+    external: bool = field(default=False, compare=False)
+
+    @property
+    def flags(self) -> dict[str, str]:
+        """The mount options of a volume of the local driver."""
+        pairs = (one.partition("=") for one in self.options.get("o", "").split(","))
+        return {key.strip(): value for key, _equals, value in pairs}
+
+    @property
+    def path(self) -> str:
+        """The host's folder or file behind it, or an empty text."""
+        if self.kind == "bind":
+            return self.name.rstrip("/") or "/"
+        is_bind = self.driver == "local" and {"bind", "rbind"} & set(self.flags)
+        return self.options.get("device", "").rstrip("/") if is_bind else ""
+
+    @property
+    def is_shared(self) -> bool:
+        """Whether it is on the cluster's shared storage."""
+        return f"{self.path}/".startswith(f"{SHARED_ROOT}/")
+
+    @property
+    def is_remote(self) -> bool:
+        """Whether every node finds the same data in it."""
+        networked = self.options.get("type", "").startswith(NETWORK_TYPES)
+        return self.is_shared or networked or self.driver != "local"
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it is a volume in the engine's own folder, as far as its definition tells."""
+        local = self.kind == "volume" and self.driver == "local" and not self.options
+        return local and "{{" not in self.name
+
+    @property
+    def is_data(self) -> bool:
+        """Whether something that a service stored, or was given, can be in it."""
+        if "{{" in self.name or self.options.get("type") == "tmpfs":
+            return False
+        system = self.path.endswith(".sock") or bool(COMMON.fullmatch(self.path))
+        return not (self.path and (self.read_only or system))
+
+    @property
+    def place(self) -> str:
+        """Its data for people. Two mounts with the same place on one node have the same data."""
+        if self.path:
+            return self.path
+        device = self.options.get("device", "") if self.driver == "local" else ""
+        return f"{self.flags.get('addr', '')}{device}" if device else self.name
+
+
+def volume_name(stack: str, key: str, body: Mapping[str, Any]) -> str:
+    """The name in Docker of an entry under `volumes` of a stack file."""
+    external = body.get("external")
+    inner = external.get("name") if isinstance(external, Mapping) else None
+    return str(inner or body.get("name") or (key if external else f"{stack}_{key}"))
+
+
+def of_volume(stack: str, compose: Compose, volume: Volume) -> Mount:
+    """One entry under `volumes` of a service."""
+    if volume.kind != "volume":
+        return Mount(volume.kind, volume.source, volume.target, volume.read_only)
+    body = compose.volumes.get(volume.source) or {}
+    return Mount(
+        "volume",
+        volume_name(stack, volume.source, body),
+        volume.target,
+        volume.read_only,
+        str(body.get("driver") or "local"),
+        {str(key): str(value) for key, value in (body.get("driver_opts") or {}).items()},
+        bool(body.get("external")),
+    )
+
+
+def of_service(stack: str, compose: Compose, service: Service) -> list[Mount]:
+    """The named volumes and bind mounts of a service in a stack file."""
+    named = (one for one in service.volumes if one.source and one.kind in ("volume", "bind"))
+    return [of_volume(stack, compose, one) for one in named]
+
+
+def of_spec(spec: Mapping[str, Any]) -> list[Mount]:
+    """The same of a service's Spec."""
+    container = (spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}
+    return [
+        Mount(
+            one["Type"],
+            one["Source"],
+            one.get("Target", ""),
+            bool(one.get("ReadOnly")),
+            driver.get("Name") or "local",
+            driver.get("Options") or {},
+        )
+        for one in container.get("Mounts") or ()
+        for driver in [(one.get("VolumeOptions") or {}).get("DriverConfig") or {}]
+        if one.get("Source") and one.get("Type") in ("volume", "bind")
+    ]
+
+
+def movable(labels: Mapping[str, str] | None) -> set[str]:
+    """The names of the mounts that a service with these labels may leave behind."""
+    return set(filter(None, (labels or {}).get(MOVABLE, "").split(",")))
+
+
+def masked(options: Mapping[str, str]) -> dict[str, str]:
+    """Options of a volume without the values of passwords."""
+    secret = re.compile(r"((?:^|,)(?:pass\w*|secret)=)(?:[^,]|,,)*")
+    return {key: secret.sub(r"\1***", str(value)) for key, value in options.items()}
+
+
+def pin_constraint(volume: str) -> str:
+    """The placement constraint that keeps a service with a volume."""
+    return f"node.labels.{PIN}{volume} == true"
+
+
+def pinned_volume(constraint: str) -> str:
+    """The volume of such a constraint; an empty text for any other constraint."""
+    found = re.fullmatch(rf"node\.labels\.{re.escape(PIN)}(\S+) == true", constraint)
+    return found[1] if found else ""

@@ -1,0 +1,134 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _volume_probe
+short_description: "[PRIVATE] Inspect volumes and folders on a node, and try shared storage"
+version_added: 0.1.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Tells what a node holds of the mounts of a release. A server that does not answer is a result.
+  - A write test creates one temporary file and removes it, also in check mode.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.engine
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+options:
+  node:
+    description: The node's name in Swarm, which is returned as it is.
+    type: str
+    default: ''
+  volumes:
+    description: Names of Docker volumes.
+    type: list
+    elements: str
+    default: []
+  paths:
+    description: Absolute paths of the host.
+    type: list
+    elements: str
+    default: []
+  writes:
+    description: Mounts to try, each with C(place), C(read_only), and a C(path) or NFS C(options).
+    type: list
+    elements: dict
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Inspect a volume
+  monsterstack.swarm._volume_probe:
+    volumes: [shop_data]
+"""
+
+RETURN = r"""
+node:
+  description: The same as O(node).
+  returned: success
+  type: str
+volumes:
+  description: C(driver), C(options) without passwords and C(empty) by name; no keys if missing.
+  returned: success
+  type: dict
+paths:
+  description: C(empty) and C(remote) by path; no keys if missing, and no entry if unreadable.
+  returned: success
+  type: dict
+writes:
+  description: Why a place cannot be used, by place; an empty text if it can.
+  returned: success
+  type: dict
+"""
+
+from contextlib import suppress
+from functools import partial
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import folders
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    ENGINE_OPTIONS,
+    Engine,
+    EngineError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import (
+    Mount,
+    masked,
+)
+
+
+def look_at_volume(engine: Engine, name: str) -> dict[str, Any]:
+    """One entry of the result's `volumes`. Raises EngineError and OSError."""
+    found = engine.find(f"/volumes/{name}")
+    if not found:
+        return {}
+    mount = Mount("volume", name, "", driver=found["Driver"], options=found.get("Options") or {})
+    empty = mount.is_plain and folders.is_empty(found["Mountpoint"])
+    return {"driver": mount.driver, "options": masked(mount.options), "empty": empty}
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "node": {"type": "str", "default": ""},
+            "volumes": {"type": "list", "elements": "str", "default": []},
+            "paths": {"type": "list", "elements": "str", "default": []},
+            "writes": {"type": "list", "elements": "dict", "default": []},
+            **ENGINE_OPTIONS,
+        },
+        supports_check_mode=True,
+    )
+    params = module.params
+    writes: dict[str, str] = {}
+    dead = folders.why_unmounted() if any("path" in one for one in params["writes"]) else ""
+    for one in params["writes"]:
+        if "path" in one:
+            writes[one["place"]] = dead or folders.try_shared(one["path"], one["read_only"])
+        else:
+            writes[one["place"]] = folders.try_nfs(one["options"], one["read_only"])
+    paths: dict[str, Any] = {}
+    for path in params["paths"]:
+        if not (dead and Mount("bind", path, "").is_shared):
+            with suppress(OSError):
+                paths[path] = folders.within(partial(folders.look, path))
+    volumes: dict[str, Any] = {}
+    try:
+        engine = Engine(params["docker_host"])
+        # The engine locks a volume while it waits for its server.
+        for name in () if any(writes.values()) else params["volumes"]:
+            volumes[name] = look_at_volume(engine, name)
+    except (EngineError, OSError) as problem:
+        module.fail_json(msg=f"its volumes cannot be inspected: {problem}")
+    module.exit_json(
+        changed=False, node=params["node"], volumes=volumes, paths=paths, writes=writes
+    )
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,10 @@
+---
+- name: NFS | Run the server
+  ansible.builtin.systemd_service:
+    name: nfs-server.service
+    state: started
+    enabled: true
+
+- name: NFS | Export the folder to the nodes
+  ansible.builtin.command: exportfs -ra  # no module reloads exports
+  changed_when: true

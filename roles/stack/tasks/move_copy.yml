@@ -1,0 +1,96 @@
+---
+- name: Copy | Install rsync with apt
+  ansible.builtin.apt:
+    name: rsync
+    update_cache: true
+    install_recommends: false
+    lock_timeout: 600
+  loop: "{{ __stack_measured.results | selectattr('installer', 'equalto', 'apt') | map(attribute='item') }}"
+  delegate_to: "{{ stack_nodes[item] }}"
+
+- name: Copy | Install rsync with dnf
+  ansible.builtin.dnf:
+    name: rsync
+    use_backend: dnf4
+    lock_timeout: 600
+  loop: "{{ __stack_measured.results | selectattr('installer', 'equalto', 'dnf') | map(attribute='item') }}"
+  delegate_to: "{{ stack_nodes[item] }}"
+
+- name: Copy | Copy, stop, copy the rest, verify
+  block:
+    - name: Copy | Create a network for the two nodes
+      community.docker.docker_network:
+        name: "{{ __stack_move_network }}"
+        driver: overlay
+        attachable: true
+        driver_options: "{{ {'encrypted': 'true'} if stack_move.encryption | default(true) else {} }}"
+      when: __stack_move_nodes | length > 1
+
+    - name: Copy | Serve the volumes
+      monsterstack.swarm._volume_copy:
+        state: served
+        copies: "{{ __stack_move.copies }}"
+      delegate_to: "{{ stack_nodes[__stack_move.sender] }}"
+      register: __stack_served
+      when: __stack_move_nodes | length > 1
+
+    - name: Copy | Copy while the services run
+      monsterstack.swarm._volume_copy:
+        state: copied
+        copies: "{{ __stack_move.copies }}"
+        address: "{{ __stack_served.address | default('') }}"
+        size: "{{ __stack_measured.results[0].size }}"
+      delegate_to: "{{ stack_nodes[__stack_move.receiver] }}"
+
+    - name: Copy | Stop the services
+      monsterstack.swarm.stack_state:
+        stack: "{{ stack_name }}"
+        services: "{{ __stack_move.services }}"
+        state: stopped
+        timeout: "{{ stack_timeout | int or omit }}"
+      register: __stack_halted
+
+    - name: Copy | Copy the rest, and verify every file
+      monsterstack.swarm._volume_copy:
+        state: completed
+        copies: "{{ __stack_move.copies }}"
+        address: "{{ __stack_served.address | default('') }}"
+        stack: "{{ stack_name }}"
+      delegate_to: "{{ stack_nodes[__stack_move.receiver] }}"
+      register: __stack_copied
+
+    - name: Copy | Say what was set aside
+      monsterstack.swarm.say:
+        lines: "{{ __stack_copied.lines }}"
+      when: __stack_copied.lines | length > 0
+  rescue:
+    - name: Copy | Start the services on the source again
+      monsterstack.swarm.stack_state:
+        stack: "{{ stack_name }}"
+        services: "{{ __stack_move.services }}"
+        state: started
+      when: __stack_halted is defined
+
+    - name: Copy | End the move
+      monsterstack.swarm.say:
+        refuse: true
+        lines: |-
+          {{ stack_move.volume }} is not moved: {{ ansible_failed_result.msg | default('no reason given') }}
+          The services keep the source, which is unchanged. The next run continues the copy.
+  always:
+    - name: Copy | Remove the containers
+      monsterstack.swarm._volume_copy:
+        state: cleaned
+      loop: "{{ __stack_move_nodes if __stack_move_nodes | length > 1 else [] }}"
+      delegate_to: "{{ stack_nodes[item] }}"
+
+    # Swarm counts the containers for a moment after they have gone.
+    - name: Copy | Remove the network
+      community.docker.docker_network:
+        name: "{{ __stack_move_network }}"
+        state: absent
+      register: __stack_unplugged
+      until: __stack_unplugged is success
+      retries: 15
+      delay: 2
+      when: __stack_move_nodes | length > 1

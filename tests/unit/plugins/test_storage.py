@@ -1,0 +1,93 @@
+"""What the role shared_storage plans for a host."""
+
+import hashlib
+from dataclasses import replace
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import storage
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall, peer_rules
+
+NODES = {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}
+NFS = storage.Wanted("nfs", ["m1"], nodes=NODES)
+GLUSTERFS = replace(NFS, kind="glusterfs", servers=list(NODES))
+
+
+def installed(host, wanted, volumes=()):
+    """host_info of a host on which the role has run."""
+    plan = storage.plan(host, {}, wanted)
+    texts = {**plan["files"], storage.SOURCE: plan["source"], storage.DONE: plan["done"]}
+    files = {path: hashlib.sha256(text.encode()).hexdigest() for path, text in texts.items()}
+    return {"files": files, "volumes": list(volumes)}
+
+
+@pytest.mark.parametrize(
+    ("wanted", "host", "packages", "what"),
+    [
+        (NFS, "m1", ["nfs-common", "nfs-kernel-server"], "192.0.2.1:/srv/shared"),
+        (NFS, "w1", ["nfs-common"], "192.0.2.1:/srv/shared"),
+        (
+            replace(NFS, servers=["nas.example.org"]),
+            "m1",
+            ["nfs-common"],
+            "nas.example.org:/srv/shared",
+        ),
+        (replace(NFS, servers=["2001:db8::1"]), "m1", ["nfs-common"], "[2001:db8::1]:/srv/shared"),
+        (
+            replace(NFS, servers=["nas"], hosts={"nas": "192.0.2.9"}),
+            "nas",
+            ["nfs-kernel-server"],
+            None,
+        ),
+        (GLUSTERFS, "w2", ["glusterfs-client", "glusterfs-server"], "192.0.2.1:/shared"),
+    ],
+)
+def test_what_a_host_gets(wanted, host, packages, what):
+    plan = storage.plan(host, {}, wanted)
+    assert (plan["work"], plan["packages"]["apt"]) == (True, packages)
+    lines = plan["files"].get(storage.MOUNT, "").splitlines()
+    assert [line[5:] for line in lines if line.startswith("What=")] == ([what] if what else [])
+    assert not storage.plan(host, installed(host, wanted), wanted)["work"]
+
+
+@pytest.mark.parametrize("wanted", [NFS, GLUSTERFS])
+def test_a_new_node_is_work_for_the_server(wanted):
+    more = replace(wanted, nodes={**NODES, "w3": "192.0.2.4"})
+    plan = storage.plan("m1", installed("m1", wanted, ["s_data-shared"]), more)
+    assert (plan["work"], plan["unmounts"], plan["refusals"]) == (True, False, [])
+
+
+@pytest.mark.parametrize("after", [GLUSTERFS, replace(NFS, path="/srv/b"), storage.Wanted()])
+def test_the_storage_does_not_change_under_its_volumes(after):
+    assert storage.plan("m1", installed("m1", NFS, ["s_data-shared"]), after)["refusals"]
+    forced = storage.plan("m1", installed("m1", NFS, ["s_data-shared"]), replace(after, force=True))
+    unused = storage.plan("m1", installed("m1", NFS, ["s_data"]), after)
+    for plan in (forced, unused):
+        assert (plan["refusals"], plan["unmounts"]) == ([], True)
+        assert (storage.EXPORTS in plan["obsolete"]) == (after.kind != "nfs")
+
+
+@pytest.mark.parametrize(
+    ("wanted", "variable"),
+    [
+        (replace(NFS, kind=""), "type"),
+        (replace(NFS, kind="ceph"), "type"),
+        (replace(NFS, servers=[]), "servers"),
+        (replace(NFS, servers=["m1", "w1"]), "servers"),
+        (replace(GLUSTERFS, servers=["m1", "w1"]), "servers"),
+        (replace(GLUSTERFS, servers=["m1", "w1", "w9"]), "servers"),
+        (replace(NFS, path="/"), "path"),
+        (replace(NFS, path="/mnt/shared"), "path"),
+        (replace(NFS, path="/srv *(rw)"), "path"),
+        (replace(NFS, options="hard\nExecStart=x"), "options"),
+    ],
+)
+def test_wrong_inputs_are_named(wanted, variable):
+    (refusal,) = storage.plan("m1", {}, wanted)["refusals"]
+    assert f"shared_storage_{variable}" in refusal
+
+
+def test_the_servers_ports_are_opened_to_the_nodes():
+    rules = firewall.rules(["192.0.2.1"], [22], 4789, peer_ports=[2049])
+    assert "tcp dport { 2049, 2377, 7946 } accept" in rules.partition("chain input")[0]
+    assert "192.0.2.1 2049/tcp" in peer_rules.wanted(["192.0.2.1"], 4789, more=[2049])
