@@ -168,6 +168,7 @@ services=$(docker service ls -q)
 STACK_SERVICES = r"service (?!registry/)[^/]+/.*"  # releases of a stack
 ROLLED = r"service [^/]+/TaskTemplate/ForceUpdate"  # tasks moved in good order
 NODES = r"node [^/]+/(Role|Availability|Labels/(zone|monsterstack[.].*))"
+PINS = r"node [^/]+/Labels/monsterstack[.]volume[.].*"
 COME_AND_GO = r"node [^/]+"
 APPLIED = (STACK_SERVICES, r"service registry/.*", ROLLED, NODES, COME_AND_GO,
            "swarm/EncryptionConfig/AutoLockManagers")  # fmt: skip
@@ -175,12 +176,13 @@ APPLIED = (STACK_SERVICES, r"service registry/.*", ROLLED, NODES, COME_AND_GO,
 # playbook that reports no change, or a dry run, must change nothing either.
 MEANT: dict[str, tuple[str, ...]] = {
     "site.yml": APPLIED,
-    "rolling_update.yml": (STACK_SERVICES,),
-    "rollback.yml": (STACK_SERVICES,),
+    "rolling_update.yml": (STACK_SERVICES, PINS),
+    "rollback.yml": (STACK_SERVICES, PINS),
+    "volume_move.yml": (STACK_SERVICES, NODES),
     "restart.yml": (ROLLED,),
     "stop.yml": (STACK_SERVICES,),
     "start.yml": (STACK_SERVICES,),
-    "scale.yml": (STACK_SERVICES,),
+    "scale.yml": (STACK_SERVICES, PINS),
     "rotate_secrets.yml": (STACK_SERVICES,),
     "maintenance.yml": (ROLLED,),
     "maintenance_page.yml": (r"service [^/]+-maintenance/.*",),
@@ -190,7 +192,7 @@ MEANT: dict[str, tuple[str, ...]] = {
     "recover_quorum.yml": (NODES, COME_AND_GO),
     "restore.yml": APPLIED,
     "rotate_ca.yml": ("swarm/CAConfig/ForceRotate",),
-    "teardown.yml": (STACK_SERVICES, r"service registry/.*"),
+    "teardown.yml": (STACK_SERVICES, PINS, r"service registry/.*"),
 }
 # A failed maintenance may leave its node without work, with a note of what it was.
 LEFT_BY_FAILURE = r"node [^/]+/(Availability|Labels/monsterstack[.]swarm[.]maintenance)"
