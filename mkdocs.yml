@@ -38,6 +38,7 @@ nav:
       - multiple-stacks.md
       - adoption.md
       - edge.md
+      - storage.md
       - secrets.md
       - lint.md
       - templates.md
