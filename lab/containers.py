@@ -43,6 +43,14 @@ _REDIS_ENTRY = """\
 exec "$@"
 """
 
+# Like upstream's image, it makes a database in an empty volume. Only its own container may connect.
+_POSTGRES_ENTRY = """\
+#!/bin/sh
+[ "$1" != postgres ] || [ -s "$PGDATA/PG_VERSION" ] || initdb --auth=trust --no-sync || exit
+exec "$@"
+"""
+_POSTGRES_DATA = "/var/lib/postgresql/data"
+
 _OURS = (
     Container(
         name="debian-python",
@@ -122,6 +130,32 @@ _OURS = (
         packages="haproxy",
         bare=True,
         command=("haproxy", "-f", "/etc/haproxy/haproxy.cfg"),
+    ),
+    Container(
+        name="debian-postgres",
+        tag="17",
+        title="PostgreSQL 17",
+        packages="postgresql-17,busybox-static",
+        bare=True,
+        hooks=(
+            # Without the query compiler and Debian's wrappers, which are most of its size.
+            'cd "$1" && rm -rf usr/lib/*/libLLVM* usr/lib/*/libz3* usr/lib/*/*perl* usr/share/perl* '
+            "usr/lib/postgresql/17/lib/bitcode usr/lib/postgresql/17/lib/llvmjit* usr/share/i18n",
+            'for name in $("$1/usr/bin/busybox" --list); do '
+            '[ -e "$1/usr/bin/$name" ] || ln -sf busybox "$1/usr/bin/$name"; done',
+            'cd "$1" && mkdir -p usr/local && ln -s ../lib/postgresql/17/bin usr/local/bin',
+            'printf "root:x:0:0::/:/bin/sh\\npostgres:x:999:999::/tmp:/bin/sh\\n" >"$1/etc/passwd"',
+            f'install -d -m 700 -o 999 -g 999 "$1{_POSTGRES_DATA}" "$1/var/run/postgresql"',
+            'install -d -m 1777 "$1/tmp"',
+            f"cat >\"$1/entrypoint.sh\" <<'EOF'\n{_POSTGRES_ENTRY}EOF",
+            'chmod 755 "$1/entrypoint.sh"',
+        ),
+        environment=(f"PGDATA={_POSTGRES_DATA}", "LANG=C"),
+        entrypoint=("/entrypoint.sh",),
+        command=("postgres",),
+        user="postgres",
+        volume=_POSTGRES_DATA,
+        port=5432,
     ),
 )
 
