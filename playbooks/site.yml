@@ -3,14 +3,14 @@
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
-    survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack]
+    survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
     survey_start: true  # engines that are stopped are started
     survey_stacks: true
     survey_credentials: true
     survey_release: true
     survey_unlock: true  # managers that restarted and wait for their key get it
     survey_join: true
-    survey_roles: [docker_engine, swarm, registry, shared_storage, virtual_address]
+    survey_roles: [docker_engine, swarm, registry, shared_storage, virtual_address, volume_backup]
     survey_lock: changes
 
 - name: Check each of several stacks
@@ -131,6 +131,20 @@
   ansible.builtin.import_playbook: release.yml
   vars:
     release_judges_first: true
+
+# After the release, so that a repository that is down stops none.
+- name: Scheduled backups
+  hosts: "{{ 'volume_backup_work' if 'volume_backup_work' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true  # the first node creates the repository for the others
+  vars_files: [vars/common.yml]
+  roles:
+    - role: monsterstack.swarm.volume_backup
+      tags: [volume_backup]
+      volume_backup_host_info: "{{ survey_host }}"
+      volume_backup_nodes: "{{ __nodes }}"
+      volume_backup_stacks: "{{ dict(survey_inputs.stacks | zip(survey_inputs.stacks.values() | map(attribute='backup'))) }}"
 
 - name: What became of several stacks
   hosts: "{{ 'swarm_primary' if 'several_stacks' in groups else 'all:!all' }}"

@@ -28,6 +28,16 @@
           | rejectattr('image', 'match', (__registry_own ~ '/') | regex_escape) }}"
       when: newer | default(false) | bool
 
+    # The repository knows the backups of all nodes, also of one that is down.
+    - name: Ask for the backups
+      monsterstack.swarm._volume_backup_info:
+        fail: false
+      register: __backups
+      when:
+        - volume_backup_repository | default('', true) | length > 0
+        - inventory_hostname == ansible_play_hosts | map('extract', hostvars) | selectattr('__swarm_status.answers')
+          | map(attribute='inventory_hostname') | first | default('')
+
 - name: Show it
   hosts: localhost
   gather_facts: false

@@ -10,7 +10,11 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import status, status_page
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+    backups,
+    status,
+    status_page,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
 SPEC: dict[str, Any] = {
@@ -58,7 +62,10 @@ class ActionModule(ActionBase):
             ),
             [],
         )
-        view = status_page.make_view(found[1], found[0], time.time(), newest)
+        asked = [task_vars["hostvars"][name].get("__backups") or {} for name in args["managers"]]
+        listed = next((one for one in asked if "snapshots" in one or "error" in one), None)
+        ages = backups.ages(listed, time.time()) if listed else []
+        view = status_page.make_view(found[1], found[0], time.time(), newest, ages)
         table = status_page.table(view)
         lines = table.splitlines()
         if args["page"]:

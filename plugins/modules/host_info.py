@@ -257,7 +257,14 @@ locks:
   type: list
   elements: str
 commands:
-  description: Whether the host has C(nft), Docker's client (C(docker)) and its plugin C(buildx).
+  description:
+    - Whether the host has C(nft), C(restic), Docker's client (C(docker)) and its plugin C(buildx).
+  returned: always
+  type: dict
+backups:
+  description:
+    - The last result of each of the scheduled backup C(jobs), and those whose C(timers) run.
+    - Null without scheduled backups.
   returned: always
   type: dict
 files:
@@ -312,6 +319,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    backups,
     commands,
     host,
     lock,
@@ -345,6 +353,9 @@ WRITTEN_BY_ROLES = (
     "/etc/monsterstack-swarm-registry",
     "/etc/monsterstack-swarm-storage*",
     "/etc/systemd/system/mnt-shared.*mount",
+    "/etc/swarm-backup/config.json",
+    "/etc/swarm-backup/installed",
+    "/etc/swarm-backup/stacks/*.json",
     host.SYSCTL_FILE,
     host.UNCHECKED_FILE,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",
@@ -667,7 +678,9 @@ def main() -> None:
             "nft": module.get_bin_path("nft", opt_dirs=["/usr/sbin"]) is not None,
             "docker": module.get_bin_path("docker") is not None,
             "buildx": system.has_buildx(),
+            "restic": module.get_bin_path("restic") is not None,
         },
+        backups=backups.look(),
         files=file_hashes(),
         exposed=exposed(),
         hosts=host.parse_hosts(read("/etc/hosts") or ""),

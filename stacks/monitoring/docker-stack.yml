@@ -116,6 +116,7 @@ services:
       - --path.rootfs=/host
       - --path.procfs=/host/proc
       - --path.sysfs=/host/sys
+      - --collector.textfile.directory=/host/var/local  # scheduled backups write their results there
       - --collector.filesystem.mount-points-exclude=^/(dev|proc|run|sys|var/lib/docker/.+)($$|/)
       # These would describe the container's network. cAdvisor reports the node's.
       - --no-collector.arp

@@ -355,6 +355,41 @@ tests:
               summary: The clock of w1 differs from Prometheus's by 1m 0s.
               command: timedatectl status
 
+  - name: backups that stop on w1, never work on w2, and work on w3
+    interval: 5m
+    input_series:
+      - {series: 'swarm_backup_last_success_timestamp_seconds{node="w1"}', values: 600x24}
+      - {series: 'swarm_backup_last_success_timestamp_seconds{node="w2"}', values: 0x24}
+      - {series: 'swarm_backup_last_success_timestamp_seconds{node="w3"}', values: 1+300x24}
+      - {series: 'swarm_backup_configured_timestamp_seconds{node="w1"}', values: 1x24}
+      - {series: 'swarm_backup_configured_timestamp_seconds{node="w2"}', values: 1200x24}
+      - {series: 'swarm_backup_configured_timestamp_seconds{node="w3"}', values: 1x24}
+      - {series: 'swarm_backup_max_age_seconds{node="w1"}', values: 3600x24}
+      - {series: 'swarm_backup_max_age_seconds{node="w2"}', values: 3600x24}
+      - {series: 'swarm_backup_max_age_seconds{node="w3"}', values: 3600x24}
+      - {series: 'swarm_backup_failed{node="w2", task="backup"}', values: 1x24}
+      - {series: 'swarm_backup_failed{node="w3", task="backup"}', values: 0x24}
+    alert_rule_test:
+      - {eval_time: 70m, alertname: BackupTooOld}
+      - eval_time: 2h
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: critical, node: w1}
+            exp_annotations:
+              summary: w1 has had no good backup for 1h 50m 0s.
+              command: ansible-playbook playbooks/doctor.yml
+          - exp_labels: {severity: critical, node: w2}
+            exp_annotations:
+              summary: w2 has had no good backup for 1h 40m 0s.
+              command: ansible-playbook playbooks/doctor.yml
+      - eval_time: 10m
+        alertname: BackupJobFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, node: w2, task: backup}
+            exp_annotations:
+              summary: The last backup on w2 failed.
+              command: ansible-playbook playbooks/doctor.yml
+
   - name: a release stops the database for five minutes
     interval: 1m
     input_series:

@@ -10,6 +10,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores import (
+    SNAPSHOT_ID,
+    last_second,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
     ComposeError,
     seconds,
@@ -263,6 +267,27 @@ def _volume_move(asked: Asked) -> list[str]:
     return []
 
 
+def _volume_backup(asked: Asked) -> list[str]:
+    job = asked.typed.get("do", "backup")
+    if job in ("backup", "list", "drill", "prune"):
+        return []
+    return [f"do={job}: there is no such job. Use backup, list, drill or prune."]
+
+
+def _volume_restore(asked: Asked) -> list[str]:
+    if "snapshot" not in asked.typed:
+        return []
+    if "archive" in asked.typed:
+        return ["snapshot and archive are two sources: pass one of them."]
+    text = str(asked.typed["snapshot"])
+    if text == "latest" or SNAPSHOT_ID.fullmatch(text) or last_second(text) is not None:
+        return []
+    return [
+        f"snapshot={text}: pass a snapshot's ID, or a time in UTC such as 2026-11-24 or "
+        "2026-11-24T03:00. To list them: ansible-playbook playbooks/volume_backup.yml -e do=list"
+    ]
+
+
 def _parted(value: Any) -> list[str]:
     """`w1, w2` as a list."""
     return [one.strip() for one in str(value or "").split(",") if one.strip()]
@@ -288,6 +313,8 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "scale": _scale,
     "teardown": _teardown,
     "volume_move": _volume_move,
+    "volume_backup": _volume_backup,
+    "volume_restore": _volume_restore,
 }
 # Those whose rule reads the stack's own file.
 READING_THE_STACK = frozenset({"adopt", "probe", "rolling_update", "scale"})

@@ -40,7 +40,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports imp
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.quorum import votes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import UNDER_WAY
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge, status
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups, edge, status
 
 GOSSIP, GOSSIP_UDP, CLUSTER = f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{CLUSTER_PORT}/tcp"
 DATA, ESP = "VXLAN", "ESP"
@@ -170,6 +170,7 @@ def diagnose(case: Case) -> list[Finding]:
         *check_shared(case),
         *check_logins(case),
         *check_room(case),
+        *backups.check_nodes({host.name: host.info for host in case.hosts if host.info}),
     ]
     return sorted(dict.fromkeys(findings), key=lambda finding: LEVELS.index(finding.level))
 

@@ -74,10 +74,12 @@ def make_view(
     seen_by: str,
     now: float,
     newest: Iterable[Mapping[str, Any]] = (),
+    backups: Sequence[Mapping[str, str]] = (),
 ) -> Data:
     """All that the table and the page show, as plain data without anything to compute.
 
-    `newest` is what image_info says of the tags that run, as far as it was asked.
+    `newest` is what image_info says of the tags that run, as far as it was asked. `backups` are the
+    rows of `backups.ages`.
     """
     nodes, tasks = status["nodes"], status["tasks"]
     wanted = [task for task in tasks if task["desired"] in ("running", "ready")]
@@ -105,6 +107,9 @@ def make_view(
         for one in certificates
         if one["text"]
     ]
+    problems += [
+        {"level": one["level"], "text": one["problem"]} for one in backups if one["problem"]
+    ]
     return {
         "seen_by": seen_by,
         "when": time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(now)),
@@ -114,6 +119,7 @@ def make_view(
         "zones": zones,
         "stacks": [{"name": name, "services": found} for name, found in stacks.items()],
         "certificates": certificates,
+        "backups": list(backups),
         "events": _events(status, names, now),
     }
 
@@ -393,6 +399,7 @@ def table(view: Data) -> str:
         ]
         for one in view["certificates"]
     ]
+    backups = [[one["volume"], one["age"]] for one in view["backups"]]
     problems = [f"! {problem['text']}" for problem in view["problems"]]
     parts = [
         [f"{view['when']}, as {view['seen_by']} sees it: "
@@ -401,6 +408,7 @@ def table(view: Data) -> str:
         _columns(["NODE", "ZONE", "ROLE", "STATE", "WORK", "ENGINE", "TASKS"], nodes),
         _columns(["SERVICE", "TASKS", "RELEASE", "IMAGE", "PORTS", "UPDATE"], services),
         _columns(["HTTPS", "CERTIFICATE UNTIL", "SHOWN BY"], certificates) if certificates else [],
+        _columns(["VOLUME", "LAST BACKUP"], backups) if backups else [],
         _columns(["WHEN", "WHAT", "BECAME", ""], events) if events else [],
     ]  # fmt: skip
     return "\n\n".join("\n".join(lines) for lines in parts if lines)

@@ -45,7 +45,7 @@ survey_lint: false
 # Ask no host: there is no plan then, and nobody to work through.
 survey_offline: false
 
-# Roles of which the survey finds out on which hosts they have something to do: docker_engine, registry, virtual_address.
+# Roles of which the survey finds out on which hosts they have something to do: docker_engine, registry, virtual_address, volume_backup.
 survey_roles: []
 
 # Lock the cluster: cluster, or changes (only where the plan changes something); empty: no lock.

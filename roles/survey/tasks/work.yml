@@ -23,6 +23,9 @@
     virtual_address_addresses: "{{ virtual_address | default([]) }}"
     virtual_address_host_info: "{{ survey_host }}"
     virtual_address_nodes: "{{ __edge_addresses }}"
+    volume_backup_host_info: "{{ survey_host }}"
+    volume_backup_nodes: "{{ __nodes }}"
+    volume_backup_stacks: "{{ dict(survey_inputs.stacks | zip(survey_inputs.stacks.values() | map(attribute='backup'))) }}"
   register: survey_work
   run_once: true
   when: survey_roles | length > 0

@@ -5,12 +5,14 @@ __survey_marks: "{{ lookup('ansible.builtin.vars', '__survey_changes') if survey
 # The first cluster needs no lock, nor does the key of one whose managers are locked.
 __survey_changes: "{{ ['has_work'] if not survey_plan.exists
   else ['has_work', 'needs_lock'] if survey_work.lock | default(false) or __cluster_changes
-  else ['has_work'] if swarm_autolock | default(false) | bool or survey_work.work | default({}) | reject('in', ['shared_storage', 'virtual_address']) | length > 0
+  else ['has_work'] if swarm_autolock | default(false) | bool
+    or survey_work.work | default({}) | reject('in', ['shared_storage', 'virtual_address', 'volume_backup']) | length > 0
   else [] }}"
 # With the storage's servers that are no nodes: nothing is known of them.
 __survey_storage_work: "{{ (survey_work.work.shared_storage + [shared_storage_servers | default([])] | flatten | select('in', groups['all']) | list)
   | unique | product([['shared_storage_work']]) if survey_work.work.shared_storage is defined else [] }}"
-__survey_address_work: "{{ (survey_work.work | default({})).virtual_address | default([]) | product([['virtual_address_work']]) }}"
+__survey_address_work: "{{ (survey_work.work | default({})).virtual_address | default([]) | product([['virtual_address_work']]) | list
+  + (survey_work.work | default({})).volume_backup | default([]) | product([['volume_backup_work']]) | list }}"
 
 # Stacks of which the look at the hosts also says what is released: site.yml judges them before it locks anything.
 __survey_releases: "{{ lookup('ansible.builtin.vars', '__inputs_all') | list if survey_lock == 'changes' else [] }}"

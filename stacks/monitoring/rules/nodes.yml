@@ -58,3 +58,22 @@ groups:
         annotations:
           summary: The clock of {{ $labels.node }} differs from Prometheus's by {{ $value | humanizeDuration }}.
           command: timedatectl status
+
+      # A node without a good backup counts from the time at which backups were set up.
+      - alert: BackupTooOld
+        expr: >-
+          max by (node) (time() - (swarm_backup_last_success_timestamp_seconds > 0 or swarm_backup_configured_timestamp_seconds))
+          > max by (node) (swarm_backup_max_age_seconds)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} has had no good backup for {{ $value | humanizeDuration }}."
+          command: ansible-playbook playbooks/doctor.yml
+
+      - alert: BackupJobFailed
+        expr: max by (node, task) (swarm_backup_failed) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The last {{ $labels.task }} on {{ $labels.node }} failed.
+          command: ansible-playbook playbooks/doctor.yml

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter of the playbooks: thin over module_utils/watch/backups.py."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _snapshot_lines
+author: the monsterstack.swarm contributors
+version_added: 0.2.0
+short_description: "[PRIVATE] The snapshots of a repository as a table"
+description:
+  - Private to the playbooks.
+options:
+  _input:
+    description: The result of M(monsterstack.swarm._volume_backup_info) with the snapshots.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Print the snapshots
+  monsterstack.swarm.say:
+    lines: "{{ my_repository | monsterstack.swarm._snapshot_lines }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The table's lines.
+  type: list
+  elements: str
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.backups import snapshot_lines
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_snapshot_lines": snapshot_lines}

@@ -1,0 +1,330 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Restoring volumes into a running cluster: which copy goes to which node, and who stops for it."""
+
+from __future__ import annotations
+
+import calendar
+import re
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, stopped
+
+Api = Mapping[str, Any]
+
+# Of a service that a restore has stopped: the IDs of the nodes that had its tasks.
+PAUSED = "monsterstack.swarm.restoring"
+# Of one that is starting again: the constraints that keep it on these nodes meanwhile.
+STEERED = "monsterstack.swarm.restoring.constraints"
+STACK = "com.docker.stack.namespace"
+SNAPSHOT_ID = re.compile("[0-9a-f]{8,64}")
+TIME_FORMATS = {"%Y-%m-%d": 86399, "%Y-%m-%dT%H:%M": 59, "%Y-%m-%dT%H:%M:%S": 0}
+
+
+def plain_name(volume: str) -> str:
+    """A volume keeps this name when it moves to shared storage."""
+    return volume.removesuffix(mounts.SHARED)
+
+
+def shown_time(seconds: float) -> str:
+    """As `-e snapshot=` takes it."""
+    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(seconds))
+
+
+def last_second(text: str) -> int | None:
+    """The end of a day, minute or second in UTC; None for any other text."""
+    for pattern, rest in TIME_FORMATS.items():
+        try:
+            return calendar.timegm(time.strptime(text, pattern)) + rest
+        except ValueError:
+            continue
+    return None
+
+
+def _label(spec: Api, name: str) -> list[str]:
+    return [one for one in (spec.get("Labels") or {}).get(name, "").split(",") if one]
+
+
+def is_paused(service: Api) -> bool:
+    """Whether a restore has stopped the service, and has not finished starting it."""
+    return PAUSED in (service["Spec"].get("Labels") or {})
+
+
+def nodes_of(service: Api, tasks: Iterable[Api]) -> list[str]:
+    """The IDs of the nodes with the service's tasks, or that had them when a restore stopped it."""
+    now = {
+        task["NodeID"]
+        for task in tasks
+        if task.get("ServiceID") == service["ID"] and task.get("NodeID")
+        if task["DesiredState"] == "running" and drain.is_there(task)
+    }
+    return sorted(now) or _label(service["Spec"], PAUSED)
+
+
+def paused(spec: Api, on: Sequence[str]) -> dict[str, Any]:
+    """The Spec stopped for a restore. A job, and what is stopped already, stays as it is."""
+    if stopped.is_stopped(spec) or not stopped.can_stop(spec):
+        return dict(spec)
+    result = stopped.stopped(released(spec))
+    return {**result, "Labels": {**result["Labels"], PAUSED: ",".join(on)}}
+
+
+def resumed(spec: Api, nodes: Sequence[str]) -> dict[str, Any]:
+    """The Spec started again. Swarm would place new tasks anywhere, so a replicated service with a
+    local volume is kept off the other `nodes` until `released`."""
+    if not is_paused({"Spec": spec}):
+        return dict(spec)
+    on, result = _label(spec, PAUSED), released(stopped.started(spec))
+    local = any(one.kind == "volume" and not one.is_remote for one in mounts.of_spec(spec))
+    pinned = any(mounts.pinned_volume(rule) for rule in _constraints(result))
+    rules = [f"node.id != {node}" for node in nodes if on and node not in on]
+    if pinned or not (local and rules and "Replicated" in result["Mode"]):
+        return result
+    labels = {**result["Labels"], PAUSED: ",".join(on), STEERED: ",".join(rules)}
+    return _constrained({**result, "Labels": labels}, [*_constraints(result), *rules])
+
+
+def released(spec: Api) -> dict[str, Any]:
+    """The Spec without what a restore added. Swarm restarts no task for a constraint less."""
+    rules = list(_constraints(spec))
+    added = _label(spec, STEERED)
+    labels = {k: v for k, v in (spec.get("Labels") or {}).items() if k not in (PAUSED, STEERED)}
+    result = {**spec, "Labels": labels}
+    return _constrained(result, rules[: -len(added)]) if added else result
+
+
+def _constraints(spec: Api) -> Sequence[str]:
+    return (spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or []
+
+
+def _constrained(spec: Api, rules: Sequence[str]) -> dict[str, Any]:
+    template = spec["TaskTemplate"]
+    placement = {k: v for k, v in (template.get("Placement") or {}).items() if k != "Constraints"}
+    placement.update({"Constraints": list(rules)} if rules else {})
+    return {**spec, "TaskTemplate": {**template, "Placement": placement}}
+
+
+def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api]) -> dict[str, Any]:
+    """The result `volumes` of the module volume_backup_info, from the engine's lists."""
+    found: dict[str, dict[str, Any]] = {}
+    for service in services:
+        spec = released(stopped.started(service["Spec"]))
+        eligible = [node.node_id for node in drain.places({"Spec": spec}, nodes)]
+        entries = spec["TaskTemplate"].get("ContainerSpec", {}).get("Mounts") or ()
+        labels = {one.get("Source"): one.get("VolumeOptions", {}).get("Labels") for one in entries}
+        for mount in mounts.of_spec(spec):
+            if mount.kind != "volume" or mount.options.get("type") == "tmpfs":
+                continue
+            create = {"Name": mount.name, "Labels": labels[mount.name], "DriverOpts": mount.options}
+            entry = found.setdefault(
+                mount.name,
+                {
+                    **{key: [] for key in ("stacks", "services", "interrupted", "running")},
+                    "eligible": eligible,
+                    "driver": mount.driver,
+                    "remote": mount.is_remote,
+                    # Options with a password stay out of results.
+                    "create": create if mounts.masked(mount.options) == mount.options else None,
+                },
+            )
+            entry["stacks"] = sorted({*entry["stacks"], spec["Labels"].get(STACK, "")})
+            entry["services"] = sorted({*entry["services"], spec["Name"]})
+            entry["interrupted"] += [spec["Name"]] if is_paused(service) else []
+            entry["running"] = sorted({*entry["running"], *nodes_of(service, tasks)})
+            entry["eligible"] = sorted({*entry["eligible"], *eligible})
+    return found
+
+
+@dataclass(frozen=True)
+class Source:
+    """One copy of a volume: a snapshot, or with `file` a member of the archive `id`.
+
+    `host` is the host name of its node, and `used` when a container last used it there.
+    """
+
+    id: str
+    volume: str
+    host: str
+    time: int
+    used: int
+    file: str = ""
+
+    def __str__(self) -> str:
+        if self.file:
+            return f"{self.id} ({self.host})"
+        return f"snapshot {self.id[:8]} ({shown_time(self.time)} UTC, {self.host})"
+
+
+@dataclass(frozen=True)
+class Node:
+    """A host that responded. `volumes` is the result of volume_restore's state `found`."""
+
+    name: str
+    hostname: str
+    node_id: str
+    volumes: Mapping[str, Api]
+
+
+@dataclass(frozen=True)
+class Request:
+    """The extra variables. `stamp` is the run's time, for the names of the replaced data."""
+
+    stack: str
+    stamp: str
+    volume: str = ""
+    snapshot: str = ""
+    again: bool = False
+
+
+@dataclass
+class Plan:
+    """`hosts`: the option `volumes` of volume_restore, by host. `remote`: volumes that other nodes
+    may have cached. `stop` and `start` are services."""
+
+    hosts: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
+    remote: list[str] = field(default_factory=list)
+    stop: list[str] = field(default_factory=list)
+    start: list[str] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)
+    errors: list[str] = field(default_factory=list)
+
+
+def archived(archives: Sequence[Api]) -> list[Source]:
+    """The volumes in the result `archives` of sealed_archive."""
+    return [
+        Source(
+            one["path"].rpartition("/")[2],
+            volume["name"],
+            volume["hostname"],
+            at,
+            at,
+            f"{number}/{volume['file']}",
+        )
+        for number, one in enumerate(archives)
+        for at in [calendar.timegm(time.strptime(one["manifest"]["at"], "%Y%m%dT%H%M%SZ"))]
+        for volume in one["manifest"]["volumes"]
+    ]
+
+
+def plan(
+    request: Request, volumes: Mapping[str, Api], nodes: Sequence[Node], sources: Sequence[Source]
+) -> Plan:
+    """What to restore where; `volumes` is the result of `mounted`."""
+    result = Plan()
+    own = {name: one for name, one in volumes.items() if request.stack in one["stacks"]}
+    names = {plain_name(request.volume), plain_name(f"{request.stack}_{request.volume}")}
+    chosen = [name for name in sorted(own) if not request.volume or plain_name(name) in names]
+    if not chosen:
+        result.errors.append(
+            f"No service of the stack {request.stack} mounts {request.volume or 'a volume'}. "
+            + (f"They mount {', '.join(sorted(own))}." if own else "Deploy it first: site.yml.")
+        )
+        return result
+    by_id = bool(SNAPSHOT_ID.fullmatch(request.snapshot))
+    if by_id:
+        sources = [one for one in sources if one.id.startswith(request.snapshot)]
+    elif (end := last_second(request.snapshot)) is not None:
+        sources = [one for one in sources if one.time <= end]
+    copies = {
+        name: [one for one in sources if plain_name(one.volume) == plain_name(name)]
+        for name in chosen
+    }
+    if not any(copies.values()):
+        asked = f" for snapshot={request.snapshot}" if request.snapshot else ""
+        result.errors.append(
+            f"There is no backup of {', '.join(chosen)}{asked}. To list the snapshots: "
+            "ansible-playbook playbooks/volume_backup.yml -e do=list"
+        )
+    for name in chosen:
+        if copies[name]:
+            result.start += own[name]["interrupted"]
+            _plan_volume(result, request, name, own[name], nodes, copies[name])
+        elif not by_id:
+            result.lines.append(f"{name}: there is no backup of it, so it stays as it is.")
+    result.stop = sorted(set(result.stop))
+    result.start = sorted({*result.start, *result.stop})
+    if result.stop:
+        result.lines.append(f"Stopped while the data is replaced: {', '.join(result.stop)}.")
+    return result
+
+
+def _plan_volume(
+    result: Plan,
+    request: Request,
+    name: str,
+    volume: Api,
+    nodes: Sequence[Node],
+    copies: Sequence[Source],
+) -> None:
+    if volume["driver"] != "local":
+        result.errors.append(
+            f"{name} has the driver {volume['driver']}, and only the local one can be written to. "
+            "Restore it with 'swarm-backup restic', and name the other volumes with -e volume=."
+        )
+        return
+    targets = _targets(volume, name, nodes, copies)
+    if not targets:
+        result.errors.append(
+            f"{name}: no node that responds can run {', '.join(volume['services'])}, or the one "
+            "that does is down. Start that node, or replace it first: playbooks/node_replace.yml."
+        )
+    for node in targets:
+        own = [one for one in copies if one.host == node.hostname]
+        # Each of several nodes has data of its own.
+        if not (usable := own if len(targets) > 1 else copies):
+            result.lines.append(f"{name} on {node.name}: no backup is from there, so it stays.")
+            continue
+        source = max(usable, key=lambda one: (one.used, one.time, one in own))
+        holders = [
+            one for one in nodes if name in one.volumes and (volume["remote"] or one is node)
+        ]
+        marks = [one.volumes[name]["restored"] for one in holders if one.volumes[name]["restored"]]
+        last: Api = max(marks, key=lambda mark: mark["time"], default={})
+        if last.get("source") == source.id and not request.again:
+            result.lines.append(
+                f"{name} was restored from {source} at {shown_time(last['time'])} UTC, and stays "
+                "as it is. To restore it once more, add -e again=true."
+            )
+            continue
+        result.errors += [
+            f"{name} on {one.name} is in use by {', '.join(others)}, which is not a service. Stop "
+            "that container, and run this again."
+            for one in holders
+            if (others := one.volumes[name]["containers"])
+        ]
+        aside = f"{name}.before.{request.stamp}"
+        result.hosts.setdefault(node.name, []).append(
+            {
+                "name": name,
+                "source": source.id,
+                "file": source.file,
+                "aside": aside,
+                "create": volume["create"],
+            }
+        )
+        result.remote += [name] if volume["remote"] else []
+        result.stop += volume["services"]
+        result.lines.append(
+            f"{name} on {node.name} gets {source}. Its present data is kept there as {aside}."
+        )
+
+
+def _targets(volume: Api, name: str, nodes: Sequence[Node], copies: Sequence[Source]) -> list[Node]:
+    """Where the services run; for stopped ones, where they last used the volume."""
+    running = [node for node in nodes if node.node_id in volume["running"]]
+    if volume["running"] and not volume["remote"]:
+        return running if len(running) == len(volume["running"]) else []
+    newest = max(copies, key=lambda one: (one.used, one.time))
+    ranked = sorted(
+        (node for node in nodes if node.node_id in volume["eligible"]),
+        key=lambda node: (
+            node in running,
+            node.volumes.get(name, {}).get("used", 0),
+            node.hostname == newest.host,
+        ),
+    )
+    return ranked[-1:]

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A node's scheduled backups from outside: the program of the role volume_backup, and its files."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+
+PROGRAM = "/usr/local/sbin/swarm-backup"
+CONFIG = Path("/etc/swarm-backup/config.json")
+STATE = Path("/var/lib/swarm-backup")
+LOCK = Path("/run/swarm-backup.lock")
+JOBS = ("backup", "drill", "prune")
+BOOT_UNIT = "swarm-backup-boot.service"
+MISSING = (
+    "Scheduled backups are not set up on this node. Set volume_backup_repository in the inventory "
+    "and run site.yml."
+)
+
+
+class BackupError(Exception):
+    """A message for the operator."""
+
+
+def unit(job: str, kind: str) -> str:
+    """The name of a job's service or timer."""
+    return f"swarm-backup@{job}.{kind}"
+
+
+def program(*arguments: str) -> str:
+    """The program's output. Raises BackupError with its message."""
+    code, output, errors = commands.run([PROGRAM, *arguments])
+    if code:
+        raise BackupError(MISSING if code == commands.NOT_STARTED else " ".join(errors.split()))
+    return output
+
+
+def status(job: str) -> dict[str, Any]:
+    """What the program recorded of a job's last run; empty if there is nothing."""
+    try:
+        return dict(json.loads((STATE / f"{job}.status").read_text("utf-8")))
+    except (OSError, ValueError):
+        return {}
+
+
+def running_timers() -> list[str]:
+    """The jobs whose timers run."""
+    states = commands.run(["systemctl", "is-active", *(unit(job, "timer") for job in JOBS)])[1]
+    return [job for job, state in zip(JOBS, states.split()) if state == "active"]
+
+
+def look() -> dict[str, Any] | None:
+    """For host_info: the jobs' status and timers; None without scheduled backups."""
+    try:
+        CONFIG.stat()
+    except OSError:
+        return None
+    return {"jobs": {job: status(job) for job in JOBS}, "timers": running_timers()}

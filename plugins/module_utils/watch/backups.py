@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Scheduled backups for people: doctor's findings, the ages in the status, the snapshots."""
+
+from __future__ import annotations
+
+import fnmatch
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores import (
+    plain_name,
+    shown_time,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    error,
+    notice,
+    warning,
+)
+
+Api = Mapping[str, Any]
+
+BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
+
+
+def span(seconds: float) -> str:
+    """Such as 3 min, 27 h or 4 d."""
+    for unit, length in (("d", 86400), ("h", 3600)):
+        if seconds >= 2 * length:
+            return f"{seconds // length:.0f} {unit}"
+    return f"{max(0.0, seconds) // 60:.0f} min"
+
+
+def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
+    """Findings from the results of host_info, by host. Each node's own clock counts."""
+    findings: list[Finding] = []
+    fresh: dict[str, float] = {}
+    with_backups = [name for name, info in hosts.items() if info.get("backups")]
+    for name, info in hosts.items():
+        if name not in with_backups:
+            if with_backups:
+                findings.append(warning(name, "it has no scheduled backups", "Run site.yml."))
+            continue
+        jobs, now = info["backups"]["jobs"], info["time_epoch"]
+        for job, status in jobs.items():
+            remedy = f"When that is fixed: {BY_HAND} -e do={job}"
+            failures = status.get("errors") or ()
+            findings += [error(name, f"the last {job} failed: {one}", remedy) for one in failures]
+        backup = jobs["backup"]
+        good = backup.get("succeeded")
+        age = now - (good or backup.get("configured", now))
+        if age > backup.get("max_age", age):
+            text = f"its last good backup is {span(age)} old"
+            text = text if good else f"it has had no good backup in {span(age)}"
+            findings.append(error(name, text, f"Back up now: {BY_HAND}"))
+        elif good:
+            fresh[name] = age
+        else:
+            findings.append(notice(name, "it has no backup yet", f"Back up now: {BY_HAND}"))
+        if "backup" not in info["backups"]["timers"]:
+            remedy = (
+                "Set volume_backup_schedule. If it is set: "
+                "systemctl start swarm-backup@backup.timer"
+            )
+            findings.append(warning(name, "its backup timer is not running", remedy))
+    if fresh:
+        text = f"the last good backup is at most {span(max(fresh.values()))} old"
+        findings.append(notice(", ".join(fresh), text, ""))
+    return findings
+
+
+def ages(repository: Api, now: float) -> list[dict[str, str]]:
+    """{volume, age, level, problem} for each volume of a stack that is to be backed up.
+
+    `repository` is the result of volume_backup_info.
+    """
+    if "error" in repository:
+        problem = f"the backups cannot be listed: {repository['error']}"
+        return [{"volume": "all", "age": "unknown", "level": "bad", "problem": problem}]
+    rows = []
+    for name, volume in sorted(repository["volumes"].items()):
+        patterns = map(plain_name, repository["exclude"])
+        if "{{" in name or not set(volume["stacks"]) - {"", "registry"}:
+            continue
+        if any(fnmatch.fnmatchcase(plain_name(name), pattern) for pattern in patterns):
+            continue
+        same = [s for s in repository["snapshots"] if plain_name(s["volume"]) == plain_name(name)]
+        age = now - max(one["time"] for one in same) if same else None
+        if age is None:
+            shown, level, problem = "never", "warn", f"{name} has no backup yet: {BY_HAND}"
+        elif age > repository["max_age"]:
+            shown, level = f"{span(age)} ago", "bad"
+            problem = f"the last backup of {name} is {span(age)} old: doctor.yml says why"
+        else:
+            shown, level, problem = f"{span(age)} ago", "good", ""
+        rows.append({"volume": name, "age": shown, "level": level, "problem": problem})
+    return rows
+
+
+def snapshot_lines(repository: Api) -> list[str]:
+    """The snapshots as a table, by volume and then oldest first."""
+    rows = [
+        (one["id"][:8], shown_time(one["time"]), one["stack"], one["volume"], one["host"])
+        for one in sorted(repository["snapshots"], key=lambda one: (one["stack"], one["volume"]))
+    ]
+    if not rows:
+        return [f"The repository has no snapshots yet. To back up now: {BY_HAND}"]
+    rows.insert(0, ("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM"))
+    widths = [max(map(len, column)) for column in zip(*rows)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]

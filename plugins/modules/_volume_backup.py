@@ -1,0 +1,174 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _volume_backup
+short_description: "[PRIVATE] Control a node's scheduled backups"
+version_added: 0.2.0
+description:
+  - Runs the program and the systemd units that the role C(volume_backup) installs.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+options:
+  command:
+    description:
+      - V(install) makes O(config) the node's configuration, if it opens the repository.
+      - V(schedule) starts the timers of O(jobs) and stops the others.
+      - V(stop) stops all timers and jobs.
+      - V(run) runs O(jobs) now, as their timers do, and waits for them.
+    type: str
+    choices: [install, schedule, stop, run]
+    required: true
+  config:
+    description: The configuration, as JSON.
+    type: str
+  create:
+    description: With V(install), create the repository if it is missing.
+    type: bool
+    default: false
+  jobs:
+    description: The jobs.
+    type: list
+    elements: str
+    choices: [backup, drill, prune]
+    default: []
+attributes:
+  check_mode:
+    support: full
+    details: Does not contact the repository.
+  diff_mode:
+    support: none
+seealso:
+  - module: monsterstack.swarm._volume_restore
+"""
+
+EXAMPLES = r"""
+- name: Back up this node's volumes now
+  monsterstack.swarm._volume_backup:
+    command: run
+    jobs: [backup]
+"""
+
+RETURN = r"""
+report:
+  description: What the jobs did, one line for each volume.
+  returned: with V(run)
+  type: list
+  elements: str
+"""
+
+import os
+import time
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups, commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
+    private,
+)
+
+
+def systemctl(*words: str) -> None:
+    code, _output, errors = commands.run(["systemctl", *words])
+    if code:
+        raise BackupError(f"systemctl {' '.join(words)} failed: {errors.strip()}")
+
+
+def install(config: str, create: bool, dry: bool) -> bool:
+    """Whether the configuration changes."""
+    changed = not backups.CONFIG.exists() or backups.CONFIG.read_text("utf-8") != config
+    if not dry:
+        with open(f"{backups.CONFIG}.new", "w", encoding="utf-8", opener=private) as file:
+            file.write(config)
+        backups.program("install", *(["create"] if create else []))
+    return changed
+
+
+def schedule(jobs: list[str], dry: bool) -> bool:
+    """Whether a timer is started or stopped."""
+    running = backups.running_timers()
+    if not dry:
+        systemctl("daemon-reload")
+        systemctl("enable", backups.BOOT_UNIT)
+        for job in backups.JOBS:
+            verb = "enable" if job in jobs else "disable"
+            systemctl(verb, "--now", backups.unit(job, "timer"))
+    return set(running) != set(jobs)
+
+
+def stop(dry: bool) -> bool:
+    """Whether there are units. A backup that is stopped runs its `after` commands."""
+    units = [*(backups.unit(job, "timer") for job in backups.JOBS), backups.BOOT_UNIT]
+    there = [unit for unit in units if os.path.exists(f"/etc/systemd/system/{unit}")]
+    if there and not dry:
+        systemctl("disable", "--now", *there)
+        systemctl("stop", backups.unit("*", "service"))
+    return bool(there)
+
+
+def run_job(job: str, dry: bool) -> list[str]:
+    """The job's report."""
+    if not backups.CONFIG.exists():
+        raise BackupError(backups.MISSING)
+    if dry:
+        return [f"the {job} would run"]
+    unit, began = backups.unit(job, "service"), time.time()
+    for _try in range(2):  # the first start may only join a job that began earlier
+        code, _output, errors = commands.run(["systemctl", "start", unit])
+        status = backups.status(job)
+        if status.get("started", 0) >= began:
+            break
+    else:
+        status = {}
+    if code:
+        known = status.get("errors") or [f"{errors.strip()} See 'journalctl -u {unit}' there."]
+        raise BackupError(" ".join(known))
+    return list(status.get("lines") or [])
+
+
+def run(module: AnsibleModule) -> dict[str, Any]:
+    params, dry = module.params, module.check_mode
+    if params["command"] == "install":
+        return {"changed": install(params["config"], params["create"], dry)}
+    if params["command"] == "schedule":
+        return {"changed": schedule(params["jobs"], dry)}
+    if params["command"] == "stop":
+        return {"changed": stop(dry)}
+    report = [line for job in params["jobs"] for line in run_job(job, dry)]
+    return {"changed": bool(report) and params["jobs"] != ["drill"], "report": report}
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "command": {
+                "type": "str",
+                "choices": ["install", "schedule", "stop", "run"],
+                "required": True,
+            },
+            "config": {"type": "str", "no_log": True},
+            "create": {"type": "bool", "default": False},
+            "jobs": {
+                "type": "list",
+                "elements": "str",
+                "choices": ["backup", "drill", "prune"],
+                "default": [],
+            },
+        },
+        required_if=[("command", "install", ["config"])],
+        supports_check_mode=True,
+    )
+    try:
+        module.exit_json(**run(module))
+    except (BackupError, OSError) as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,112 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _volume_backup_info
+short_description: "[PRIVATE] List the snapshots, and the volumes that services mount"
+version_added: 0.2.0
+description:
+  - Reads the repository with the program that the role C(volume_backup) installs.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.engine
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+options:
+  snapshots:
+    description: List the snapshots.
+    type: bool
+    default: true
+  volumes:
+    description: List the volumes. The host must be a manager.
+    type: bool
+    default: true
+  fail:
+    description: Fail if the repository cannot be read. Otherwise set RV(error).
+    type: bool
+    default: true
+seealso:
+  - module: monsterstack.swarm._volume_backup
+"""
+
+EXAMPLES = r"""
+- name: List the snapshots
+  monsterstack.swarm._volume_backup_info:
+    volumes: false
+"""
+
+RETURN = r"""
+snapshots:
+  description:
+    - Oldest first, each with C(id), C(time), C(volume), C(stack), C(host), C(node), C(path), and
+      C(used), the time at which a container last used that copy.
+  returned: with O(snapshots)
+  type: list
+  elements: dict
+exclude:
+  description: Patterns of the volumes that are not backed up.
+  returned: with O(snapshots)
+  type: list
+  elements: str
+max_age:
+  description: Seconds after which a backup is too old.
+  returned: with O(snapshots)
+  type: int
+error:
+  description: Why the repository cannot be read.
+  returned: with O(fail=false), if it cannot
+  type: str
+volumes:
+  description:
+    - The named volumes of all services, by name, each with its C(stacks) and C(services), those
+      that an C(interrupted) restore left stopped, the IDs of the nodes with C(running) tasks and of
+      the C(eligible) ones, its C(driver), whether it is C(remote), and the request to C(create) it.
+  returned: with O(volumes)
+  type: dict
+"""
+
+import json
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    ENGINE_OPTIONS,
+    Engine,
+    EngineError,
+)
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "snapshots": {"type": "bool", "default": True},
+            "volumes": {"type": "bool", "default": True},
+            "fail": {"type": "bool", "default": True},
+            **ENGINE_OPTIONS,
+        },
+        supports_check_mode=True,
+    )
+    result: dict[str, Any] = {}
+    try:
+        if module.params["volumes"]:
+            engine = Engine(module.params["docker_host"])
+            result["volumes"] = restores.mounted(
+                *map(engine.get, ("/services", "/tasks", "/nodes"))
+            )
+        if module.params["snapshots"]:
+            result.update(json.loads(backups.program("snapshots")))
+    except (backups.BackupError, EngineError) as error:
+        if module.params["fail"]:
+            module.fail_json(msg=str(error))
+        result["error"] = str(error)
+    module.exit_json(changed=False, **result)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,149 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _volume_services
+short_description: "[PRIVATE] Stop services for a restore, and start them where they ran"
+version_added: 0.2.0
+description:
+  - Runs on a manager.
+  - A service that this module stops gets a label with the nodes of its tasks. It starts on these
+    nodes again, also after an interrupted run. A service that was already stopped stays so.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.engine
+  - monsterstack.swarm.attributes
+options:
+  state:
+    description: Both wait, until the containers have exited or run.
+    type: str
+    choices: [stopped, started]
+    required: true
+  services:
+    description: Full names of the services to stop or start.
+    type: list
+    elements: str
+    default: []
+  timeout:
+    description: Seconds to wait.
+    type: int
+    default: 300
+  lock_owner:
+    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
+    type: dict
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+seealso:
+  - module: monsterstack.swarm._volume_restore
+"""
+
+EXAMPLES = r"""
+- name: Stop the database
+  monsterstack.swarm._volume_services:
+    state: stopped
+    services: [shop_db]
+"""
+
+RETURN = r"""
+services:
+  description: The services that were stopped or started.
+  returned: always
+  type: list
+  elements: str
+lines:
+  description: The same for people. The action plugin prints it.
+  returned: always
+  type: list
+  elements: str
+"""
+
+import functools
+import time
+from collections.abc import Callable
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain, restores
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    ENGINE_OPTIONS,
+    Engine,
+    EngineError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
+    LockLostError,
+    Renewal,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
+    ServiceError,
+    wait,
+)
+
+
+def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
+    state = module.params["state"]
+    services, tasks, nodes = (engine.get(path) for path in ("/services", "/tasks", "/nodes"))
+    named = [one for one in services if drain.name_of(one) in module.params["services"]]
+    renewal = Renewal(engine, module.params["lock_owner"])
+
+    def until(complaint: Callable[[], str]) -> str:
+        return wait(complaint, time.monotonic() + module.params["timeout"], renewal.keep)
+
+    def exiting() -> str:
+        names = {one["ID"]: drain.name_of(one) for one in named}
+        left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), names)
+        return ", ".join(sorted({names[task["ServiceID"]] for task in left}))
+
+    changes: dict[str, Callable[[dict[str, Any]], dict[str, Any]]] = {}
+    for one in named:
+        if state == "stopped":
+            wanted = functools.partial(restores.paused, on=restores.nodes_of(one, tasks))
+        else:
+            wanted = functools.partial(restores.resumed, nodes=[node["ID"] for node in nodes])
+        if wanted(one["Spec"]) != one["Spec"] or (state == "started" and restores.is_paused(one)):
+            changes[drain.name_of(one)] = wanted
+    lines = [f"{name}: {'would be ' * module.check_mode}{state}" for name in changes]
+    if module.check_mode:
+        return {"changed": bool(changes), "services": list(changes), "lines": lines}
+    specs = {name: update(engine, f"/services/{name}", one) for name, one in changes.items()}
+    if state == "stopped" and (left := until(exiting)):
+        raise ServiceError(f"{left}: still running after {module.params['timeout']} s.")
+    for name, spec in specs.items():
+        if state == "started" and restores.is_paused({"Spec": spec}):
+            until(functools.partial(starting, engine, name, drain.replicas_of({"Spec": spec})))
+            update(engine, f"/services/{name}", restores.released)
+    return {"changed": bool(changes), "services": list(changes), "lines": lines}
+
+
+def starting(engine: Engine, service: str, replicas: int) -> str:
+    """The service's name until its tasks run."""
+    tasks = engine.get("/tasks", filters={"service": [service], "desired-state": ["running"]})
+    return "" if sum(one["Status"]["State"] == "running" for one in tasks) >= replicas else service
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["stopped", "started"], "required": True},
+            "services": {"type": "list", "elements": "str", "default": []},
+            "timeout": {"type": "int", "default": 300},
+            "lock_owner": {"type": "dict"},
+            **ENGINE_OPTIONS,
+        },
+        supports_check_mode=True,
+    )
+    try:
+        module.exit_json(**run(module, Engine(module.params["docker_host"])))
+    except (ServiceError, EngineError, LockLostError) as problem:
+        module.fail_json(msg=str(problem))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,67 @@
+---
+- name: Install | Install restic with apt
+  ansible.builtin.apt:
+    name: restic
+    update_cache: true
+    install_recommends: false
+    lock_timeout: 600
+  when: not (ansible_check_mode or volume_backup_host_info.commands.restic) and volume_backup_host_info.os.package_manager != 'dnf'
+
+- name: Install | Install restic with dnf, from EPEL
+  ansible.builtin.dnf:
+    name: "{{ item }}"
+    use_backend: dnf4
+    lock_timeout: 600
+  loop: [epel-release, restic]
+  when: not (ansible_check_mode or volume_backup_host_info.commands.restic) and volume_backup_host_info.os.package_manager == 'dnf'
+
+- name: Install | Create the configuration folder
+  ansible.builtin.file:
+    path: "{{ __volume_backup_folder }}/stacks"
+    state: directory
+    mode: "0700"
+
+- name: Install | Copy the program
+  ansible.builtin.copy:
+    src: swarm_backup.py
+    dest: "{{ __volume_backup_program }}"
+    mode: "0755"
+
+# A configuration that cannot open the repository never replaces one that can.
+- name: Install | Test the configuration, and create a missing repository
+  monsterstack.swarm._volume_backup:
+    command: install
+    config: "{{ __volume_backup_config | to_json(sort_keys=true) }}"
+    create: true
+  when: inventory_hostname == ansible_play_hosts[0]
+
+- name: Install | Test the configuration on the other nodes
+  monsterstack.swarm._volume_backup:
+    command: install
+    config: "{{ __volume_backup_config | to_json(sort_keys=true) }}"
+  when: inventory_hostname != ansible_play_hosts[0]
+
+- name: Install | Write the services
+  ansible.builtin.template:
+    src: "{{ item }}.j2"
+    dest: /etc/systemd/system/{{ item }}
+    mode: "0644"
+  loop: "{{ __volume_backup_units }}"
+
+- name: Install | Write the timers
+  ansible.builtin.template:
+    src: swarm-backup.timer.j2
+    dest: /etc/systemd/system/swarm-backup@{{ item.key }}.timer
+    mode: "0644"
+  loop: "{{ __volume_backup_timers | dict2items }}"
+
+- name: Install | Start the timers that have a schedule
+  monsterstack.swarm._volume_backup:
+    command: schedule
+    jobs: "{{ __volume_backup_timers | dict2items | selectattr('value') | map(attribute='key') }}"
+
+- name: Install | Record that all is installed
+  ansible.builtin.copy:
+    content: "{{ __volume_backup_digest }}"
+    dest: "{{ __volume_backup_done }}"
+    mode: "0600"
