@@ -1,11 +1,11 @@
 ---
-# ansible-playbook playbooks/backup.yml: the swarm's state, the volumes of the registry and the stack, and the credentials
-# folder, in two encrypted files on this computer. No task is touched where a manager other than
-# the leader runs none. Interrupted: the engine that stood still is started, run it again.
+# ansible-playbook playbooks/backup.yml [-e stack=shop] [-e only=volumes]: the swarm's state, the volumes of the registry and
+# of all stacks, and the credentials folder, in two encrypted files on the controller. If it is interrupted, run it again.
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_credentials: true
+    survey_stacks: true
     survey_lock: cluster
 
 - name: Collect and seal
@@ -21,6 +21,10 @@
       archive_credentials_dir: "{{ credentials_folder }}"
       archive_keys: "{{ __backup_keys }}"
       archive_cluster: "{{ survey_plan }}"
-      archive_volumes: "{{ __backup_volumes }}"
+      archive_stacks: "{{ __inputs_all | list }}"
+      archive_state: "{{ only is not defined }}"
+      archive_volumes: "{{ ([{'name': 'registry_data', 'service': 'registry'}] if registry_mode | default('managed') == 'managed'
+        and only is not defined else []) + __inputs_all.values() | map(attribute='backup') | flatten }}"
+      archive_prune_registry: "{{ __registry_own if prune | default(true) | bool else '' }}"
       archive_keep: "{{ __backup_keep }}"
       archive_force: "{{ __force }}"

@@ -35,6 +35,8 @@ SPEC: dict[str, Any] = {
     "looked_variable": {"type": "str", "default": "__looked"},
     "volumes": {"type": "list", "elements": "dict", "default": []},
     "stack": {"type": "str", "default": ""},
+    "stacks": {"type": "list", "elements": "str", "default": []},
+    "state": {"type": "bool", "default": True},
     "force": {"type": "bool", "default": False},
     "without": {"type": "list", "elements": "str", "default": []},
     "aside": {"type": "bool", "default": False},
@@ -78,6 +80,8 @@ class ActionModule(ActionBase):
                 at,
                 args["force"],
                 args["stack"],
+                args["stacks"],
+                args["state"],
             )
             if names := ", ".join(args["not_kept"]):
                 plan.notices.append(f"not kept, because nobody asked to keep them: {names}.")

@@ -20,6 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive
     there,
     unseal,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import ALL_STACKS
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
 
 
@@ -41,6 +42,7 @@ class ActionModule(ActionBase):
                 ("state", "sealed", [*needed, "manifest"]),
                 ("state", "opened", [*needed, "archives"]),
                 ("state", "unpacked", [*needed, "archives"]),
+                ("state", "read", [*needed, "archives"]),
             ],
             required_by={"key_file": "path", "leave_out": "path"},
         )
@@ -58,6 +60,10 @@ class ActionModule(ActionBase):
         collected = Path(args["local_dir"])
         volumes, states = _packed(task_vars, args["packed_variables"])
         try:
+            if args["manifest"].get("only") == "volumes":
+                if not volumes or len(volumes) < args["manifest"]["copies"]:
+                    return {"changed": False, "msg": "Not all volumes were copied."}
+                return self._keep(args, collected, volumes, "", {})
             if not states:
                 return {"changed": False, "msg": "There is no copy of the swarm's state to keep."}
             ((host, state),) = states.items()
@@ -74,18 +80,21 @@ class ActionModule(ActionBase):
         host: str,
         state: Mapping[str, Any],
     ) -> dict[str, Any]:
+        stack = ALL_STACKS if args["manifest"].get("covers") else args["stack"]
+        # With a name of their own, archives of volumes never push out those with the state.
+        name = stack if state else f"{stack}.volumes"
         manifest = {
             **args["manifest"],
-            "stack": args["stack"],
-            "state_file": state["file"],
+            "stack": stack,
+            "state_file": state.get("file", ""),
             "volumes": volumes,
         }
         keys, credentials = Keys(args["keys"]), Path(args["credentials_dir"])
         kept = keep_pair(
-            Path(args["folder"], f"{args['stack']}-{manifest['at']}.cluster"),
+            Path(args["folder"], f"{name}-{manifest['at']}.cluster"),
             collected,
             # An interrupted run may have left others there.
-            [state["file"], *(volume["file"] for volume in volumes)],
+            [one["file"] for one in (state, *volumes) if one],
             manifest,
             credentials,
             keys,
@@ -101,7 +110,9 @@ class ActionModule(ActionBase):
         lines = [
             f"{kept.path}, {round(kept.bytes / 2**20, 1)} MiB, read back and whole",
             f"{beside} only with {keys.opened_with}: keep a copy of that elsewhere",
-            f"the engine of {host} stood still for {state['stopped_seconds']} s",
+            f"the engine of {host} stood still for {state['stopped_seconds']} s"
+            if state
+            else "it has only volumes, so no engine was stopped",
         ]
         if kept.key_made and key_file.is_file():
             lines.append(
@@ -129,7 +140,10 @@ class ActionModule(ActionBase):
             }
             for number, path in enumerate(paths)
         ]
-        stacks = [one["manifest"]["stack"] for one in opened]
+        if args["state"] == "read":
+            return {"changed": False, "archives": opened}
+        manifests = [one["manifest"] for one in opened]
+        stacks = [stack for one in manifests for stack in one.get("covers") or [one["stack"]]]
         if args["stack"] not in stacks:
             text = (
                 f"{','.join(typed)} is of the stack {', '.join(stacks)}: add -e stack={stacks[0]}"
@@ -151,7 +165,8 @@ class ActionModule(ActionBase):
         if local.exists():  # an interrupted run left it
             shutil.rmtree(local)
         for number, path in enumerate(args["archives"]):
-            unseal(Path(path), Keys(args["keys"]).open, local / str(number))
+            only = args["members"] and [one.removeprefix(f"{number}/") for one in args["members"]]
+            unseal(Path(path), Keys(args["keys"]).open, local / str(number), only)
         return {"changed": True}
 
     def _restore_credentials(

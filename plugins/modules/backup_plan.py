@@ -50,6 +50,15 @@ options:
     description: The stack that is kept. What else it and others have in volumes is named.
     type: str
     default: ""
+  stacks:
+    description: The stacks that are kept, if there are several.
+    type: list
+    elements: str
+    default: []
+  state:
+    description: Copy the swarm's state too. Without it no engine stops.
+    type: bool
+    default: true
   aside:
     description:
       - To restore, what a volume holds that nobody uses is moved to another one of its node first,
@@ -107,7 +116,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 copied_from:
-  description: The manager whose state is copied.
+  description: The manager whose state is copied; empty without O(state).
+  returned: when O(archives) is not given
+  type: str
+through:
+  description: A manager whose engine keeps running, if there is one.
   returned: when O(archives) is not given
   type: str
 without_quorum:

@@ -138,6 +138,11 @@ tasks:
   description: How many containers of services run on this node.
   returned: when O(state=looked)
   type: int
+stateful:
+  description: The services whose running containers here write to a named volume or a host folder.
+  returned: when O(state=looked)
+  type: list
+  elements: str
 free_bytes:
   description: Free bytes where O(folder) is.
   returned: when O(state=looked)
@@ -148,6 +153,7 @@ import contextlib
 import hashlib
 import os
 import platform
+import re
 import shutil
 import signal
 import tarfile
@@ -168,7 +174,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
     private,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import quorum
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, quorum
 
 UNITS = ["docker.socket", "docker.service"]
 SERVICE_LABEL = "com.docker.swarm.service.name"
@@ -363,6 +369,27 @@ def engine_stopped(engine: Engine) -> Iterator[dict[str, float]]:
         took["stopped_seconds"] = round(time.monotonic() - began, 1)
 
 
+def in_docker(engine: Engine, volume: dict[str, Any]) -> dict[str, Any]:
+    """The volume as its service mounts it here: on shared storage it has another name."""
+    shared = {**volume, "name": volume["name"] + mounts.SHARED}
+    return shared if not users_of(engine, volume) and users_of(engine, shared) else volume
+
+
+def stateful(containers: list[dict[str, Any]]) -> list[str]:
+    """The services of these containers that have local data. The registry can stop unnoticed."""
+    return sorted(
+        {
+            one["Labels"][SERVICE_LABEL]
+            for one in containers
+            for mount in one.get("Mounts") or ()
+            for name in [mount.get("Name") or mount.get("Source", "")]
+            if mount.get("RW") and mount.get("Type") in ("volume", "bind")
+            if mounts.Mount(mount["Type"], name, "").is_data
+            if not re.fullmatch(f"[0-9a-f]{{64}}|registry_data|.*{mounts.SHARED}", name)
+        }
+    )
+
+
 def users_of(engine: Engine, volume: dict[str, Any]) -> list[str]:
     """Ids of the running containers of the volume's service that use it here."""
     label = f"{SERVICE_LABEL}={volume['service']}"
@@ -417,17 +444,19 @@ class Node:
         """What is here to be copied."""
         found = []
         for volume in self.volumes:
-            if users_of(self.engine, volume):
-                there = self.engine.get(f"/volumes/{volume['name']}")
+            if users_of(self.engine, mounted := in_docker(self.engine, volume)):
+                there = self.engine.get(f"/volumes/{mounted['name']}")
                 size = size_of(Path(there["Mountpoint"]))
                 labels = there.get("Labels") or {}
                 found.append({"name": volume["name"], "labels": labels, "bytes": size})
         running = {"label": [SERVICE_LABEL], "status": ["running"]}
+        containers = self.engine.get("/containers/json", filters=running)
         swarm = self.root() / "swarm"
         return {
             "volumes": found,
             "swarm": {"bytes": size_of(swarm)} if (swarm / "raft").exists() else None,
-            "tasks": len(self.engine.get("/containers/json", filters=running)),
+            "tasks": len(containers),
+            "stateful": stateful(containers),
             "free_bytes": free_bytes(self.folder),
         }
 
@@ -472,7 +501,7 @@ class Node:
         """The volumes first: nothing stands still for them."""
         result: dict[str, Any] = {"volumes": [], "swarm": None}
         for volume in self.volumes:
-            users = users_of(self.engine, volume)
+            users = users_of(self.engine, in_docker(self.engine, volume))
             if users:
                 result["volumes"].append(self.pack_volume(volume, users[0]))
         if self.module.params["swarm"]:
@@ -518,7 +547,7 @@ class Node:
     def pack_volume(self, volume: dict[str, Any], container: str) -> dict[str, Any]:
         """One volume, between its two commands."""
         name = volume["name"]
-        there = self.engine.get(f"/volumes/{name}")
+        there = self.engine.get(f"/volumes/{in_docker(self.engine, volume)['name']}")
         try:
             if volume["before"]:
                 why = f"the command before the copy of {name}"

@@ -32,10 +32,11 @@ options:
         Without a copy of the swarm's state, as after a failure, no file is made.
       - V(opened) says what archives hold. An empty O(credentials_dir) gets the newest credentials
         that lie beside them.
+      - V(read) returns the same, and leaves the credentials alone.
       - V(unpacked) unpacks them into O(local_dir).
       - All need O(keys), O(local_dir), O(credentials_dir) and O(stack).
     type: str
-    choices: [sealed, opened, unpacked]
+    choices: [sealed, opened, read, unpacked]
     required: true
   folder:
     description: The folder of the encrypted files.
@@ -67,6 +68,10 @@ options:
     type: list
     elements: str
     default: []
+  members:
+    description: With V(unpacked), only these files, by their paths below O(local_dir).
+    type: list
+    elements: str
   keep:
     description:
       - How many pairs stay in O(folder) when a new one is whole. V(0) keeps all.

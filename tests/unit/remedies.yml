@@ -61,6 +61,10 @@ systemctl restart docker:
   test: "molecule/rollout/tests/test_rollouts.py::test_teardown"
   where:
     - plugins/module_utils/checks/refusals.py
+-e prune:
+  test: "tests/volume_backup/test_registry.py::test_only_images_that_nothing_names_go"
+  where:
+    - plugins/modules/_registry_prune.py
 -e aside:
   test: "tests/unit/plugins/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
   where:

@@ -42,6 +42,7 @@ DECIDED: dict[str, Any] = {
 }
 PLANNED = {
     "copied_from": "m2",
+    "through": "m1",
     "without_quorum": False,
     "manifest": {"at": "20260101T000000Z", "cluster_id": "A"},
 }

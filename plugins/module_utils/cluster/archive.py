@@ -48,7 +48,7 @@ KEYS: dict[str, Any] = {
 }
 # The options of sealed_archive.
 SPEC: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["sealed", "opened", "unpacked"], "required": True},
+    "state": {"type": "str", "choices": ["sealed", "opened", "read", "unpacked"], "required": True},
     "folder": {"type": "path", "required": True},
     "local_dir": {"type": "path"},
     "credentials_dir": {"type": "path"},
@@ -57,6 +57,7 @@ SPEC: dict[str, Any] = {
     "packed_variables": {"type": "list", "elements": "str", "default": []},
     "keep": {"type": "int", "default": 0},
     "archives": {"type": "list", "elements": "str"},
+    "members": {"type": "list", "elements": "str"},
     "keys": KEYS,
     "path": {"type": "path", **DEPRECATED},
     "key_file": {"type": "path", "no_log": False, **DEPRECATED},
@@ -256,8 +257,10 @@ def write(
     return found
 
 
-def read(path: Path, opener: Opener, folder: Path | None) -> dict[str, Any]:
-    """Read the whole file, compare every digest, and write what is in it into a folder.
+def read(
+    path: Path, opener: Opener, folder: Path | None, only: Collection[str] | None = None
+) -> dict[str, Any]:
+    """Read the whole file, compare every digest, and write its files, or `only` some, to a folder.
 
     Returns its `manifest`, its `files` (bytes and SHA-256 by path) and its own `bytes`.
     """
@@ -278,7 +281,8 @@ def read(path: Path, opener: Opener, folder: Path | None) -> dict[str, Any]:
                 known = head["files"].get(member.name)
                 if not known or not safe(member.name):
                     raise ArchiveError(f"{path} holds {member.name}, which it does not name")
-                digest = copy(file, folder / member.name if folder else None)
+                wanted = only is None or member.name in only
+                digest = copy(file, folder / member.name if folder and wanted else None)
                 if digest != known["sha256"]:
                     raise ArchiveError(f"{member.name} in {path} is not what it was")
                 seen.add(member.name)
@@ -289,7 +293,9 @@ def read(path: Path, opener: Opener, folder: Path | None) -> dict[str, Any]:
     return {**head, "bytes": path.stat().st_size}
 
 
-def unseal(path: Path, opener: Opener, folder: Path | None) -> dict[str, Any]:
+def unseal(
+    path: Path, opener: Opener, folder: Path | None, only: Collection[str] | None = None
+) -> dict[str, Any]:
     """The same, but everything is read and compared before the first file is written.
 
     Raises ArchiveError, with the path, for what does not open.
@@ -298,7 +304,7 @@ def unseal(path: Path, opener: Opener, folder: Path | None) -> dict[str, Any]:
         result = read(path, opener, None)
         if folder:
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-            read(path, opener, folder)
+            read(path, opener, folder, only)
     except age.SealedError as error:
         raise ArchiveError(f"{path} does not open: {error}") from None
     return result

@@ -15,12 +15,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan im
     without_disk,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import quorum
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import SHARED
 
 FORMAT = 1
 # Label of a restored volume: which archive it is from, so that a second run leaves it alone.
 RESTORED = "monsterstack.swarm.restored"
 # The registry's volume belongs to no stack: each archive has a copy.
 REGISTRY_VOLUME = "registry_data"
+
+# In place of a stack's name, for an archive of several. No stack has this name.
+ALL_STACKS = "all.stacks"
 
 # What backup.yml calls its pair of files; the time is in UTC.
 ARCHIVE = re.compile(r"(?P<stack>.+)-(?P<at>\d{8}T\d{6}Z)\.(?P<kind>cluster|credentials)")
@@ -65,9 +69,11 @@ def outdated(
 @dataclass
 class BackupPlan:
     """`copied_from`: the manager whose engine stands still while its Raft log is copied;
-    `without_quorum`: the others are too few to change anything meanwhile, and that is meant."""
+    `without_quorum`: the others are too few to change anything meanwhile, and that is meant.
+    `through`: a manager whose engine keeps running, if there is one."""
 
     copied_from: str = ""
+    through: str = ""
     without_quorum: bool = False
     manifest: dict[str, Any] = field(default_factory=dict)
     steps: list[str] = field(default_factory=list)
@@ -82,16 +88,13 @@ def plan_backup(
     at: str,
     force: bool = False,
     stack: str = "",
+    stacks: Collection[str] = (),
+    state: bool = True,
 ) -> BackupPlan:
-    """What to copy of `stack` from where; `looked` is node_archive's result by host, `at` the
-    time.
-
-    The leader is left alone where there is another manager, and of the others the one with the
-    fewest tasks is taken: its containers stop with its engine. Of two managers none can be spared;
-    the swarm is then without a quorum for the seconds of the copy, and so it is with `force` where
-    too few of more managers answer.
-    """
+    """What to copy of `stack`, or of all `stacks`, from where; `looked` is node_archive's result by
+    host, `at` the time. Without `state` only volumes are copied, and no engine stops."""
     plan = BackupPlan()
+    stacks = stacks or [stack]
     if not any(host.member for host in hosts if host.group == "managers"):
         plan.errors.append(
             "There is no cluster yet, so there is nothing to keep: run site.yml first."
@@ -107,49 +110,28 @@ def plan_backup(
         if host.answers
         and by_id.get(host.swarm.get("node_id"), {}).get("reachability") == "reachable"
     ]
-    total = quorum.managers(nodes).total
-    followers = [h for h in managers if not by_id[h.swarm["node_id"]]["leader"]]
     if not managers:
         plan.errors.append("no manager of the inventory answers with a quorum: run site.yml.")
         return plan
-    if total == 1:
-        chosen = managers[0]
-        tasks = int((looked.get(chosen.name) or {}).get("tasks", 0))
-        plan.notices.append(
-            f"{chosen.name} is the only manager: while its state is copied, its engine and the "
-            f"{tasks} tasks on it stand still for some seconds, and nothing can be deployed."
-        )
-    elif len(managers) - 1 < total // 2 + 1 and not (force or total == 2):
+    leader = next((h for h in managers if by_id[h.swarm["node_id"]]["leader"]), managers[0])
+    chosen = leader
+    if state:
+        total = quorum.managers(nodes).total
+        chosen = _choose_manager(plan, managers, leader, total, looked, force)
+        if plan.errors:
+            return plan
+        plan.copied_from = chosen.name
+        plan.steps = [f"copies the state of {chosen.name}"]
+    elif not volumes:
         plan.errors.append(
-            f"of {total} managers {len(managers)} answer: without one more, which has to stand "
-            "still while its state is copied, there would be no quorum. Start the others first, or "
-            "say -e force=true: then nothing can be deployed during the seconds of the copy, and "
-            "tasks run on."
+            "There is no volume to copy: list them under `backup` in the stack's definition.yml."
         )
-        return plan
-    elif not followers:
-        plan.errors.append("no manager but the leader answers: start the others first.")
-        return plan
-    else:
-        chosen = min(followers, key=lambda h: int((looked.get(h.name) or {}).get("tasks", 0)))
-        tasks = int((looked.get(chosen.name) or {}).get("tasks", 0))
-        if len(managers) - 1 < total // 2 + 1:
-            plan.without_quorum = True
-            plan.notices.append(
-                f"while the state of {chosen.name} is copied, {len(managers) - 1} of {total} "
-                "managers answer, which is no quorum: for some seconds nothing can be deployed."
-            )
-        if tasks:
-            plan.notices.append(
-                f"{chosen.name} runs {tasks} tasks, which stand still with its engine for some "
-                "seconds: every manager but the leader runs some."
-            )
-    plan.copied_from = chosen.name
-    plan.steps = [f"copies the state of {chosen.name}"]
+    others_up = [h for h in (leader, *managers) if h.name != plan.copied_from]
+    plan.through = (others_up or [leader])[0].name
     lacks = [volume for volume in volumes if not _nodes_with(volume["name"], looked)]
     if copied := [volume["name"] for volume in volumes if volume not in lacks]:
         plan.steps.append(f"copies {', '.join(copied)}")
-    if chosen.swarm.get("autolock"):
+    if state and chosen.swarm.get("autolock"):
         plan.steps.append(
             "takes the lock off the managers for the copy, and puts on one with a new key"
         )
@@ -158,7 +140,7 @@ def plan_backup(
     else:
         way_out = "With -e force=true everything else is kept."
         plan.errors += [f"{_not_kept(volume)} {way_out}" for volume in lacks]
-    plan.errors += _check_space(looked, chosen.name)
+    plan.errors += _check_space(looked, plan.copied_from)
     for volume in volumes:
         there = _nodes_with(volume["name"], looked)
         if len(there) > 1:
@@ -175,7 +157,8 @@ def plan_backup(
         )
     stored = _stored(chosen)
     kept = {volume["name"] for volume in volumes}
-    if others := [name for name in stored["stacks"].get(stack, []) if name not in kept]:
+    mounted = [name for one in stacks for name in stored["stacks"].get(one, [])]
+    if others := [name for name in mounted if not _is_among(name, kept)]:
         plan.notices.append(
             f"not kept, because the stack does not name them under `backup`: {', '.join(others)}."
         )
@@ -183,8 +166,9 @@ def plan_backup(
         f"not kept: the data of the stack {other} ({', '.join(its)}). They need a run of their "
         f"own: backup.yml -e stack={other}."
         for other, its in stored["stacks"].items()
-        if other != stack and not kept.issuperset(its)
+        if other not in stacks and not kept.issuperset(its)
     ]
+    copies = sum(len(_nodes_with(name, looked)) for name in kept)
     plan.manifest = {
         "format": FORMAT,
         "at": at,
@@ -197,8 +181,71 @@ def plan_backup(
             for node in nodes
         ],
         **stored,
+        **({"covers": list(stacks)} if len(stacks) > 1 else {}),
+        **({} if state else {"only": "volumes", "copies": copies}),
     }
     return plan
+
+
+def _is_among(volume: str, kept: Collection[str]) -> bool:
+    """An archive has a shared volume under its name in the stack's definition."""
+    return volume in kept or volume.removesuffix(SHARED) in kept
+
+
+def _choose_manager(
+    plan: BackupPlan,
+    managers: Sequence[Host],
+    leader: Host,
+    total: int,
+    looked: Mapping[str, Mapping[str, Any]],
+    force: bool,
+) -> Host:
+    """The manager whose engine stops, and its containers with it.
+
+    That is one whose tasks have no local data, because those can run nowhere else; then a
+    follower; then the one with the fewest tasks. Of two managers none can be spared: the swarm has
+    no quorum for the seconds of the copy, nor with `force` where too few of more managers answer.
+    """
+
+    def cost(host: Host) -> tuple[bool, bool, int]:
+        found = looked.get(host.name) or {}
+        return bool(found.get("stateful")), host is leader, int(found.get("tasks", 0))
+
+    chosen = min(managers, key=cost)
+    _stateful, _leads, tasks = cost(chosen)
+    spared = len(managers) - 1 >= total // 2 + 1
+    if total == 1:
+        plan.notices.append(
+            f"{chosen.name} is the only manager: while its state is copied, its engine and the "
+            f"{tasks} tasks on it stand still for some seconds, and nothing can be deployed."
+        )
+    elif not (spared or force or total == 2):
+        plan.errors.append(
+            f"of {total} managers {len(managers)} answer: without one more, which has to stand "
+            "still while its state is copied, there would be no quorum. Start the others first, or "
+            "say -e force=true: then nothing can be deployed during the seconds of the copy, and "
+            "tasks run on."
+        )
+    elif len(managers) == 1:
+        plan.errors.append("no manager but the leader answers: start the others first.")
+    else:
+        if not spared:
+            plan.without_quorum = True
+            plan.notices.append(
+                f"while the state of {chosen.name} is copied, {len(managers) - 1} of {total} "
+                "managers answer, which is no quorum: for some seconds nothing can be deployed."
+            )
+        if tasks:
+            plan.notices.append(
+                f"{chosen.name} runs {tasks} tasks, which stand still with its engine for some "
+                "seconds."
+            )
+    if stateful := (looked.get(chosen.name) or {}).get("stateful"):
+        plan.notices.append(
+            f"Every manager has services with local data. On {chosen.name} these stop meanwhile: "
+            f"{', '.join(stateful)}. With -e only=volumes no engine stops."
+        )
+    return chosen
 
 
 def _stored(manager: Host) -> dict[str, Any]:
@@ -277,6 +324,14 @@ class Archive:
     def stack(self) -> str:
         return str(self.manifest["stack"])
 
+    @property
+    def stacks(self) -> list[str]:
+        return list(self.manifest.get("covers") or [self.stack])
+
+    @property
+    def has_state(self) -> bool:
+        return self.manifest.get("only") != "volumes"
+
 
 @dataclass
 class RestorePlan:
@@ -318,7 +373,7 @@ def plan_restore(
     plan.errors = _unlike(archives)
     if plan.errors:
         return plan
-    newest = max(archives, key=lambda one: str(one.manifest["at"]))
+    newest = max(archives, key=lambda one: (one.has_state, str(one.manifest["at"])))
     cluster = newest.manifest["cluster_id"]
     by_hostname = {_hostname(host): host for host in hosts}
     for host in hosts:
@@ -386,6 +441,11 @@ def _unlike(archives: Sequence[Archive]) -> list[str]:
                 f"{archive.name} has the format {archive.manifest.get('format')}, and this version "
                 f"reads {FORMAT}."
             ]
+    if not any(archive.has_state for archive in archives):
+        return [
+            f"{archives[0].name} has only volumes. Add an archive with the swarm's state, or "
+            "restore into a running cluster with playbooks/volume_restore.yml."
+        ]
     first, errors = archives[0], []
     for number, archive in enumerate(archives[1:], 1):
         if archive.manifest["cluster_id"] != first.manifest["cluster_id"]:
@@ -393,7 +453,8 @@ def _unlike(archives: Sequence[Archive]) -> list[str]:
                 f"{first.name} is of the swarm {first.manifest['cluster_id']}, {archive.name} of "
                 f"the swarm {archive.manifest['cluster_id']}: name archives of one swarm."
             )
-        same = next((one for one in archives[:number] if one.stack == archive.stack), None)
+        kind = (archive.stack, archive.has_state)
+        same = next((one for one in archives[:number] if (one.stack, one.has_state) == kind), None)
         if same:
             errors.append(
                 f"{same.name} and {archive.name} are of the stack {archive.stack}: name one of "
@@ -478,10 +539,10 @@ def _check_stacks(
 ) -> None:
     """The state starts the services of every stack, also of those whose volumes are not here."""
     kept = {volume["name"] for archive in archives for volume in archive.manifest["volumes"]}
-    named = {archive.stack for archive in archives}
+    named = {stack for archive in archives for stack in archive.stacks}
     missing: dict[str, str] = {}
     for stack, volumes in (newest.manifest.get("stacks") or {}).items():
-        empty = ", ".join(volume for volume in volumes if volume not in kept)
+        empty = ", ".join(volume for volume in volumes if not _is_among(volume, kept))
         if not empty:
             continue
         if stack in named:
@@ -614,7 +675,8 @@ def _occupied(
     if services:
         zero = " ".join(f"{service}=0" for service in services)
         stop.append(f"'docker service scale {zero}' on a manager")
-        again = "" if name == REGISTRY_VOLUME else f" -e stack={archive.stack}"
+        whole = name == REGISTRY_VOLUME or len(archive.stacks) > 1
+        again = "" if whole else f" -e stack={archive.stack}"
         after.append(f"site.yml{again} starts {', '.join(services)} again.")
     if containers:
         names = " ".join(containers)

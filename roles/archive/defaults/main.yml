@@ -13,6 +13,12 @@ archive_step: make
 # For make: the result of `monsterstack.swarm.cluster_plan`, and the volumes to keep, each {name, service}.
 archive_cluster: {}
 archive_volumes: []
+# For make: the stacks in the archive, if there are several.
+archive_stacks: []
+# For make: copy the swarm's state too. Without it no engine stops.
+archive_state: true
+# For make: the address of the cluster's registry, to remove images that no recorded release names before the copy.
+archive_prune_registry: ""
 # For make: how many archives of the stack stay; 0: all.
 archive_keep: 7
 # For make: go on although tasks or the quorum are gone while one engine stands still.

@@ -37,6 +37,19 @@ argument_specs:
         elements: dict
         default: []
         description: Volumes that a backup keeps, as P(monsterstack.swarm.node_archive#module) takes them.
+      archive_stacks:
+        type: list
+        elements: str
+        default: []
+        description: For V(make), the stacks in the archive, if there are several.
+      archive_state:
+        type: bool
+        default: true
+        description: For V(make), whether the swarm's state is copied too. Without it no engine stops.
+      archive_prune_registry:
+        type: str
+        default: ""
+        description: For V(make), the address of the cluster's registry, if it is to be pruned before the copy.
       archive_keep:
         type: int
         default: 7

@@ -1,5 +1,10 @@
 ---
 # The work that the role guard brackets with the cluster's lock.
+- name: Collect | Remove images that no recorded release names
+  monsterstack.swarm._registry_prune:
+    address: "{{ archive_prune_registry }}"
+  when: archive_prune_registry | length > 0 and 'registry_data' in __archive_looked.volumes | map(attribute='name')
+
 - name: Collect | Collect and seal
   when: not ansible_check_mode
   block:
@@ -19,7 +24,7 @@
       vars:
         swarm_autolock: false
         swarm_plan: "{{ archive_cluster }}"
-      when: archive_cluster.autolock
+      when: archive_state and archive_cluster.autolock
 
     - name: Collect | Copy the state of one manager
       monsterstack.swarm.node_archive:
@@ -43,7 +48,7 @@
       loop: [autolock, unlock_key]
       # An earlier run may have been killed in between, and left them unlocked. The inventory's own word: `swarm_autolock`
       # alone would be this task's.
-      when: archive_cluster.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool
+      when: archive_state and (archive_cluster.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool)
 
     # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
     - name: Collect | Seal what was collected, and remove the copies

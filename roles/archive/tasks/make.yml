@@ -11,6 +11,8 @@
     looked_variable: __archive_looked
     volumes: "{{ archive_volumes }}"
     stack: "{{ archive_stack }}"
+    stacks: "{{ archive_stacks }}"
+    state: "{{ archive_state }}"
     keys: "{{ archive_keys }}"
     force: "{{ archive_force }}"
   register: archive_plan
@@ -21,5 +23,5 @@
     name: monsterstack.swarm.guard
   vars:
     guard_cluster: true
-    guard_through: "{{ archive_cluster.leader }}"  # its engine goes on, so the lock is renewed meanwhile
+    guard_through: "{{ archive_plan.through }}"  # its engine goes on, so the lock is renewed meanwhile
     guard_work: {name: monsterstack.swarm.archive, tasks_from: collect.yml}

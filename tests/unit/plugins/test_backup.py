@@ -72,6 +72,25 @@ def looked(tasks: dict[str, int], data_on: str = "w1", free: int = 100) -> dict[
     }
 
 
+def stateful(tasks: dict[str, int], *names: str) -> dict[str, Any]:
+    found = looked(tasks)
+    return found | {name: {**found[name], "stateful": ["shop_db"]} for name in names}
+
+
+def test_the_lock_is_renewed_through_a_manager_that_keeps_running() -> None:
+    plan = plan_backup(ALL, stateful({}, "m2", "m3"), [DATA], "now")
+    assert (plan.copied_from, plan.through) == ("m1", "m2")
+
+
+def test_volumes_alone_stop_no_engine_and_make_no_cluster() -> None:
+    hosts = [host("m1", TWO), host("m2", TWO), host("w1")]
+    plan = plan_backup(hosts, looked({}), [DATA], "now", stacks=["shop", "blog"], state=False)
+    assert (plan.errors, plan.copied_from, plan.manifest["covers"]) == ([], "", ["shop", "blog"])
+    alone = Archive("a.cluster", "0", {**plan.manifest, "stack": "all.stacks"}, "a.cluster")
+    assert "volume_restore.yml" in plan_restore(hosts, [alone], {}).errors[0]
+    assert plan_backup(hosts, looked({}), [], "now", state=False).errors
+
+
 # Each row: the hosts, what they said, who is copied, a piece of what is said about it.
 COPIED: dict[str, tuple[list[Host], dict[str, Any], str, str]] = {
     "not the leader": (ALL, looked({}), "m2", ""),
@@ -83,6 +102,9 @@ COPIED: dict[str, tuple[list[Host], dict[str, Any], str, str]] = {
         "m1 is the only manager",
     ),
     "all but the leader run something": (ALL, looked({"m2": 3, "m3": 1}), "m3", "runs 1 tasks"),
+    "not the one with the database": (ALL, stateful({"m3": 5}, "m2"), "m3", "runs 5 tasks"),
+    "the leader, where all others have data": (ALL, stateful({}, "m2", "m3"), "m1", ""),
+    "all have data": (ALL, stateful({}, "m1", "m2", "m3"), "m2", "these stop meanwhile: shop_db"),
     "the only manager": (
         [host("m1", [node("m1", leader=True)]), host("w1")],
         looked({"m1": 2}),
