@@ -64,7 +64,8 @@ nav:
       - map.md
       - portainer.md
       - troubleshooting.md
-      - backup.md
+      - backups.md
+      - archives.md
       - disaster.md
   - Reference:
       - command-line.md

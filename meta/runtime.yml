@@ -4,11 +4,15 @@ requires_ansible: ">=2.19.0"
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
+    - _registry_prune
     - _stack_data
     - _task_stats_info
+    - _volume_backup_info
     - _volume_copy
     - _volume_move_plan
     - _volume_probe
+    - _volume_restore
+    - _volume_services
     - cis_checks
     - engine_start
     - host_info
@@ -83,6 +87,16 @@ plugin_routing:
       action_plugin: monsterstack.swarm.stack_absent
     _task_stats_info:
       action_plugin: monsterstack.swarm.stack_absent
+    _registry_prune:
+      action_plugin: monsterstack.swarm.service_spread
+    _volume_backup:
+      action_plugin: monsterstack.swarm.stack_absent
+    _volume_backup_info:
+      action_plugin: monsterstack.swarm.stack_absent
+    _volume_restore:
+      action_plugin: monsterstack.swarm.stack_absent
+    _volume_services:
+      action_plugin: monsterstack.swarm.service_spread
     _stack_data:
       action_plugin: monsterstack.swarm.stack_absent
     _volume_copy:

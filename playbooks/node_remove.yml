@@ -25,3 +25,19 @@
       guard_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part('remove', without=__leaving) }}"
       guard_work: "{{ playbook_dir }}/tasks/remove.yml"
       guard_refusal: "{{ 'The node is removed, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+
+- name: Take the backup repository's password from a node that has left
+  # --syntax-check and --list-tasks have no hostvars.
+  hosts: "{{ lookup('ansible.builtin.vars', '__seen') | selectattr('survey_host.backups', 'defined') | selectattr('survey_host.backups')
+    | map(attribute='inventory_hostname') | select('in', lookup('ansible.builtin.vars', '__named_nodes')) | list or 'all:!all'
+    if hostvars is defined else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: End its scheduled backups
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.volume_backup
+        tasks_from: remove.yml
+      vars:
+        volume_backup_host_info: "{{ survey_host }}"

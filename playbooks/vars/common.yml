@@ -288,6 +288,3 @@ __backup_keys:
   key_file: "{{ __backup_key_file }}"
 __backup_identity_file: "{{ [__here, backup_identity_file | default(credentials_folder ~ '/backup_identity') | expanduser] | path_join }}"
 __backup_key_file: "{{ [__here, backup_key_file | default(credentials_folder ~ '/backup_key') | expanduser] | path_join }}"
-# The volumes to keep: the registry's, and those that the stack names.
-__backup_volumes: "{{ ([{'name': 'registry_data', 'service': 'registry'}]
-  if registry_mode | default('managed') == 'managed' else []) + __inputs.backup }}"

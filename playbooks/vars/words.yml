@@ -38,6 +38,9 @@ playbooks:
   exec.yml: runs a command in a running task of a service, wherever that is
   doctor.yml: says what is wrong, where, and what to do
   audit.yml: checks the running nodes by the CIS Docker Benchmark
+  volume_backup.yml: runs the scheduled backup or a restore drill now, or lists the snapshots
+  volume_restore.yml: restores a volume or a stack's volumes into the running cluster
+  registry_prune.yml: removes images that no recorded release names from the registry
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
   restore.yml: makes the cluster of a backup on empty machines
   recover_quorum.yml: makes one manager the quorum after the majority was lost
@@ -50,6 +53,7 @@ playbooks:
 # playbook wants -e stack=NAME.
 of_all_stacks:
   - audit.yml
+  - backup.yml
   - doctor.yml
   - export_credentials.yml
   - help.yml
@@ -60,10 +64,12 @@ of_all_stacks:
   - node_replace.yml
   - rebalance.yml
   - recover_quorum.yml
+  - registry_prune.yml
   - rotate_ca.yml
   - site.yml
   - stats.yml
   - status.yml
+  - volume_backup.yml
 
 words:
   stack:
@@ -166,7 +172,8 @@ words:
     playbooks:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
-       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml]
+       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
+       registry_prune.yml, volume_restore.yml]
   new_credentials:
     kind: bool
     default: false
@@ -241,7 +248,7 @@ words:
   volume:
     kind: name
     help: the volume, by its name in the stack file
-    playbooks: [volume_move.yml]
+    playbooks: [volume_move.yml, volume_restore.yml]
   to:
     kind: name
     help: where the volume goes, a node or `shared`
@@ -257,8 +264,8 @@ words:
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
   do:
     kind: text
-    help: the work on each node, which is reboot, upgrade, engine, nothing, or a file of tasks
-    playbooks: [maintenance.yml]
+    help: the work on each node, which is reboot, upgrade, engine, nothing, or a file of tasks; for volume_backup.yml backup, list, drill or prune
+    playbooks: [maintenance.yml, volume_backup.yml]
   dead:
     kind: bool
     default: false
@@ -290,7 +297,27 @@ words:
   archive:
     kind: path
     help: the archives to restore, parted by commas
-    playbooks: [restore.yml]
+    playbooks: [restore.yml, volume_restore.yml]
+  snapshot:
+    kind: text
+    default: latest
+    help: the ID of the snapshot to restore, or a time in UTC for the last ones before it
+    playbooks: [volume_restore.yml]
+  again:
+    kind: bool
+    default: false
+    help: restores a volume also if its last restore was from the same backup
+    playbooks: [volume_restore.yml]
+  only:
+    kind: text
+    one_of: [volumes]
+    help: leaves the swarm's state and the registry out, so that no engine stops
+    playbooks: [backup.yml]
+  prune:
+    kind: bool
+    default: true
+    help: first removes images that no recorded release names from the registry
+    playbooks: [backup.yml]
   backup_dir:
     kind: path
     help: the folder of the backups; without it backups/ beside the inventory
@@ -342,7 +369,8 @@ words:
     playbooks:
       [adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
-       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml]
+       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
+       registry_prune.yml, volume_restore.yml]
   release_lock:
     kind: name
     help: the lock to free

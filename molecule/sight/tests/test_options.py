@@ -28,6 +28,7 @@ DRY: dict[str, tuple[list[str], int]] = {
     "node_replace": (["-e", "node=w2"], 2),  # w2 is no other machine than before
     "rebalance": ([], 0),
     "recover_quorum": (["-e", "survivor=m1"], 2),  # nothing was lost
+    "registry_prune": ([], 0),
     "restart": ([], 0),
     "restore": (["-e", "archive={tmp}/nothing.cluster"], 2),
     "rollback": ([], 2),  # one release only
@@ -40,6 +41,8 @@ DRY: dict[str, tuple[list[str], int]] = {
     "stop": ([], 0),
     "teardown": (["-e", "confirm=monsterstack"], 0),
     "volume_move": (["-e", "volume=redis_data", "-e", "to=m1"], 0),
+    "volume_backup": ([], 2),  # there is no repository
+    "volume_restore": ([], 2),
 }
 LOOKING: dict[str, list[str]] = {
     "audit": ["-e", "table={tmp}/audit.md"],
