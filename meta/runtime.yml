@@ -116,16 +116,3 @@ plugin_routing:
       deprecation:
         removal_version: 2.0.0
         warning_text: Use monsterstack.swarm.swarm_info.
-  filter:
-    cis_table:
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: Use the module monsterstack.swarm.cis_report.
-    kept_images:
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: Use the module monsterstack.swarm.stack_inputs.
-    kept_scale:
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: Use the module monsterstack.swarm.stack_inputs.

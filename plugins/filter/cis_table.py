@@ -9,11 +9,8 @@ name: cis_table
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: The CIS checks of all nodes as one table
-deprecated:
-  removed_in: 2.0.0
-  why: The playbooks no longer use it.
-  alternative: Use M(monsterstack.swarm.cis_report).
 description:
+  - B(Deprecated), and removed in version 2.0.0. Use M(monsterstack.swarm.cis_report).
   - Merges what P(monsterstack.swarm.cis_checks#module) registered on the nodes.
   - A check passes, fails, is an exception with its reason, or applies nowhere.
 positional: _input, nodes
@@ -60,6 +57,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
 
 
 def cis_table(
@@ -80,4 +78,4 @@ class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"cis_table": cis_table}
+        return {"cis_table": deprecated.announcing("cis_table", cis_table)}

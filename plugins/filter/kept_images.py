@@ -9,11 +9,8 @@ name: kept_images
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: The running references that a release keeps
-deprecated:
-  removed_in: 2.0.0
-  why: The playbooks no longer use it.
-  alternative: Use M(monsterstack.swarm.stack_inputs).
 description:
+  - B(Deprecated), and removed in version 2.0.0. Use M(monsterstack.swarm.stack_inputs).
   - What is built stays as long as the tag stays; what others build as long as its name and tag do.
 positional: _input
 options:
@@ -70,10 +67,11 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import kept_images
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
 
 
 class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"kept_images": kept_images}
+        return {"kept_images": deprecated.announcing("kept_images", kept_images)}

@@ -9,11 +9,8 @@ name: kept_scale
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: The replicas that scale.yml set and that still hold
-deprecated:
-  removed_in: 2.0.0
-  why: The playbooks no longer use it.
-  alternative: Use M(monsterstack.swarm.stack_inputs).
 description:
+  - B(Deprecated), and removed in version 2.0.0. Use M(monsterstack.swarm.stack_inputs).
   - A recorded number holds until the inventory names another number than it did then.
 positional: _input
 options:
@@ -48,10 +45,11 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import kept_scale
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
 
 
 class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"kept_scale": kept_scale}
+        return {"kept_scale": deprecated.announcing("kept_scale", kept_scale)}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import ChainMap
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.datatag import deprecate_value, deprecator_from_collection_name
@@ -28,6 +28,20 @@ OLD_HOST_INFO = "__host_info"
 def notice(what: str) -> None:
     """Print that `what` is deprecated."""
     Display().deprecated(f"{what} is deprecated.", version=REMOVAL, deprecator=OURS, help_text=HELP)
+
+
+def announcing(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
+    """A filter that prints its notice when it is used.
+
+    With a deprecation in meta/runtime.yml, Ansible prints it as soon as any filter of the
+    collection is used, so in every run.
+    """
+
+    def announced(*args: Any, **kwargs: Any) -> Any:
+        notice(f"The filter {name}")
+        return function(*args, **kwargs)
+
+    return announced
 
 
 def options(action: ActionBase, *names: str) -> bool:

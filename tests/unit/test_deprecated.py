@@ -445,3 +445,10 @@ def test_stack_login(tmp_path):
     assert done.order("docker_login", "docker_stack") == ["docker_login", "docker_stack"]
     assert done.of("docker_login")[0]["args"]["username"] == "ann"
     assert "stack_login is deprecated" in done.output
+
+
+def test_a_run_that_uses_no_old_name_has_no_notice(tmp_path):
+    report = f"report={tmp_path}/lint.json"
+    done = ansible_playbook("-i", "inventory/example", "playbooks/lint.yml", "-e", report)
+    assert done.returncode == 0, done.stdout
+    assert "DEPRECATION" not in done.stdout + (done.stderr or "")
