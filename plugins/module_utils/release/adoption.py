@@ -233,7 +233,12 @@ UNORDERED = ("CapabilityAdd", "CapabilityDrop", "Constraints", "Hosts")
 # What the engine puts where nothing is said.
 DEFAULTS = {
     "EndpointSpec/Mode": "vip",
+    "RollbackConfig/FailureAction": "pause",
+    "RollbackConfig/Order": "stop-first",
+    "TaskTemplate/RestartPolicy/Condition": "any",
     "TaskTemplate/Runtime": "container",
+    "UpdateConfig/FailureAction": "pause",
+    "UpdateConfig/Order": "stop-first",
     f"{_CONTAINER}/Isolation": "default",
 }
 # What is compared by itself, and what is written anew without any meaning.

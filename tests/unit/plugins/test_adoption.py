@@ -21,6 +21,16 @@ NETWORKS = {"tmuvoc9mqlds9mzyrryfjmrc9": "monsterstack_monster_network"}
 CONTAINER = ("TaskTemplate", "ContainerSpec")
 
 
+def test_defaults_that_the_engine_fills_into_a_section_are_no_difference() -> None:
+    pace, filled = {"Monitor": 10**9}, {"FailureAction": "pause", "Order": "stop-first"}
+    written = {"UpdateConfig": pace, "RollbackConfig": pace, "TaskTemplate": {"RestartPolicy": {}}}
+    running = {"UpdateConfig": pace | filled, "RollbackConfig": pace | filled}
+    running["TaskTemplate"] = {"RestartPolicy": {"Condition": "any"}}
+    assert adoption.differences(written, running, {}) == []
+    running["UpdateConfig"]["Order"] = "start-first"
+    assert len(adoption.differences(written, running, {})) == 1
+
+
 @pytest.mark.parametrize("service", ["frontend", "imagebackend", "redis"])
 def test_what_runs_as_the_client_writes_it(service: str) -> None:
     assert adoption.differences(WRITTEN[service], RUNNING[service], NETWORKS) == []
