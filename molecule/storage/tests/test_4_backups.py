@@ -3,10 +3,10 @@
 import json
 
 import pytest
-from tests.machines.storage import Stack, image, service
 
 from tests.machines import s3
 from tests.machines.cluster import cluster, until
+from tests.machines.storage import Stack, image, service
 
 CONTROLLER = "198.18.33.254"
 PASSWORD = "the repository's $password"

@@ -6,10 +6,10 @@ import shutil
 import subprocess
 
 import pytest
-from tests.machines.storage import FILL, LISTING, Stack, image, service
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import Keys
 from tests.machines.cluster import cluster, until
+from tests.machines.storage import FILL, LISTING, Stack, image, service
 from tests.unit.plugins.earlier_archives import Writer
 
 BACKUP, RESTORE = "playbooks/volume_backup.yml", "playbooks/volume_restore.yml"

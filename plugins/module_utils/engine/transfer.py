@@ -93,7 +93,7 @@ def serve(folders: Mapping[str, str]) -> str:
         file.write(DAEMON)
     inside = {"/rsyncd.conf": CONFIG, **{f"/data/{name}": path for name, path in folders.items()}}
     program = ("/usr/bin/rsync", "--daemon", "--no-detach", "--config=/rsyncd.conf")
-    docker(*in_container(inside, True, "--detach", "--init"), *program)
+    docker(*in_container(inside, True, "--detach"), *program)
     return docker(
         "inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", NAME
     )
