@@ -2,8 +2,10 @@
 
 import hashlib
 import json
+import re
 
-from tests.unit.stand_ins import OURS, Stage
+from tests.unit.stand_ins import OURS, Stage, role
+from tests.unit.test_archives import DECIDED, INFO
 
 GOOD = {"volume_backup_repository": "/srv/backups", "volume_backup_password": "x"}
 HOOKS = [{"name": "shop_data", "service": "shop_db"}]
@@ -39,3 +41,57 @@ def test_settings_that_cannot_work_are_rejected(tmp_path):
         line.partition(":")[0] for line in done.output.splitlines() if line.startswith("volume")
     ]
     assert named == [f"volume_backup_{key}" for key in bad]
+
+
+def test_a_dry_run_of_the_role_reports_its_changes(tmp_path):
+    info = {"files": {}, "commands": {"restic": False}, "os": {"package_manager": "apt"}}
+    stage = Stage(tmp_path, {f"{OURS}._volume_backup": [({}, {})]})
+    given = {"volume_backup_host_info": info, "volume_backup_stacks": {"shop": HOOKS, "blog": []}}
+    done = stage.play(role("volume_backup", **GOOD, **given), "--check")
+    assert done.code == 0, done.output
+    installed, scheduled = done.of("_volume_backup")
+    assert json.loads(installed["args"]["config"])["max_age"] == 26 * 3600
+    assert scheduled["args"]["jobs"] == ["backup", "prune"]
+    assert re.findall(r"changed: .*item=(shop|blog)", done.output) == ["shop"]
+
+
+def restored(folder, staged):
+    stacks = {"monsterstack": {"services": {"redis": {}}}}
+    volume = {"stacks": ["monsterstack"], "services": ["monsterstack_redis"], "interrupted": []}
+    volume |= {"running": ["id"], "eligible": ["id"], "driver": "local", "remote": False}
+    snapshot = {"id": "a" * 64, "volume": "data", "host": "m1", "time": 1, "used": 1}
+    listed = {"volumes": {"data": {**volume, "create": None}}, "snapshots": [snapshot]}
+    answers = {
+        "host_info": [({}, {**INFO, "hostname": "m1", "stacks": stacks})],
+        "preflight": [({}, {})],
+        "cluster_plan": [({}, DECIDED)],
+        "credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
+        "stack_lock": [({}, {"others_worked": False})],
+        "_volume_backup_info": [({}, listed)],
+        "_volume_restore": [
+            ({"state": state}, staged if state == "staged" else {"volumes": {}})
+            for state in ("found", "staged", "replaced", "discarded")
+        ],
+        "_volume_services": [({}, {"changed": True, "services": volume["services"]})],
+        "stack_verdict": [({"services": ["redis"]}, {"summary": "converged"})],
+    }
+    stage = Stage(folder, {f"{OURS}.{name}": rows for name, rows in answers.items()})
+    done = stage.play("volume_restore.yml", hosts={"m1": {"ansible_host": "192.0.2.1"}})
+    return done, [call["args"]["state"] for call in done.calls if "state" in call["args"]]
+
+
+def test_services_stop_only_once_the_backup_is_on_their_node(tmp_path):
+    done, order = restored(tmp_path / "good", {})
+    assert done.code == 0, done.output
+    assert order == [
+        "taken",
+        "found",
+        "staged",
+        "stopped",
+        "replaced",
+        "discarded",
+        "started",
+        "released",
+    ]
+    done, order = restored(tmp_path / "bad", {"failed": True, "msg": "wrong password"})
+    assert (done.code, order) == (2, ["taken", "found", "staged", "discarded"]), done.output
