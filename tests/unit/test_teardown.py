@@ -92,7 +92,9 @@ def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: 
     stage = Stage(tmp_path, {module: [({}, {})] for module in modules})
     done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="shop")
     assert done.code == 0, done.output
-    assert [call["args"] for call in done.of("stack_absent")] == [{"stack": "shop", "alone": ends, "keep": True}]
+    assert [call["args"] for call in done.of("stack_absent")] == [
+        {"stack": "shop", "alone": ends, "keep": True}
+    ]
 
 
 @pytest.mark.fault("point2")
