@@ -201,7 +201,7 @@ def test_init_and_one_command_give_a_stack_behind_https(project):
     run = project.playbook("site")
     note("pipeline", "first site.yml", seconds=run.seconds)
     until(lambda: project.page() == (200, "Hello from shop, version 1.0"), 30, "the page")
-    assert node.address in (project.root / "known_hosts").read_text()
+    project.run("ssh-keygen", "-f", "known_hosts", "-F", node.address)
     assert {event["release"]["stack"] for event in project.notified()} == {"shop", "edge"}
 
 

@@ -2,6 +2,8 @@
 argument_specs:
   main:
     short_description: One address that is always on a healthy node
+    description:
+      - Runs keepalived on the nodes of the edge, so that a healthy one holds the virtual IP.
     options:
       virtual_address_addresses:
         type: raw
