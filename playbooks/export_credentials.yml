@@ -13,8 +13,9 @@
     survey_stacks: true
   tasks:
     - name: Write the vault file
-      monsterstack.swarm.credentials_export:
+      monsterstack.swarm._credentials_export:
         folder: "{{ credentials_folder }}"
-        path: "{{ export_file | default(inventory_dir ~ '/group_vars/all/credentials.yml') }}"
+        # Ansible reads it first, so the inventory's other files override it.
+        path: "{{ export_file | default(inventory_dir ~ '/group_vars/all/00-credentials.yml') }}"
         stacks: "{{ __inputs_stacks }}"
         secrets: "{{ dict(__inputs_all.keys() | zip(__inputs_all.values() | map(attribute='secrets'))) }}"

@@ -11,7 +11,7 @@
   gather_facts: false
   tasks:
     - name: Write the missing files
-      monsterstack.swarm.project_files:
+      monsterstack.swarm._project_files:
         path: "{{ dir }}"
         stack: "{{ stack | default(omit) }}"
         collection_url: "{{ collection_url | default(omit) }}"

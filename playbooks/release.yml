@@ -49,7 +49,9 @@
     stack_keep_images: "{{ release_keeps_images }}"
     stack_force: "{{ __force }}"
     stack_lint_rules: "{{ __inputs.lint }}"
-    stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own]) | map('regex_replace', '/.*', '') | list }}"
+    # With the addresses that earlier releases have, from before a change to a hosted registry.
+    stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own, __registry_own ~ ':443', 'registry.swarm.internal:5443'])
+      | map('regex_replace', '/.*', '') | list }}"
     stack_smoke: "{{ __stack_smoke }}"
     stack_nodes: "{{ __nodes_by_hostname }}"
   roles:

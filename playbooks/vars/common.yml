@@ -47,7 +47,7 @@ __named_nodes: "{{ node | default('') | string | split(',') | map('trim') | reje
 registry_logins: "{{ registries | default([], true) }}"
 __registries: "{{ registry_logins | monsterstack.swarm.registry_logins(own=__registry_own) }}"
 __registry_own: "{{ registry_host | default('registry.swarm.internal')
-  | monsterstack.swarm.registry_address(registry_port | default(none), registry_path | default('')) }}"
+  | monsterstack.swarm._registry_address(registry_port | default(none), registry_path | default('')) }}"
 # With the login at a registry that is used instead of one in the cluster: what doctor.yml tries.
 __registries_tried: "{{ __registries.logins + ([{'address': __registry_own,
   'username': registry_user, 'password': registry_password}] if registry_mode | default('managed') == 'external'

@@ -382,7 +382,7 @@ words:
     playbooks: [rollback.yml, rolling_update.yml]
   export_file:
     kind: file
-    help: the vault file to write; without it group_vars/all/credentials.yml in the inventory
+    help: the vault file to write; without it group_vars/all/00-credentials.yml in the inventory
     playbooks: [export_credentials.yml]
   dir:
     kind: path

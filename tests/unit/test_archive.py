@@ -21,7 +21,7 @@ PRIVATE = {
     "examples/project/stacks/shop/.env",
     "inventory/backups/mine/archive",
     "inventory/credentials/mine/secret_key",
-    "inventory/example/group_vars/all/credentials.yml",
+    "inventory/example/group_vars/all/00-credentials.yml",
     "inventory/example/group_vars/all/vault.yml",
     "inventory/mine/hosts.yml",
     "inventory/prod.ini",

@@ -68,7 +68,7 @@ def test_from_an_empty_directory_to_what_a_runner_needs(tmp_path):
     values = {"secret_key": "0123", "my-caf.session_key": "a{{ b }}", "edge.peers": "c"}
     for name, value in values.items():
         (home / "credentials" / name).write_text(f"{value}\n")
-    vault = home / "inventory/group_vars/all/credentials.yml"
+    vault = home / "inventory/group_vars/all/00-credentials.yml"
     output = playbook(home, "export_credentials")
     encrypted = vault.read_text()
     assert encrypted.startswith("$ANSIBLE_VAULT;")

@@ -217,6 +217,36 @@ def test_a_fresh_clone_needs_only_the_vault_password(project):
     assert project.notified() == []
 
 
+def test_a_merge_request_gets_a_plan_and_a_preview(project):
+    """With the cluster's own registry, as a new project has it."""
+    before, live = tasks(), project.page()
+    project.run("git", "switch", "--force-create", "feature")
+    project.edit("app/server.py", "Hello", "Greetings")
+    tag = project.commit("Greet the visitors")
+    run = project.pipeline(8, **MERGE_REQUEST)
+    assert run.code == 0, run.output
+    plan = project.result("plan")
+    assert (plan["dry_run"], plan["changed"]) == (True, True)
+    assert project.page(f"{PREVIEW}.preview.{DOMAIN}") == (
+        200,
+        f"Greetings from shop, version {tag}",
+    )
+    assert (tasks(), project.page()) == (before, live)
+    assert [event["release"]["stack"] for event in project.notified()] == [PREVIEW]
+    note("pipeline", "merge request", seconds=run.seconds)
+
+
+def test_the_stop_job_removes_the_preview(project):
+    node, mine = cluster().managers[0], f"-q --filter label=com.docker.stack.namespace={PREVIEW}"
+    listing = "; ".join(f"docker {kind} ls {mine}" for kind in ("service", "secret", "config"))
+    assert node.run(listing)
+    run = project.pipeline(8, "stop-preview", **MERGE_REQUEST)
+    project.run("git", "switch", "main")
+    assert run.code == 0, run.output
+    assert node.run(listing) == ""
+    assert project.page()[0] == 200
+
+
 def test_the_cluster_changes_to_a_hosted_registry(project):
     file = "inventory/group_vars/all/registry.yml"
     project.edit(file, "# registry_", "registry_")
@@ -283,10 +313,10 @@ def test_a_retried_job_changes_nothing(project):
 
 def test_a_bad_commit_fails_the_job_and_is_rolled_back(project):
     good = project.tag()
+    project.run("git", "switch", "--force-create", "bad")
     project.edit("app/server.py", "server.serve_forever()", "raise SystemExit('no database')")
     bad = project.commit("Break the server")
-    run = project.pipeline(11, "build", "release")
-    project.run("git", "reset", "--hard", good)
+    run = project.pipeline(11, "build", "release", CI_COMMIT_BRANCH="main")
     assert run.code != 0
     (release,) = project.result("release")["releases"]
     assert (release["tag"], release["verdict"]) == (bad, "rolled_back")
@@ -298,35 +328,8 @@ def test_a_bad_commit_fails_the_job_and_is_rolled_back(project):
     note("pipeline", "bad commit", seconds=run.seconds)
 
 
-def test_a_merge_request_gets_a_plan_and_a_preview(project):
-    before, live = tasks(), project.page()
-    project.run("git", "switch", "--force-create", "feature")
-    project.edit("app/server.py", "Welcome", "Greetings")
-    tag = project.commit("Greet the visitors")
-    run = project.pipeline(12, **MERGE_REQUEST)
-    assert run.code == 0, run.output
-    plan = project.result("plan")
-    assert (plan["dry_run"], plan["changed"]) == (True, True)
-    assert project.page(f"{PREVIEW}.preview.{DOMAIN}") == (
-        200,
-        f"Greetings from shop, version {tag}",
-    )
-    assert (tasks(), project.page()) == (before, live)
-    note("pipeline", "merge request", seconds=run.seconds)
-
-
-def test_the_stop_job_removes_the_preview(project):
-    node, mine = cluster().managers[0], f"-q --filter label=com.docker.stack.namespace={PREVIEW}"
-    listing = "; ".join(f"docker {kind} ls {mine}" for kind in ("service", "secret", "config"))
-    assert node.run(listing)
-    run = project.pipeline(12, "stop-preview", **MERGE_REQUEST)
-    assert run.code == 0, run.output
-    assert node.run(listing) == ""
-    assert project.page()[0] == 200
-
-
 def test_an_older_pipeline_cannot_overwrite_a_newer_release(project):
-    """The merge request's commit, whose image exists, as pipeline 9 of the main branch."""
+    """The last test's commit, whose image exists, as pipeline 9."""
     before, live = tasks(), project.page()
     run = project.pipeline(9, "release", CI_COMMIT_BRANCH="main")
     project.run("git", "switch", "main")

@@ -46,14 +46,17 @@ def exported(
             added.append(variable)
     for stack, names in secrets.items():
         variable = inventory_variable(stack, "secrets")
-        there = {*(vault.get(variable) or ()), *(given.get(variable) or ())}
+        stored = set(vault.get(variable) or ())
+        there = {*stored, *(given.get(variable) or ())}
         new = {
             n: literal(_value(files, f)) for n, f in names.items() if f in files and n not in there
         }
-        if new and variable in given and variable not in vault:
+        # With other keys than the vault file has, it comes from another file, which hides that one.
+        keys = set(given.get(variable) or ())
+        if variable in given and keys != stored and (hidden := sorted({*stored, *new} - keys)):
             raise ValueError(
-                f"{variable}: the inventory sets it without {', '.join(new)}, and Ansible does not "
-                "merge two dictionaries of one name. Move its values into the vault file with "
+                f"{variable}: the inventory sets it without {', '.join(hidden)}, and Ansible does "
+                "not merge two dictionaries of one name. Move its values into the vault file with "
                 "ansible-vault, then run this again."
             )
         if new:

@@ -1,5 +1,5 @@
 ---
-__registry_address: "{{ registry_host | monsterstack.swarm.registry_address(registry_port, registry_path) }}"
+__registry_address: "{{ registry_host | monsterstack.swarm._registry_address(registry_port, registry_path) }}"
 __registry_ca_file: "{{ registry_credentials_dir }}/registry_ca.pem"
 __registry_ca_key_file: "{{ registry_credentials_dir }}/registry_ca.key"
 __registry_certificate_file: "{{ registry_credentials_dir }}/registry.pem"

@@ -48,5 +48,10 @@ def test_what_would_lose_a_value_is_rejected(files, given, why):
         export.exported({**FILES, **files}, SECRETS, {}, given)
 
 
+def test_a_dictionary_that_hides_the_vaults_is_rejected():
+    with pytest.raises(ValueError, match="sets it without db, salt"):
+        export.exported(FILES, SECRETS, ALL, {"my_shop_secrets": {"api": "1"}})
+
+
 def test_files_without_a_variable_are_named():
     assert export.left_out([*FILES, "cluster_id", "edge.key", "blog.db"], SECRETS) == ["blog.db"]

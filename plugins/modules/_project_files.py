@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: project_files
-short_description: Create a project with an inventory, a stack and a CI/CD pipeline
+module: _project_files
+short_description: "[PRIVATE] Create a project with an inventory, a stack and a CI/CD pipeline"
 version_added: 0.1.0
 description:
   - Writes the files of the collection's C(examples/project) that the directory does not have.
@@ -37,7 +37,7 @@ options:
 
 EXAMPLES = r"""
 - name: Create the project shop
-  monsterstack.swarm.project_files:
+  monsterstack.swarm._project_files:
     path: shop
 """
 

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: credentials_export
-short_description: Write a cluster's credentials to an ansible-vault file
+module: _credentials_export
+short_description: "[PRIVATE] Write a cluster's credentials to an ansible-vault file"
 version_added: 0.1.0
 description:
   - Writes the files of the credentials directory as the inventory variables that replace them.
@@ -43,9 +43,9 @@ options:
 
 EXAMPLES = r"""
 - name: Export the credentials
-  monsterstack.swarm.credentials_export:
+  monsterstack.swarm._credentials_export:
     folder: credentials
-    path: inventory/group_vars/all/credentials.yml
+    path: inventory/group_vars/all/00-credentials.yml
     stacks: [{name: shop, folder: stacks/shop}]
     secrets: {shop: [db_password]}
 """

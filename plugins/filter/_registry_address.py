@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: registry_address
+name: _registry_address
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The address of the registry for built images
+short_description: "[PRIVATE] The address of the registry for built images"
 description:
   - Returns host and port as image names and logins have them.
 positional: port, path
@@ -29,7 +29,7 @@ options:
 EXAMPLES = r"""
 - name: Gives ghcr.io
   ansible.builtin.set_fact:
-    my_address: "{{ 'ghcr.io' | monsterstack.swarm.registry_address(443, 'acme') }}"
+    my_address: "{{ 'ghcr.io' | monsterstack.swarm._registry_address(443, 'acme') }}"
 """
 
 RETURN = r"""
@@ -48,4 +48,4 @@ class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"registry_address": address_of}
+        return {"_registry_address": address_of}
