@@ -139,7 +139,8 @@ _OURS = (
         bare=True,
         hooks=(
             # Without the query compiler and Debian's wrappers, which are most of its size.
-            'cd "$1" && rm -rf usr/lib/*/libLLVM* usr/lib/*/libz3* usr/lib/*/*perl* usr/share/perl* '
+            'cd "$1" && rm -rf usr/lib/*/libLLVM* usr/lib/*/libz3* usr/lib/*/*perl* '
+            "usr/share/perl* "
             "usr/lib/postgresql/17/lib/bitcode usr/lib/postgresql/17/lib/llvmjit* usr/share/i18n",
             'for name in $("$1/usr/bin/busybox" --list); do '
             '[ -e "$1/usr/bin/$name" ] || ln -sf busybox "$1/usr/bin/$name"; done',
