@@ -81,7 +81,8 @@ def files(folder: Path, stack: str, url: str | None) -> dict[str, File]:
             found[name] = File(text.encode, 0o777 if text.startswith("#!") else 0o666)
     archive = f"vendor/monsterstack-swarm-{_version()}.tar.gz"
     source = {"name": url, "type": "git"} if url else {"name": f"./{archive}", "type": "file"}
-    requirements = yaml.safe_dump({"collections": [source]}, explicit_start=True)
+    # JSON is YAML too, and unlike PyYAML it takes Ansible's subclasses of str.
+    requirements = f"---\ncollections:\n  - {json.dumps(source)}\n"
     found["requirements.yml"] = File(requirements.encode)
     if "vendor/" in (_text(folder / "requirements.yml") or requirements):
         found[archive] = File(_packed if (COLLECTION / "MANIFEST.json").exists() else _built)

@@ -46,7 +46,8 @@ def test_from_an_empty_directory_to_what_a_runner_needs(tmp_path):
     """One test, because each step needs the one before it."""
     home, clone = tmp_path / "My Café", {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
     given = json.dumps({"dir": home.name})
-    assert "changed=1" in playbook(tmp_path, "init", "-e", given, "--check", **clone)
+    dry = ("--check", "-e", "collection_url=https://example.com/swarm.git", "-e", "stack=blog")
+    assert "changed=1" in playbook(tmp_path, "init", "-e", given, *dry, **clone)
     assert list(tmp_path.iterdir()) == []
     playbook(tmp_path, "init", "-e", given, **clone)
     assert (home / ".vault-password").stat().st_mode & 0o777 == 0o600

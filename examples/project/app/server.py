@@ -20,6 +20,7 @@ class Page(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
+ThreadingHTTPServer.request_queue_size = 128  # the default of 5 drops connections in a burst
 server = ThreadingHTTPServer(("", 8000), Page)
 # Keep serving for 3 seconds after SIGTERM, until every node has stopped sending requests here.
 signal.signal(signal.SIGTERM, lambda *_: threading.Timer(3, server.shutdown).start())

@@ -194,6 +194,7 @@ def test_init_and_one_command_give_a_stack_behind_https(project):
             "SOCKET_IMAGE": f"{mirror}/debian-haproxy:3.0",
             "PYTHON_IMAGE": python,
         },
+        "probe_rate": 5,  # TLS at the default rate saturates a busy one-CPU machine
         "notifications": [{"webhook": f"{hook}/hook-secret"}],
     }
     (project.root / "inventory/group_vars/all/lab.yml").write_text(yaml.safe_dump(settings))
