@@ -111,9 +111,9 @@ class Stack:
 
     def node(self, name: str = "web") -> Node:
         """The node on which a service's one task runs."""
-        (task,) = cluster().tasks(f"{self.name}_{name}")
-        assert task["CurrentState"].startswith("Running"), task
-        return cluster().node(task["Node"])
+        tasks = cluster().tasks(f"{self.name}_{name}")
+        assert [task["CurrentState"].split()[0] for task in tasks] == ["Running"], tasks
+        return cluster().node(tasks[0]["Node"])
 
     def inside(self, *command: str, name: str = "web", flags: str = "") -> str:
         """What a command prints in the service's container."""

@@ -48,7 +48,7 @@ def test_a_dead_server_rejects_releases_and_hangs_nothing(make_stack):
     server.run("mkdir -p /srv/shared/dead/own")
     options = {
         "type": "nfs",
-        "o": f"addr={server.address},vers=4",
+        "o": f"addr={server.address},vers=4.2",
         "device": ":/srv/shared/dead/own",
     }
     volumes = {"data": {}, "own": {"driver_opts": options}}
