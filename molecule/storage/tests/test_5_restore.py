@@ -8,9 +8,9 @@ import subprocess
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import Keys
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.sealed import Writer
 from tests.machines.cluster import cluster, until
 from tests.machines.storage import FILL, LISTING, Stack, image, service
-from tests.unit.plugins.earlier_archives import Writer
 
 BACKUP, RESTORE = "playbooks/volume_backup.yml", "playbooks/volume_restore.yml"
 MOUNTS = ("data", "files", "own")
@@ -35,7 +35,7 @@ def shop(tmp_path_factory):
         "volume_backup_schedule": "",
         "backup_dir": str(folder / "archives"),
     }
-    own = {"type": "nfs", "o": f"addr={server.address},vers=4", "device": ":/srv/shared/shop/own"}
+    own = {"type": "nfs", "o": f"addr={server.address},vers=4.2", "device": ":/srv/shared/shop/own"}
     stack.write(
         {
             "web": service(*(f"{name}:/{name}" for name in MOUNTS), on="node.role == worker"),
