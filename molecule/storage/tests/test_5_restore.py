@@ -157,6 +157,8 @@ def test_a_backup_prunes_the_registry_and_the_recorded_release_still_comes_back(
     assert stack.succeed("playbooks/registry_prune.yml").changed == 0
     # The node has to pull it.
     exited = "docker ps -aqf status=exited -f name=built_web | xargs -r docker rm"
-    manager.run(f"{exited} && docker rmi -f $(docker images -q '*/built/web:2')")
+    images = "docker images -q '*/built/web' | sort -u"
+    manager.run(f"{exited}; {images} | xargs -n1 docker rmi -f || :")  # the running one stays
+    assert len(manager.run(images).split()) <= 1
     stack.succeed("playbooks/rollback.yml")
     assert stack.inside("cat", "/version") == "2"
