@@ -18,7 +18,6 @@
     __own: "{{ __plan.hosts[inventory_hostname] | default([]) }}"
     __unpacked: "{{ __backup_folder }}/.restored"
     __archives: &archives
-      archives: "{{ archive | default('') }}"
       stack: "{{ __stack }}"
       folder: "{{ __backup_folder }}"
       local_dir: "{{ __unpacked }}"
@@ -44,6 +43,7 @@
     - name: Read the archive
       monsterstack.swarm.sealed_archive:
         <<: *archives
+        archives: "{{ archive }}"
         state: read
       register: __opened
       run_once: true

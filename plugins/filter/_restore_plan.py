@@ -54,7 +54,6 @@ _value:
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import asdict
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
@@ -78,7 +77,8 @@ def restore_plan(
         for one in snapshots
     ]
     sources += restores.archived(archives)
-    return asdict(restores.plan(restores.Request(**request), volumes, nodes, sources))
+    # Not asdict: it cannot copy the lists and dictionaries that Ansible passes in.
+    return vars(restores.plan(restores.Request(**request), volumes, nodes, sources))
 
 
 class FilterModule:
