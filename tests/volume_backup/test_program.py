@@ -134,6 +134,16 @@ def test_a_shared_volume_is_taken_once_and_its_old_local_copy_not_at_all(node):
     assert taken == [("shop_files-shared", "shared-storage")]
 
 
+def test_the_source_of_a_move_to_shared_storage_is_skipped_from_the_first_night(node):
+    folder = node.root / "storage"
+    folder.mkdir()
+    node.volume("shop_data-shared", Options={"type": "none", "o": "bind", "device": str(folder)})
+    node.containers.clear()
+    node.container("shop_data-shared")
+    node.run("backup")
+    assert [one["volume"] for one in node.snapshots()] == ["shop_data-shared"]
+
+
 def test_the_retention_keeps_each_volume_and_the_drill_finds_damage(node):
     (node.volume("shop_uploads") / "picture").write_bytes(os.urandom(100_000))
     node.run("backup")

@@ -152,13 +152,17 @@ def find_volumes(
     return sorted(found, key=lambda one: (one.shared, one.mounted, one.name))
 
 
-def superseded(volume: Volume, snapshots: Sequence[Snapshot], host: str) -> bool:
-    """Whether this is an old copy: nothing uses it, and another one was used later."""
+def superseded(
+    volume: Volume, snapshots: Sequence[Snapshot], host: str, beside: Sequence[Volume] = ()
+) -> bool:
+    """Whether this is an old copy: nothing uses it, and another one was used later.
+
+    `beside` are this node's volumes: a shared one may have no snapshot yet.
+    """
+    others = [(one.volume, one.used) for one in snapshots if one.host != host]
+    others += [(one.name, one.used) for one in beside if one.name != volume.name]
     return not volume.tasks and any(
-        plain_name(one.volume) == plain_name(volume.name)
-        and (one.host, one.volume) != (host, volume.name)
-        and one.used > volume.used
-        for one in snapshots
+        plain_name(name) == plain_name(volume.name) and used > volume.used for name, used in others
     )
 
 
@@ -498,7 +502,7 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
                 if "1" not in slots and turns.taken(volume, snapshots := turns.wait(volume)):
                     continue
                 used = max([used, *(one.used for one in shared_snapshots(volume, snapshots))])
-            if superseded(volume, snapshots, host):
+            if superseded(volume, snapshots, host, volumes):
                 lines.append(f"{volume.name}: skipped, another copy was used later")
                 continue
             if not (path := readable_path(volume, config["connect_timeout"])):
@@ -523,7 +527,7 @@ def drill(repository: Repository, lines: list[str], errors: list[str]) -> None:
             scratch = docker("POST", "/volumes/create", {"Name": DRILL_VOLUME})
             root = repository.fetch(snapshot, Path(scratch["Mountpoint"]))
             files = sum(len(names) for _folder, _inner, names in os.walk(root))
-            lines.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]} is intact, {files} files")
+            lines.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]} is intact; files: {files}")
         except (BackupError, OSError) as error:
             errors.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]}: {error}")
         finally:
