@@ -101,7 +101,8 @@ def events(result: Mapping[str, Any], stacks: Collection[str], url: str) -> list
         return []
     releases = [one for one in result["releases"] if one["stack"] in stacks]
     if not result["succeeded"]:
-        nothing = {"number": None, "tag": None, "seconds": None, "services": {}, "put_back": None}
+        nothing: dict[str, Any] = dict.fromkeys(("number", "tag", "seconds", "put_back"))
+        nothing["services"] = {}
         unjudged = sorted(set(stacks) - {one["stack"] for one in releases})
         releases += [{"stack": stack, "verdict": "failed", **nothing} for stack in unjudged]
     found: list[dict[str, Any]] = []
