@@ -18,7 +18,7 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes
 options:
   labels:
-    description: Pins, each with the ID of the node that gets it.
+    description: Pins, each with the ID of the node that gets it, or an empty text for none.
     type: dict
     default: {}
   folders:

@@ -3,7 +3,7 @@
 import contextlib
 
 from tests.machines.cluster import cluster, note, until
-from tests.machines.storage import FILL, LISTING, lose_power, service
+from tests.machines.storage import FILL, LISTING, lose_power, pins, service
 
 WORKERS = "node.role == worker"
 SHARED = {"data": {"shared": True}}
@@ -39,6 +39,7 @@ def test_a_volume_moves_to_nfs_and_survives_the_loss_of_its_node(make_stack):
     assert stack.errors() == {("web", "data-left-behind")}
     stack.succeed("playbooks/volume_move.yml", volume="data", to="shared")
     assert stack.inside("python3", "-c", LISTING) == listing
+    assert not any("nfs_data" in volumes for volumes in pins().values())
     assert stack.succeed().changed == 0
     note("storage", "power loss with NFS", seconds=lose_power(stack))
 

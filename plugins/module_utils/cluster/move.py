@@ -49,7 +49,8 @@ class Move:
     """`copies` are {source, target}, each a volume's name or a path; none if the data is there.
 
     `sender` and `receiver` are host names, the same where one side is the shared storage. After
-    the copy, nodes get `labels` by ID, and `services` start as they are in `document`.
+    the copy, nodes get `labels` by ID, and `services` start as they are in `document`. The
+    labels `unpinned` go after that.
     """
 
     services: list[str]
@@ -58,6 +59,7 @@ class Move:
     receiver: str = ""
     copies: list[dict[str, str]] = field(default_factory=list)
     labels: dict[str, str] = field(default_factory=dict)
+    unpinned: list[str] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
 
 
@@ -102,6 +104,7 @@ def plan(
     if request.to == TO_SHARED:
         _refuse_others(request, {local}, (), others)
         _to_shared(request, move, cluster, "" if is_there else local)
+        move.unpinned = [mounts.PIN + local] if cluster.holders(mounts.PIN + local) else []
     elif volumes.is_shared(body):
         _refuse_others(request, {name}, (), others)
         _from_shared(request, move, cluster, local, was_shared)

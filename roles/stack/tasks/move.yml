@@ -63,6 +63,11 @@
         who: "{{ stack_who }}"
         keep: "{{ stack_releases_kept }}"
 
+    - name: Move | Remove the pin of a volume that is shared now
+      monsterstack.swarm._stack_data:
+        labels: "{{ dict(__stack_move.unpinned | product([''])) }}"
+      when: __stack_move.unpinned | length > 0
+
     - name: Move | Wait until they are healthy
       monsterstack.swarm.stack_verdict:
         stack: "{{ stack_name }}"
@@ -73,4 +78,4 @@
 
     - name: Move | Summary
       monsterstack.swarm.say:
-        lines: "{{ __stack_moved.summary + ['The source is kept as it was. Remove it when you no longer need it.'] }}"
+        lines: "{{ __stack_moved.summary + ['The source is kept as it was. To delete it later: docs/storage.md, Move a volume.'] }}"

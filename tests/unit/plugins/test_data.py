@@ -428,7 +428,7 @@ def test_all_under_one_pin_moves_together():
 def test_a_move_to_the_shared_storage_and_back():
     there = planned(file(one(RULE)), PINNED, "shared")
     assert there.copies == [{"source": "s_data", "target": "/mnt/shared/s/data"}]
-    assert (there.sender, constraints(there)) == ("w1", [])
+    assert (there.sender, constraints(there), there.unpinned) == ("w1", [], [PIN])
     back = planned(there.document, cluster(there.document))
     assert back.copies == [{"source": "/mnt/shared/s/data", "target": "s_data"}]
     assert (back.document["volumes"]["data"], constraints(back)) == ({}, [RULE])
