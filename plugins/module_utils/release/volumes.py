@@ -195,6 +195,7 @@ def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dic
         rule = mounts.pin_constraint(volume)
         single = [name for name in mounting if _is_single(parsed.services[name])]
         writers = [n for n in single if not mounting[n].read_only and not mounting[n].external]
+        writers = [name for name in writers if _has_node(own[name], cluster)]
         had = any(rule in one.constraints for one in cluster.running.values())
         exists = bool(cluster.holders(mounts.PIN + volume)) or (had and new)
         if not exists and not (new and writers and _together(volume, single, cluster)):
@@ -212,6 +213,11 @@ def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dic
 
 def _is_single(service: compose.Service) -> bool:
     return service.mode == "replicated" and service.replicas < 2
+
+
+def _has_node(constraints: Iterable[str], cluster: Cluster) -> bool:
+    """A service may wait for a label or a worker. A pin without a node would keep it waiting."""
+    return bool(cluster.places(t for t in constraints if LABEL in t or "node.role" in t))
 
 
 def _together(volume: str, names: Iterable[str], cluster: Cluster) -> bool:

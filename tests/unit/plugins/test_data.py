@@ -90,6 +90,7 @@ PINS = {
         cluster(labels={"db": "w1 w2"}),
         ["web"],
     ),
+    "it waits for a label": (file(one("node.labels.type == db")), cluster(), []),
     "several replicas": (file(one(replicas=2)), cluster(), []),
     "global": (file(one(mode="global")), cluster(), []),
     "only read": (file(one(mount="data:/data:ro")), cluster(), []),
