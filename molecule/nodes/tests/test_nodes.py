@@ -277,7 +277,7 @@ def test_a_demotion_below_quorum_is_refused(moved: Callable[..., Cluster]) -> No
 
 @pytest.mark.fault("point2")
 def test_data_are_moved_to_another_node() -> None:
-    """As docs/nodes.md says; a node that has the data is not removed before, whatever is typed."""
+    """By hand, as docs/nodes.md has it for the registry. A node with data is not removed before."""
     old, new, manager = node_of(f"{STACK}_redis"), other_worker(), cluster().managers[0]
     redis("set kept-by-the-move yes")
     refused = cluster().playbook(
