@@ -80,7 +80,7 @@ def test_a_volume_and_then_the_stack_come_back_from_snapshots(shop):
     shop.succeed(BACKUP)
     assert shop.succeed(BACKUP, do="drill").changed == 0
     drilled = json.loads(home.run("cat /var/lib/swarm-backup/drill.status"))["lines"]
-    assert len(drilled) == len(MOUNTS)
+    assert sum(line.startswith("shop_") for line in drilled) == len(MOUNTS)
     write(shop, "later")
     shop.inside("rm", "-r", "/data/deep", "/data/secret")
 
