@@ -437,7 +437,7 @@ def test_managers_that_choose_a_leader_are_asked_again(tmp_path: Path) -> None:
 SEES = """#!/usr/bin/python
 from ansible.module_utils.basic import AnsibleModule
 
-names = "compose addresses asked_from checks edge inside port timeout".split()
+names = "compose addresses asked_from checks edge inside port request_timeout timeout".split()
 module = AnsibleModule({name: {"type": "raw"} for name in names})
 module.exit_json(msg=f"in the journal: {not module.no_log}")
 """
