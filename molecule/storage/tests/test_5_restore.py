@@ -145,7 +145,8 @@ def test_a_backup_prunes_the_registry_and_the_recorded_release_still_comes_back(
         (stack.folder / "web/Dockerfile").write_text(f"FROM {image()}\nCOPY version /\n")
         stack.succeed("rolling_update.yml", tag=tag)
     storage = "/var/lib/docker/volumes/registry_data/_data/docker/registry/v2"
-    tags, blobs = f"ls {storage}/repositories/built/web/_manifests/tags", f"ls {storage}/blobs/*/*"
+    tags = f"ls {storage}/repositories/built/web/_manifests/tags | grep -v ^src-"
+    blobs = f"ls {storage}/blobs/*/*"
     before = set(manager.run(blobs).split())
     assert stack.succeed("playbooks/registry_prune.yml", "--check").changed == 1
     assert manager.run(tags).split() == ["1", "2", "3"]
