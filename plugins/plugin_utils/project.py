@@ -73,7 +73,7 @@ def files(folder: Path, stack: str, url: str | None) -> dict[str, File]:
     found: dict[str, File] = {}
     # Not in a clone of an existing project: its vault files have another password.
     if not (folder / "ansible.cfg").exists():
-        found[PASSWORD] = File(lambda: f"{secrets.token_hex(24)}\n".encode(), 0o600)
+        found[PASSWORD] = File(f"{secrets.token_hex(24)}\n".encode, 0o600)
     for path in sorted(EXAMPLE.rglob("*")):
         if path.is_file() and "__pycache__" not in path.parts:
             text = EXAMPLE_NAME.sub(stack, _text(path))

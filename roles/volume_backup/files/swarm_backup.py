@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 # Written by monsterstack.swarm: edits are lost with its next run.
 """Backs up this node's volumes of all stacks with restic. systemd timers run it.
 
@@ -145,7 +144,7 @@ def find_volumes(
         created = seconds_of(volume["CreatedAt"]) if volume.get("CreatedAt") else 0
         times = [created, seen.get(name, 0), *(one["Created"] for one, _mount in users)]
         shared = options.get("type") in NETWORK_TYPES or (bound and name != plain_name(name))
-        tasks = tuple(one["Labels"].get("com.docker.swarm.task.name", "") for one, _ in running)
+        tasks = tuple(one["Labels"].get("com.docker.swarm.task.name", "") for one, _m in running)
         found.append(
             Volume(name, stack, path, shared, mounted, now if running else max(times), tasks)
         )
