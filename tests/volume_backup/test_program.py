@@ -180,7 +180,7 @@ def test_a_full_disk_leaves_earlier_snapshots_whole(node, tmp_path):
         node.hooks("shop_data", after="touch after")
         assert "A disk is full" in node.run("backup", code=1)
         assert (node.root / "after").exists()
-        assert "1 files" in node.run("drill")
+        assert "intact; files: 1\n" in node.run("drill")
     finally:
         subprocess.run(["umount", tmp_path], check=True)
 
