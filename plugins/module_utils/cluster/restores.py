@@ -80,32 +80,21 @@ def resumed(spec: Api, nodes: Sequence[str]) -> dict[str, Any]:
         return dict(spec)
     on, result = _label(spec, PAUSED), released(stopped.started(spec))
     local = any(one.kind == "volume" and not one.is_remote for one in mounts.of_spec(spec))
-    pinned = any(mounts.pinned_volume(rule) for rule in _constraints(result))
+    pinned = any(mounts.pinned_volume(rule) for rule in stopped.constraints(result))
     rules = [f"node.id != {node}" for node in nodes if on and node not in on]
     if pinned or not (local and rules and "Replicated" in result["Mode"]):
         return result
     labels = {**result["Labels"], PAUSED: ",".join(on), STEERED: ",".join(rules)}
-    return _constrained({**result, "Labels": labels}, [*_constraints(result), *rules])
+    return stopped.constrained({**result, "Labels": labels}, [*stopped.constraints(result), *rules])
 
 
 def released(spec: Api) -> dict[str, Any]:
     """The Spec without what a restore added. Swarm restarts no task for a constraint less."""
-    rules = list(_constraints(spec))
+    rules = stopped.constraints(spec)
     added = _label(spec, STEERED)
     labels = {k: v for k, v in (spec.get("Labels") or {}).items() if k not in (PAUSED, STEERED)}
     result = {**spec, "Labels": labels}
-    return _constrained(result, rules[: -len(added)]) if added else result
-
-
-def _constraints(spec: Api) -> Sequence[str]:
-    return (spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or []
-
-
-def _constrained(spec: Api, rules: Sequence[str]) -> dict[str, Any]:
-    template = spec["TaskTemplate"]
-    placement = {k: v for k, v in (template.get("Placement") or {}).items() if k != "Constraints"}
-    placement.update({"Constraints": list(rules)} if rules else {})
-    return {**spec, "TaskTemplate": {**template, "Placement": placement}}
+    return stopped.constrained(result, rules[: -len(added)]) if added else result
 
 
 def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api]) -> dict[str, Any]:

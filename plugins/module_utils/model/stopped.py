@@ -33,8 +33,8 @@ def stopped(spec: Spec) -> dict[str, Any]:
         return dict(spec)
     labels = dict(spec.get("Labels") or {})
     if "Global" in (spec.get("Mode") or {}):
-        rules = [*_constraints(spec), NOWHERE]
-        return _constrained({**spec, "Labels": {**labels, LABEL: "global"}}, rules)
+        rules = [*constraints(spec), NOWHERE]
+        return constrained({**spec, "Labels": {**labels, LABEL: "global"}}, rules)
     replicas = ((spec.get("Mode") or {}).get("Replicated") or {}).get("Replicas")
     labels[LABEL] = str(1 if replicas is None else replicas)
     return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": 0}}}
@@ -47,16 +47,18 @@ def started(spec: Spec) -> dict[str, Any]:
     labels = dict(spec["Labels"])
     replicas = labels.pop(LABEL)
     if "Global" in (spec.get("Mode") or {}):
-        rules = [rule for rule in _constraints(spec) if rule != NOWHERE]
-        return _constrained({**spec, "Labels": labels}, rules)
+        rules = [rule for rule in constraints(spec) if rule != NOWHERE]
+        return constrained({**spec, "Labels": labels}, rules)
     return {**spec, "Labels": labels, "Mode": {"Replicated": {"Replicas": int(replicas)}}}
 
 
-def _constraints(spec: Spec) -> list[str]:
+def constraints(spec: Spec) -> list[str]:
+    """A service's placement constraints."""
     return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or [])
 
 
-def _constrained(spec: Spec, rules: list[str]) -> dict[str, Any]:
+def constrained(spec: Spec, rules: list[str]) -> dict[str, Any]:
+    """The Spec with these constraints in place of its own."""
     template = spec["TaskTemplate"]
     placement = {**(template.get("Placement") or {}), "Constraints": rules}
     if not rules:

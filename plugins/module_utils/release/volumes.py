@@ -102,7 +102,7 @@ def running_of(service: Api, tasks: Iterable[Api]) -> Running:
     ordered = sorted(wanted, key=lambda task: task.get("Slot") or 0) or last
     return Running(
         mounts=mounts.of_spec(spec),
-        constraints=(spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or (),
+        constraints=stopped.constraints(spec),
         replicas=(mode["Replicated"] or {}).get("Replicas", 1) if "Replicated" in mode else None,
         ran=list(dict.fromkeys(task["NodeID"] for task in ordered)),
         movable=mounts.movable(spec.get("Labels")),
