@@ -87,7 +87,6 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    commands,
     folders,
     system,
     transfer,
@@ -101,8 +100,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transfer import (
     TransferError,
 )
-
-SPARE = 256 * 2**20  # bytes that stay free on the target
 
 
 def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -> str:
@@ -122,14 +119,8 @@ def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -
     return str(found["Mountpoint"])
 
 
-def size_of(folder: str) -> int:
-    """Bytes on the disk. Files that vanish meanwhile make du fail, and still print the sum."""
-    output = commands.run(["du", "--summarize", "--block-size=1", folder])[1]
-    return int(output.split()[0]) if output else 0
-
-
 def measured(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    size = sum(size_of(folder_of(engine, one["source"])) for one in params["copies"])
+    size = sum(folders.size_of(folder_of(engine, one["source"])) for one in params["copies"])
     for one in params["copies"]:
         if one["target"].startswith("/"):
             folder_of(engine, one["target"])
@@ -162,12 +153,12 @@ def copied(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
         transfer.clean()
         transfer.make_image()
     found = passes(engine, params)
-    needed = params["size"] - sum(size_of(staging) for _source, staging, _target in found)
+    needed = params["size"] - sum(folders.size_of(staging) for _source, staging, _target in found)
     free = shutil.disk_usage(found[0][1]).free
-    if needed + SPARE > free:
+    if needed + folders.SPARE_BYTES > free:
         raise TransferError(
-            f"the copy needs {(needed + SPARE) // 2**20} MiB, and the target has {free // 2**20} "
-            "MiB free. Make room there."
+            f"the copy needs {(needed + folders.SPARE_BYTES) // 2**20} MiB, and the target "
+            f"has {free // 2**20} MiB free. Make room there."
         )
     for source, staging, _target in found:
         transfer.copy(source, staging, live=True)

@@ -102,7 +102,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups, commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    backups,
+    commands,
+    folders,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     ENGINE_OPTIONS,
@@ -117,7 +121,6 @@ SERVICE = "com.docker.swarm.service.name"
 SCRATCH = ".restoring"  # behind the volume's name
 # Beside the volume's data, so that it goes when the volume does.
 MARK = "restored.json"
-SPARE_BYTES = 256 * 2**20  # left free for the engine
 STORAGE_SECONDS = "60"
 
 
@@ -188,16 +191,11 @@ def opened(volume: Api) -> Iterator[Path]:
 
 def need_space(size: int, folder: Path, what: str) -> None:
     free = shutil.disk_usage(folder).free
-    if size + SPARE_BYTES > free:
+    if size + folders.SPARE_BYTES > free:
         raise BackupError(
-            f"{what} needs {(size + SPARE_BYTES) >> 20} MiB, and {folder} has {free >> 20} MiB "
-            "free: free space there."
+            f"{what} needs {(size + folders.SPARE_BYTES) >> 20} MiB, and {folder} has "
+            f"{free >> 20} MiB free: free space there."
         )
-
-
-def size_of(folder: Path) -> int:
-    """Bytes on disk. Files may vanish meanwhile, which du reports and survives."""
-    return int((commands.run(["du", "-sk", str(folder)])[1].split() or ["0"])[0]) * 1024
 
 
 def remove_scratch(engine: Engine, name: str) -> None:
@@ -228,9 +226,9 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
     volume = engine.find(f"/volumes/{name}") or engine.post("/volumes/create", wanted["create"])
     if not is_plain(volume):
         with opened(volume) as folder:
-            present = size_of(folder)
+            present = folders.size_of(folder)
             need_space(present, scratch, "the copy of the present data")
-            if size_of(root) - present > shutil.disk_usage(folder).free:
+            if folders.size_of(root) - present > shutil.disk_usage(folder).free:
                 raise BackupError(
                     "its storage is too full for the restored data: free space there."
                 )

@@ -20,6 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts im
 T = TypeVar("T")
 
 SECONDS = 40  # longer than a mount may take
+SPARE_BYTES = 256 * 2**20  # what a copy leaves free for the engine
 TIMED_OUT = "the server does not answer"
 # In the working directory: as root, or as its owner for a server that squashes root.
 WRITE = """
@@ -67,6 +68,12 @@ def is_empty(path: str) -> bool:
         return False
     with os.scandir(path) as entries:
         return next(entries, None) is None
+
+
+def size_of(folder: str | os.PathLike[str]) -> int:
+    """Bytes on the disk. Files that vanish meanwhile make du fail, and still print the sum."""
+    output = commands.run(["du", "--summarize", "--block-size=1", str(folder)])[1]
+    return int(output.split()[0]) if output else 0
 
 
 def is_remote(path: str) -> bool:

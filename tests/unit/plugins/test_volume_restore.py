@@ -236,7 +236,7 @@ def test_a_failure_half_way_loses_nothing_and_a_second_run_finishes(staged, tmp_
 
 
 def test_a_restore_never_fills_the_disk(staged, tmp_path, monkeypatch):
-    monkeypatch.setattr(volume_restore, "SPARE_BYTES", shutil.disk_usage(tmp_path).total)
+    monkeypatch.setattr(volume_restore.folders, "SPARE_BYTES", shutil.disk_usage(tmp_path).total)
     with pytest.raises(backups.BackupError, match="free space there"):
         volume_restore.stage(staged[0], WANTED, tmp_path)
 
