@@ -26,7 +26,7 @@ from cryptography import x509
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge
-from tests.edge.authority import ENVIRONMENT, NAMES_MANAGEMENT, Authority, authority
+from tests.edge.authority import DIRECTORY, ENVIRONMENT, NAMES_MANAGEMENT, Authority, authority
 
 PROGRAM = Path(__file__).resolve().parents[2] / "stacks/edge/acme/acme.py"
 NAMES = ["shop.example.com", "blog.example.com"]
@@ -96,11 +96,23 @@ def programs(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Program
     for name, text in {**ca.files, "peers": "something secret"}.items():
         (tmp_path / name).write_text(text)
     all_of_it = Programs(tmp_path, ca)
-    for name, command in ca.commands.items():
-        all_of_it.start(name, *command, **ENVIRONMENT)
-    yield all_of_it
-    for name in list(all_of_it.running):
-        all_of_it.stop(name)
+    try:
+        for name, command in ca.commands.items():
+            all_of_it.start(name, *command, **ENVIRONMENT)
+        # A node that comes earlier records a failure, which tests would take for the CA's response.
+        deadline = time.monotonic() + 60
+        while not all(map(listens, (DIRECTORY, NAMES_MANAGEMENT))):
+            assert time.monotonic() < deadline, [all_of_it.said(name) for name in ca.commands]
+            time.sleep(0.05)
+        yield all_of_it
+    finally:
+        for name in list(all_of_it.running):
+            all_of_it.stop(name)
+
+
+def listens(port):
+    with socket.socket() as client:
+        return client.connect_ex(("127.0.0.1", port)) == 0
 
 
 def shown() -> int:
