@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _restore_plan
 author: the monsterstack.swarm contributors
-version_added: 0.2.0
+version_added: 0.1.0
 short_description: "[PRIVATE] Decide which backup of a volume is restored on which node"
 description:
   - Private to the playbooks.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _snapshot_lines
 author: the monsterstack.swarm contributors
-version_added: 0.2.0
+version_added: 0.1.0
 short_description: "[PRIVATE] The snapshots of a repository as a table"
 description:
   - Private to the playbooks.

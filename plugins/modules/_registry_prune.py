@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _registry_prune
 short_description: "[PRIVATE] Remove images that no recorded release names from the registry"
-version_added: 0.2.0
+version_added: 0.1.0
 description:
   - Does nothing on a manager that does not run the registry. Nobody may push meanwhile, so hold the
     cluster's lock.

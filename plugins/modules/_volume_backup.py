@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_backup
 short_description: "[PRIVATE] Control a node's scheduled backups"
-version_added: 0.2.0
+version_added: 0.1.0
 description:
   - Runs the program and the systemd units that the role C(volume_backup) installs.
 author: The monsterstack.swarm contributors (@monsterstack)

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_backup_info
 short_description: "[PRIVATE] List the snapshots, and the volumes that services mount"
-version_added: 0.2.0
+version_added: 0.1.0
 description:
   - Reads the repository with the program that the role C(volume_backup) installs.
 author: The monsterstack.swarm contributors (@monsterstack)

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_restore
 short_description: "[PRIVATE] Replace the data of volumes on a node, and keep the old data"
-version_added: 0.2.0
+version_added: 0.1.0
 description:
   - The backup is first restored into a scratch volume, while the services run.
   - A local volume is then replaced by renaming. One on other storage is copied out, then in.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_services
 short_description: "[PRIVATE] Stop services for a restore, and start them where they ran"
-version_added: 0.2.0
+version_added: 0.1.0
 description:
   - Runs on a manager.
   - A service that this module stops gets a label with the nodes of its tasks. It starts on these

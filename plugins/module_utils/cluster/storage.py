@@ -123,12 +123,12 @@ def plan(host: str, seen: Mapping[str, Any], wanted: Wanted) -> dict[str, Any]:
         return {"work": False, "refusals": refusals}
     there, texts = seen.get("files") or {}, files(host, wanted)
     source = f"{wanted.kind} {wanted.source}" if wanted.kind else ""
-    done = _sha256(json.dumps([texts, wanted.addresses, sorted(wanted.nodes.values())]))
+    done = sha256(json.dumps([texts, wanted.addresses, sorted(wanted.nodes.values())]))
     every = {**texts, SOURCE: source, DONE: done} if wanted.kind else {}
     obsolete = [
         p for p in (MOUNT, AUTOMOUNT, EXPORTS, DONE, SOURCE) if p in there and p not in every
     ]
-    moves = SOURCE in there and there[SOURCE] != _sha256(source)
+    moves = SOURCE in there and there[SOURCE] != sha256(source)
     used = [name for name in seen.get("volumes") or () if name.endswith(SHARED)]
     if moves and used and not wanted.force:
         refusals.append(
@@ -138,7 +138,7 @@ def plan(host: str, seen: Mapping[str, Any], wanted: Wanted) -> dict[str, Any]:
         )
     serves, mounts = host in wanted.managed, MOUNT in texts
     return {
-        "work": bool(obsolete) or any(there.get(p) != _sha256(text) for p, text in every.items()),
+        "work": bool(obsolete) or any(there.get(p) != sha256(text) for p, text in every.items()),
         "refusals": refusals,
         "serves": serves,
         "mounts": mounts,
@@ -158,5 +158,5 @@ def plan(host: str, seen: Mapping[str, Any], wanted: Wanted) -> dict[str, Any]:
     }
 
 
-def _sha256(text: str) -> str:
+def sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()

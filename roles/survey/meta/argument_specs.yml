@@ -87,7 +87,7 @@ argument_specs:
       survey_roles:
         type: list
         elements: str
-        choices: [docker_engine, registry, virtual_address, volume_backup]
+        choices: [docker_engine, swarm, registry, shared_storage, virtual_address, volume_backup]
         default: []
         description: Roles whose work is planned, by P(monsterstack.swarm.work_plan#module).
       survey_lock:

@@ -34,14 +34,14 @@
 - name: Install | Test the configuration, and create a missing repository
   monsterstack.swarm._volume_backup:
     command: install
-    config: "{{ __volume_backup_config | to_json(sort_keys=true) }}"
+    config: "{{ __volume_backup_plan.config }}"
     create: true
   when: inventory_hostname == ansible_play_hosts[0]
 
 - name: Install | Test the configuration on the other nodes
   monsterstack.swarm._volume_backup:
     command: install
-    config: "{{ __volume_backup_config | to_json(sort_keys=true) }}"
+    config: "{{ __volume_backup_plan.config }}"
   when: inventory_hostname != ansible_play_hosts[0]
 
 - name: Install | Write the services
@@ -56,15 +56,15 @@
     src: swarm-backup.timer.j2
     dest: /etc/systemd/system/swarm-backup@{{ item.key }}.timer
     mode: "0644"
-  loop: "{{ __volume_backup_timers | dict2items }}"
+  loop: "{{ __volume_backup_plan.timers | dict2items }}"
 
 - name: Install | Start the timers that have a schedule
   monsterstack.swarm._volume_backup:
     command: schedule
-    jobs: "{{ __volume_backup_timers | dict2items | selectattr('value') | map(attribute='key') }}"
+    jobs: "{{ __volume_backup_plan.jobs }}"
 
 - name: Install | Record that all is installed
   ansible.builtin.copy:
-    content: "{{ __volume_backup_digest }}"
+    content: "{{ __volume_backup_plan.digest }}"
     dest: "{{ __volume_backup_done }}"
     mode: "0600"

@@ -9,8 +9,8 @@
     state: absent
   loop: "{{ [__volume_backup_done] + __volume_backup_unit_files + __volume_backup_own_files }}"
   vars:
-    __volume_backup_unit_files: "{{ (__volume_backup_units + __volume_backup_timers | map('regex_replace', '^(.+)$', 'swarm-backup@\\1.timer') | list)
-      | map('regex_replace', '^', '/etc/systemd/system/') | list }}"
+    __volume_backup_timers: [swarm-backup@backup.timer, swarm-backup@drill.timer, swarm-backup@prune.timer]
+    __volume_backup_unit_files: "{{ (__volume_backup_units + __volume_backup_timers) | map('regex_replace', '^', '/etc/systemd/system/') | list }}"
     __volume_backup_own_files:
       - "{{ __volume_backup_program }}"
       - /var/local/swarm-backup.prom

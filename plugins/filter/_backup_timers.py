@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The filter backup_timers."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _backup_timers
+short_description: "[PRIVATE] What a host needs for scheduled backups"
+version_added: 0.1.0
+author: The monsterstack.swarm contributors (@monsterstack)
+description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Validates the inputs of the role C(volume_backup), and compares them with a host's files.
+positional: _input, host, wanted
+options:
+  _input:
+    description: The C(files) of P(monsterstack.swarm.host_info#module).
+    type: dict
+    required: true
+  host:
+    description: The host's inventory name.
+    type: str
+    required: true
+  wanted:
+    description: The role's inputs.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Find out whether a host has work
+  ansible.builtin.debug:
+    msg: "{{ (files | monsterstack.swarm._backup_timers(inventory_hostname, inputs)).work }}"
+"""
+
+RETURN = r"""
+_value:
+  description: Whether there is C(work), the C(refusals), and what the role's tasks read.
+    Its C(config) holds the repository's password.
+  type: dict
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import backup_timers
+
+
+def plan(files: Mapping[str, str], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
+    """See DOCUMENTATION."""
+    return backup_timers.plan(host, files, backup_timers.Wanted(**wanted))
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
+        return {"_backup_timers": plan}

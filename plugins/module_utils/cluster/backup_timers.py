@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a node needs for scheduled backups: its configuration, timers, and whether it has them."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.storage import sha256
+
+FOLDER = "/etc/swarm-backup"
+CONFIG = f"{FOLDER}/config.json"
+# Written last, with a hash of all inputs: an interrupted run is repeated.
+DONE = f"{FOLDER}/installed"
+SCHEDULES = ("schedule", "drill_schedule", "prune_schedule")
+NUMBERS = ("max_age_hours", "connect_timeout", "hook_timeout", "timeout")
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """The role's inputs as the inventory has them, without their prefix. `sources` are the texts
+    of the role's program and templates."""
+
+    repository: str
+    password: Any = field(repr=False)
+    environment: Mapping[str, Any] = field(repr=False)
+    ssh_key: str = field(repr=False)
+    known_hosts: str
+    schedule: Any
+    drill_schedule: Any
+    prune_schedule: Any
+    keep: Any
+    exclude: Any
+    max_age_hours: Any
+    connect_timeout: Any
+    hook_timeout: Any
+    timeout: Any
+    nodes: Sequence[str]
+    stacks: Mapping[str, Sequence[Any]]
+    sources: Sequence[str]
+
+
+def problems(wanted: Wanted) -> list[str]:
+    """What is wrong with the inputs. No text has a value, which may be secret."""
+    found = {}
+    if not wanted.password:
+        found["password"] = (
+            "the repository needs a password. "
+            "Set it from a vault, and keep a copy outside the cluster."
+        )
+    if not re.match("/|[a-z0-9]+:", str(wanted.repository)):
+        found["repository"] = (
+            "it is neither an absolute path nor a restic URL. "
+            "Write, for example, s3:https://s3.example.com/bucket."
+        )
+    if not isinstance(wanted.keep, Mapping) or not any(map(_is_positive, wanted.keep.values())):
+        found["keep"] = (
+            "it keeps no snapshot. Write, for example, {daily: 7}. "
+            "To keep all, set volume_backup_prune_schedule to ''."
+        )
+    for name in SCHEDULES:
+        if not isinstance(getattr(wanted, name), str):
+            found[name] = "it is not a text; YAML reads 12:30 as a number. Write it in quotes."
+    for name in NUMBERS:
+        if not _is_positive(getattr(wanted, name)):
+            found[name] = "write a number above 0, without a unit."
+    return [f"volume_backup_{name}: {text}" for name, text in found.items()]
+
+
+def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
+    """The role's work on a node; `there` are the SHA-256 sums of its files by path.
+
+    The result's `config` holds the repository's password.
+    """
+    if refusals := problems(wanted):
+        return {"work": False, "refusals": refusals}
+    place = [*wanted.nodes, host].index(host)
+    config = _text(
+        {
+            "repository": wanted.repository,
+            "password": str(wanted.password),
+            "environment": wanted.environment,
+            "ssh_key": wanted.ssh_key,
+            "known_hosts": wanted.known_hosts,
+            "keep": wanted.keep,
+            "exclude": [wanted.exclude] if isinstance(wanted.exclude, str) else wanted.exclude,
+            "max_age": int(float(wanted.max_age_hours) * 3600),
+            "connect_timeout": int(float(wanted.connect_timeout)),
+            "hook_timeout": int(float(wanted.hook_timeout)),
+            # Seconds before this node takes a shared volume that no other has taken.
+            "delay": 20 + 10 * place,
+            # Seconds by which the nodes' runs may differ.
+            "skew": 15,
+            "schedules": {f"volume_backup_{name}": getattr(wanted, name) for name in SCHEDULES},
+        }
+    )
+    timers = {
+        "backup": wanted.schedule,
+        "drill": wanted.drill_schedule,
+        "prune": "" if place else wanted.prune_schedule,
+    }
+    digest = sha256(_text([config, timers, wanted.timeout, sorted(wanted.sources)]))
+    outdated = there.get(DONE) != sha256(digest) or there.get(CONFIG) != sha256(config)
+    # A file for each stack, because a run may be about one stack alone. No file means no commands.
+    texts = {name: _text(entries) for name, entries in wanted.stacks.items()}
+    stacks = {
+        name: text
+        for name, text in texts.items()
+        if there.get(f"{FOLDER}/stacks/{name}.json", sha256("[]")) != sha256(text)
+    }
+    return {
+        "work": outdated or bool(stacks),
+        "outdated": outdated,
+        "config": config,
+        "timers": timers,
+        "jobs": [job for job, schedule in timers.items() if schedule],
+        "digest": digest,
+        "stacks": stacks,
+    }
+
+
+def _is_positive(value: Any) -> bool:
+    return bool(re.fullmatch(r"\d+(\.\d+)?", str(value))) and float(value) > 0
+
+
+def _text(value: Any) -> str:
+    return json.dumps(value, sort_keys=True, default=str)

@@ -1,0 +1,83 @@
+"""A node's work for scheduled backups follows from the inputs and the sums of its files."""
+
+import json
+
+import pytest
+import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import backup_timers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.storage import sha256
+from tests.unit.playing import PROJECT
+
+DEFAULTS = yaml.safe_load((PROJECT / "roles/volume_backup/defaults/main.yml").read_text())
+GOOD = {name.removeprefix("volume_backup_"): value for name, value in DEFAULTS.items()}
+GOOD |= {"repository": "/srv/b", "password": "s3cret", "nodes": ["m1", "w1"], "sources": ["a", "b"]}
+
+
+def plan(there=None, host="m1", **changes):
+    return backup_timers.plan(host, there or {}, backup_timers.Wanted(**GOOD | changes))
+
+
+def installed():
+    first = plan()
+    return {
+        backup_timers.CONFIG: sha256(first["config"]),
+        backup_timers.DONE: sha256(first["digest"]),
+    }
+
+
+CHANGES = {
+    "nothing": ({}, False, []),
+    "the order of the role's files": ({"sources": ["b", "a"]}, False, []),
+    "a stack without commands": ({"stacks": {"shop": []}}, False, []),
+    "a stack with commands": ({"stacks": {"shop": [{"name": "db"}]}}, False, ["shop"]),
+    "the password": ({"password": "other"}, True, []),
+    "the program": ({"sources": ["a", "c"]}, True, []),
+    "the unit's timeout": ({"timeout": 5}, True, []),
+    "the first node": ({"nodes": ["w1", "m1"]}, True, []),
+}
+
+
+@pytest.mark.parametrize(("changes", "outdated", "stacks"), CHANGES.values(), ids=CHANGES)
+def test_what_a_change_makes_of_an_installed_node(changes, outdated, stacks):
+    found = plan(installed(), **changes)
+    assert (found["outdated"], list(found["stacks"])) == (outdated, stacks)
+    assert found["work"] == (outdated or bool(stacks))
+
+
+@pytest.mark.parametrize("lost", [backup_timers.CONFIG, backup_timers.DONE])
+def test_an_interrupted_or_edited_installation_is_repeated(lost):
+    assert plan(installed() | {lost: sha256("")})["outdated"]
+
+
+def test_the_first_node_alone_prunes_and_goes_first():
+    first, second = plan(), plan(host="w1")
+    assert (first["jobs"], second["jobs"]) == (["backup", "prune"], ["backup"])
+    assert json.loads(first["config"])["delay"] < json.loads(second["config"])["delay"]
+
+
+def test_values_from_the_command_line_are_texts():
+    config = json.loads(plan(exclude="cache_*", max_age_hours="0.5", password=1234)["config"])
+    assert [config[key] for key in ("exclude", "max_age", "password")] == [
+        ["cache_*"],
+        1800,
+        "1234",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("password", ""),
+        ("repository", "s3cret"),
+        ("keep", {"daily": 0}),
+        ("keep", 7),
+        ("prune_schedule", 750),
+        ("max_age_hours", "2d"),
+        ("hook_timeout", 0),
+    ],
+)
+def test_a_bad_input_is_rejected_by_its_name(name, value):
+    (refusal,) = plan(**{name: value})["refusals"]
+    assert refusal.startswith(f"volume_backup_{name}: ")
+    assert "s3cret" not in refusal
