@@ -14,7 +14,7 @@ import re
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -152,7 +152,8 @@ class Cluster:
         before, began = self.specs(), time.monotonic()
         command = ["ansible-playbook", "-i", str(self.inventory), *words]
         done = run_here(command, PROJECT, environment(), timeout)
-        run = Run(done.returncode, done.stdout, round(time.monotonic() - began, 1))
+        seconds = round(time.monotonic() - began, 1)
+        run = Run(done.returncode, done.stdout, seconds, result_of(words))
         assert_as_meant(words, run, before, self.specs(), meant)
         return run
 
@@ -256,7 +257,7 @@ def assert_as_meant(
 
     Nothing can be said where no manager answered before or afterwards.
     """
-    name = next((Path(word).name for word in words if word.endswith(".yml")), "")
+    name = playbook_in(words)
     allowed: tuple[str, ...] = (*MEANT.get(name, ()), *meant)
     if run.code != 0 and name == "maintenance.yml":
         allowed = (*allowed, LEFT_BY_FAILURE)
@@ -267,18 +268,51 @@ def assert_as_meant(
         assert not found, f"{' '.join(words)} changed what it does not mean to: {found}"
 
 
+# Ansible's own lines, which name every host and count "0 failed" in every run.
+PROGRESS = re.compile(
+    r"^(?:(?:PLAY|TASK|RUNNING HANDLER) .*|\S.*?\s+: ok=\d.*|included: .*"
+    r"|(?:ok|changed|skipping): \[[^\]]*\])",
+    re.MULTILINE,
+)
+
+
 @dataclass(frozen=True)
 class Run:
-    """How a playbook ended and everything that it printed."""
+    """How a playbook ended, everything that it printed, and its result.json if it wrote one."""
 
     code: int
     output: str
     seconds: float = 0.0
+    result: dict[str, Any] = field(default_factory=dict)
 
     @property
     def text(self) -> str:
-        """What it printed with single blanks between the words: Ansible folds long lines."""
-        return " ".join(self.output.split())
+        """Its messages, with single blanks between the words: Ansible folds long lines."""
+        return " ".join(PROGRESS.sub("", self.output).split())
+
+    @property
+    def release(self) -> dict[str, Any]:
+        """The run's only release."""
+        assert len(self.result["releases"]) == 1, self.output
+        found: dict[str, Any] = self.result["releases"][0]
+        return found
+
+    @property
+    def verdicts(self) -> dict[str, str]:
+        """Of that release, by service."""
+        return {name: one["verdict"] for name, one in self.release["services"].items()}
+
+    @property
+    def rolled_back(self) -> bool:
+        """Whether an earlier release replaced that one, and converged."""
+        return bool((self.release["put_back"] or {}).get("verdict") == "converged")
+
+    @property
+    def lost(self) -> int:
+        """The requests that its probes lost; a probe that sent none fails the test."""
+        probes = self.result["probes"]
+        assert min((one["requests"] for one in probes), default=0) > 0, self.output
+        return sum(one["failed"] for one in probes)
 
     @property
     def recap(self) -> dict[str, dict[str, int]]:
@@ -301,6 +335,19 @@ def result(playbook: str) -> dict[str, Any]:
     file = PROJECT / "artifacts" / Path(playbook).stem / "result.json"
     found: dict[str, Any] = json.loads(file.read_text("utf-8"))
     return found
+
+
+def playbook_in(words: Sequence[str]) -> str:
+    """The playbook's file name among the arguments of ansible-playbook."""
+    return next((Path(word).name for word in words if word.endswith(".yml")), "")
+
+
+def result_of(words: Sequence[str]) -> dict[str, Any]:
+    """result.json of the run with these arguments that has just ended; a killed run has none."""
+    try:
+        return result(playbook_in(words))
+    except FileNotFoundError:
+        return {}
 
 
 def run_here(

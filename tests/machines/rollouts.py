@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import SCHEME
-from tests.machines.cluster import PROJECT, Run, assert_as_meant, cluster, environment
+from tests.machines.cluster import PROJECT, Run, assert_as_meant, cluster, environment, result_of
 from tests.machines.monsterstack import SERVICES, STACK
 
 
@@ -111,7 +111,8 @@ class Background:
         """`meant`: as with Cluster.playbook, here what the test itself has changed meanwhile."""
         self.process.wait(timeout=seconds)
         ended = time.time()
-        run = Run(self.process.returncode, self.printed, round(ended - self.began, 1))
+        seconds = round(ended - self.began, 1)
+        run = Run(self.process.returncode, self.printed, seconds, result_of(self.words))
         assert_as_meant(self.words, run, self.before, cluster().specs(), meant)
         return Rollout(run, report_in(self.folder), self.began, ended)
 

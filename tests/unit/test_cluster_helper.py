@@ -124,3 +124,19 @@ def test_two_nodes_of_one_name() -> None:
 def test_the_table_names_playbooks() -> None:
     there = {path.name for path in (PROJECT / "playbooks").glob("*.yml")}
     assert not set(MEANT) - there
+
+
+def test_ansibles_own_lines_satisfy_no_assertion_on_messages():
+    output = (
+        "PLAY [Release] ***\nTASK [Stop what has stopped] ***\nok: [w2]\nchanged: [w1 -> m1]\n"
+        "included: a.yml for w2\nfatal: [m1]: FAILED! =>\n  msg: no room\nprobe: 3 failed\n"
+        "PLAY RECAP ***\nw2      : ok=1    changed=0    unreachable=0    failed=0\n"
+    )
+    assert Run(2, output).text == "fatal: [m1]: FAILED! => msg: no room probe: 3 failed"
+
+
+@pytest.mark.parametrize("probes", [[], [{"requests": 0, "failed": 0}]], ids=["none", "idle"])
+def test_no_loss_needs_requests(probes):
+    assert Run(0, "", result={"probes": [{"requests": 9, "failed": 2}] * 2}).lost == 4
+    with pytest.raises(AssertionError, match="the output"):
+        assert Run(0, "the output", result={"probes": probes}).lost == 0

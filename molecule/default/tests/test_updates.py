@@ -29,7 +29,8 @@ def test_lint_finds_nothing() -> None:
 def test_a_good_release(tmp_path: Path, sources: Sources) -> None:
     rollout = roll(tmp_path, sources, "rolling_update.yml", "tag=2.0")
     assert rollout.run.code == 0, rollout.run.output
-    assert rollout.failed == 0, rollout.report["failures"]
+    assert (rollout.run.release["tag"], rollout.run.release["verdict"]) == ("2.0", "converged")
+    assert rollout.run.lost == 0, rollout.report["failures"]
     assert versions() == {"2.0"}
 
 
@@ -38,7 +39,8 @@ def test_a_broken_release(tmp_path: Path, sources: Sources) -> None:
     sources.at_start("raise SystemExit('the table is missing')")
     rollout = roll(tmp_path, sources, "rolling_update.yml", "tag=3.0", "services=frontend")
     assert rollout.run.code != 0, rollout.run.output
-    assert "frontend: rolled_back" in rollout.run.text
+    assert rollout.run.verdicts["frontend"] == "rolled_back"
+    assert rollout.run.rolled_back, rollout.run.output
     assert "the table is missing" in rollout.run.text
     assert rollout.failed == 0, rollout.report["failures"]
     assert images() == before

@@ -245,7 +245,7 @@ def test_managers_are_locked_and_unlocked() -> None:
     state = "docker info -f '{{.Swarm.LocalNodeState}}'"
     assert cluster().node("m3").run(state).strip() == "locked"
     dry = cluster().playbook("site.yml", "-e", '{"swarm_autolock": true}', "--check")
-    assert "m3 is locked and would be unlocked" in dry.output or dry.changed > 0, dry.output
+    assert dry.changed > 0, dry.output
     assert cluster().node("m3").run(state).strip() == "locked"
     other = cluster().playbook("playbooks/lint.yml")
     assert other.code != 0

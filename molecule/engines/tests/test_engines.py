@@ -146,11 +146,11 @@ def test_a_silent_engine(struck: tuple[Node, str], healthy: dict[str, float]) ->
         tag = other_tag()
         run, figures["rolling_update"] = timed("rolling_update.yml", "-e", f"tag={tag}")
         note(SCENARIO, f"{victim.name} {how}", **figures)
-        assert f"release {tag}: converged" in run.text, run.output
-        assert "0 failed" in run.text, run.output
+        assert (run.release["tag"], run.release["verdict"]) == (tag, "converged"), run.output
+        assert run.lost == 0, run.output
         assert states(without(victim)) == before
         # What is pinned to that node is not there, and was not before: named, nothing is undone.
-        assert run.code == 0 or f"{victim.name}" in run.text, run.output
+        assert run.code == 0 or victim.name in " ".join(run.result["errors"]), run.output
     assert_in_time(figures, healthy)
 
 

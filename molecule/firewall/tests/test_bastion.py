@@ -92,7 +92,7 @@ def test_a_bad_canary_is_seen_from_a_manager(tiny: Tiny, tmp_path: Path) -> None
     run = tiny.release("3", *words, FROM_A_MANAGER, f"probe_dir={tmp_path}")
     assert run.code == 2, run.output
     assert "canary rejected" in run.text
-    assert "was put back: converged" in run.text
+    assert run.rolled_back, run.output
     assert set(report(tmp_path)["failed_by_version"]) == {"3"}
 
 

@@ -80,10 +80,12 @@ def test_interrupted(task: str, seconds: float) -> None:
 def test_a_plug_is_pulled_during_the_run() -> None:
     lab = [str(PROJECT / "bin/lab"), "-i", str(cluster().inventory)]
     subprocess.run([*lab, "off", "w2"], check=True)
-    run = cluster().playbook("site.yml")
+    try:
+        run = cluster().playbook("site.yml")
+    finally:
+        subprocess.run([*lab, "on", "w2"], check=True)
     assert run.code != 0, run.output
-    assert "w2" in run.output
-    subprocess.run([*lab, "on", "w2"], check=True)
+    assert "w2" in " ".join(run.result["unreachable"] + run.result["errors"])
 
 
 def test_then_it_converges() -> None:

@@ -13,12 +13,13 @@ import signal
 import subprocess
 import time
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import ClassVar
 
 import pytest
 
-from tests.machines.cluster import PROJECT, Run, cluster, environment, note, until
+from tests.machines.cluster import PROJECT, Run, cluster, environment, note, result, until
 from tests.machines.life import leader
 
 pytestmark = [pytest.mark.machines, pytest.mark.fault("A4")]
@@ -281,7 +282,7 @@ def test_nobody_works_beside_a_maintenance(tmp_path: Path, ann: Controller) -> N
         assert "the cluster is locked by root@debian" in run.text
         assert "maintenance.yml" in run.text
         assert "machine a1000000" in run.text
-        assert "process" in run.text
+        assert re.search(r"process \d+", run.text)
         assert "lock_wait=300" in run.text
         assert run.changed == 0, run.output
     note(SCENARIO, "six refused beside a maintenance", seconds=round(time.monotonic() - began))
@@ -289,8 +290,7 @@ def test_nobody_works_beside_a_maintenance(tmp_path: Path, ann: Controller) -> N
     ann.go_on.touch()
     done = maintenance.finish()
     assert done.code == 0, done.output
-    assert "0 of" in done.text
-    assert "requests failed" in done.text
+    assert replace(done, result=result("maintenance.yml")).lost == 0, done.output
 
 
 def test_no_maintenance_beside_a_release(ann: Controller) -> None:

@@ -115,7 +115,7 @@ def test_a_tag_that_does_not_exist(tmp_path: Path, sources: Sources, table: Tabl
     for name in ("frontend", "imagebackend"):
         assert f"monsterstack/{name} has no tag 404; it has 1.0, 2.0, 3.0" in rollout.run.text
     assert rollout.run.output.count("fatal:") == 1
-    assert "Lock the stack]" not in rollout.run.text
+    assert "Lock the stack]" not in rollout.run.output
     assert images() == before
 
 
@@ -184,8 +184,8 @@ def test_a_broken_release(
     sources.restore()
     table.add(name, rollout)
     assert rollout.run.code != 0, rollout.run.output
-    assert "frontend: rolled_back" in rollout.run.text
-    assert "was put back: converged" in rollout.run.text
+    assert rollout.run.verdicts["frontend"] == "rolled_back"
+    assert rollout.run.rolled_back, rollout.run.output
     assert shown in rollout.run.text
     assert rollout.failed == 0, rollout.report["failures"]
     assert images() == before
@@ -255,8 +255,8 @@ def test_the_same_forced(tmp_path: Path, sources: Sources, table: Table) -> None
     )
     table.add("the same, forced", rollout)
     assert rollout.run.code != 0, rollout.run.output
-    assert "frontend: pending" in rollout.run.text
-    assert "was put back: converged" in rollout.run.text
+    assert rollout.run.verdicts["frontend"] == "pending"
+    assert rollout.run.rolled_back, rollout.run.output
     assert rollout.failed == 0, rollout.report["failures"]
     assert images() == before
 
@@ -279,7 +279,7 @@ def test_the_registry_goes_down(tmp_path: Path, sources: Sources, table: Table) 
     sources.restore()
     table.add("registry down", rollout)
     assert rollout.run.code != 0, rollout.run.output
-    assert "was put back: converged" in rollout.run.text
+    assert rollout.run.rolled_back, rollout.run.output
     assert rollout.failed == 0, rollout.report["failures"]
     assert images() == before
 
@@ -297,11 +297,11 @@ def test_a_plug_is_pulled(tmp_path: Path, sources: Sources, table: Table) -> Non
     subprocess.run([*lab, "on", victim.name], check=True)
     table.add("plug pulled", rollout)
     # Either way it says so; that a node is off is no success, even if the release is one.
-    back = "was put back" in rollout.run.text
+    back = rollout.run.release["put_back"] is not None
     assert versions_without(victim.name) == (before if back else {"7.0"}), rollout.run.output
-    assert back or "release 7.0: converged" in rollout.run.text
+    assert back or rollout.run.release["verdict"] == "converged"
     assert rollout.run.code == 0 or back or victim.address in rollout.run.text
-    assert f"probe: {rollout.report['requests']} requests" in rollout.run.text
+    assert rollout.run.result["probes"][-1]["requests"] == rollout.report["requests"]
     # Through the others only those are lost that were sent to its tasks before they were missed.
     offset = pulled - rollout.report["started"]
     late = [

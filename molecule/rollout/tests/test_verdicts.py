@@ -64,7 +64,7 @@ def test_a_first_release_may_wait_for_its_database(tiny: Tiny) -> None:
     write(tiny, {**services, "db": program(DATABASE), "client": program(CLIENT)})
     run = tiny.release("1", "probe=false")
     assert run.code == 0, run.output
-    assert "client: converged" in run.text or "client 1/1" in run.text
+    assert run.verdicts["client"] == "converged"
     assert tiny.recorded() == [1]
     assert "version" not in tiny.record(1)["compose"]
 
@@ -78,7 +78,7 @@ def test_what_was_ill_before_undoes_nothing(tiny: Tiny) -> None:
     assert run.code != 0
     assert "release 2: converged. Not touched by it, not well before it" in run.text, run.output
     assert "helper: pending, 0/1" in run.text
-    assert "was put back" not in run.text
+    assert run.release["put_back"] is None
     record = tiny.record(2)
     assert (record["verdict"], record["behind"]) == ("converged", 1)
     assert set(record["images"]) == {"web", "helper", "other"} == tiny.services()
@@ -109,9 +109,9 @@ def test_a_wrong_answer_is_put_back_and_never_recorded_as_good(tiny: Tiny) -> No
     write(tiny, {"web": page(500, deploy={"replicas": 2})})
     run = tiny.release("3", "probe=false")
     assert run.code != 0
-    assert "Release 3 of the stack tiny: failed" in run.text, run.output
+    assert (run.release["tag"], run.release["verdict"]) == ("3", "failed"), run.output
     assert "status 500 instead of 200" in run.text
-    assert "Release 3 (1) was put back: converged" in run.text, run.output
+    assert run.release["put_back"] == {"number": 3, "tag": "1", "verdict": "converged"}, run.output
     assert tiny.record(4)["verdict"] == "failed"
     manager = cluster().managers[0]
     assert manager.get("/", PORT)[0] == 200
@@ -185,7 +185,7 @@ def test_a_canary_of_which_nothing_is_seen(tiny: Tiny, tmp_path: Path) -> None:
     assert run.code != 0
     assert "Release 7 of the stack tiny: canary rejected" in run.text, run.output
     assert "nothing seen is not good" in run.text
-    assert "was put back: converged" in run.text
+    assert run.rolled_back, run.output
     assert "VERSION=4" in tiny.spec("web")["TaskTemplate"]["ContainerSpec"]["Env"]
 
 

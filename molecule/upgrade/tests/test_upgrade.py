@@ -240,7 +240,7 @@ class TestSecondStack:
         first = [node for node, _id in cluster().containers("monsterstack_frontend")]
         run = cluster().playbook("site.yml", *words)
         assert run.code == 0, run.output
-        assert "stack shop, release 1: converged" in run.text
+        assert {"stack": "shop", "tag": "1", "verdict": "converged"}.items() <= run.release.items()
         assert {key: seen()[key] for key in ("engines", "releases", "secrets")} == before
         assert [node for node, _id in cluster().containers("monsterstack_frontend")] == first
 
