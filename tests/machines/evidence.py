@@ -10,9 +10,9 @@ from pathlib import Path
 
 from tests.machines.cluster import Cluster, Node
 
-# Join tokens, unlock keys, age identities and private keys, whether or not a file holds them.
+# Join tokens, unlock keys, age identities, the ESP keys in the engine's errors, and private keys.
 KEYS = re.compile(
-    r"SWM(?:TKN|KEY)-[\w+/=-]+|AGE-SECRET-KEY-\w+"
+    r"SWM(?:TKN|KEY)-[\w+/=-]+|AGE-SECRET-KEY-\w+|Key: (?:0x)?[0-9a-f]{16,}"
     r"|-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*PRIVATE KEY-----|\Z)",
     re.DOTALL,
 )

@@ -6,11 +6,13 @@ import pytest
 
 from tests.machines import evidence
 
+ESP = "Key: 0x" + "9f" * 20
 KEY = "-----BEGIN EC PRIVATE KEY-----\nMHcCAQ\n-----END EC PRIVATE KEY-----"
 
 
 @pytest.mark.parametrize(
-    "secret", ["SWMTKN-1-3pu6-7p73", "SWMKEY-1-a+b/c", "AGE-SECRET-KEY-1QQ", KEY, "from-a-file"]
+    "secret",
+    ["SWMTKN-1-3pu6-7p73", "SWMKEY-1-a+b/c", "AGE-SECRET-KEY-1QQ", KEY, "from-a-file", ESP],
 )
 def test_secrets_are_masked(secret):
     assert evidence.masked(f"a {secret} b", ["x\nfrom-a-file\n", ""]) == "a [masked] b"
