@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import codecs
 import contextlib
+import errno
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
@@ -24,7 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks i
     without_edge,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import Word
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import yaml_mistake
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
     FILE,
     FORMER_FILE,
@@ -96,14 +98,28 @@ def has_definition(file: Path) -> bool:
         return False
 
 
+def text_of(file: Path) -> str:
+    """A file of YAML or variables. Raises OSError, also for its size, and UnicodeDecodeError."""
+    with file.open("rb") as opened:
+        content = opened.read(stack_yaml.MAX_BYTES + 1)
+    if len(content) > stack_yaml.MAX_BYTES:
+        limit = f"it is larger than the limit of {stack_yaml.MAX_BYTES // 2**20} MiB"
+        raise OSError(errno.EFBIG, limit)
+    # Windows PowerShell writes UTF-16, and Docker's client reads YAML in it.
+    wide = content[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+    return content.decode("utf-16" if wide and file.suffix in (".yml", ".yaml") else "utf-8")
+
+
 def mistake_in(file: Path) -> str:
-    """Where a file stops being YAML and why: `line 3: …`; empty where that is not what is wrong."""
+    """Where a file stops being YAML within the limits, and why: `line 3: …`; else empty."""
     try:
-        yaml.compose(file.read_text("utf-8"))
-    except yaml.MarkedYAMLError as problem:
-        return yaml_mistake(problem)
-    except (OSError, UnicodeDecodeError, yaml.YAMLError):
-        pass
+        stack_yaml.parse(text_of(file))
+    except stack_yaml.YamlError as problem:
+        return str(problem)
+    except OSError as problem:
+        return str(problem.strerror)
+    except UnicodeDecodeError:
+        return "it is not saved as UTF-8"
     return ""
 
 
