@@ -14,9 +14,6 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, definition
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
-    inventory_host,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
@@ -33,7 +30,11 @@ class ActionModule(printing.Speaking):
         if result.get("failed"):
             return result
         if given.get("report"):
-            _write(Path(given["report"]), given["stack"], planned, result["findings"])
+            try:
+                _write(Path(given["report"]), given["stack"], planned, result["findings"])
+            except OSError as problem:
+                text = f"{given['report']} cannot be written: {problem.strerror}."
+                return printing.refuse(self, text)
             printing.say(self._display, _headline(given, planned, result["summary"]))
         result["findings"] = deprecated.with_old_keys(result["findings"])
         if result["notices"]:
@@ -52,12 +53,7 @@ class ActionModule(printing.Speaking):
         wishes = {key: args[key] for key in ("strict", "ignore")}
         if wrong := [str(one) for one in definition.check_lint("lint", wishes)]:
             return printing.refuse(self, wrong)
-        hosts = [
-            inventory_host(name, group, task_vars["hostvars"][name])
-            for group in ("managers", "workers")
-            for name in task_vars["groups"].get(group, [])
-        ]
-        swarm = lint.planned(hosts, args["pins"])
+        swarm = lint.of_inventory(task_vars, args["pins"])
         stack, document, said = args["stack"], args["compose"], args["volumes"]
         try:
             if said is None:
@@ -66,7 +62,7 @@ class ActionModule(printing.Speaking):
                 found = lint.planned_findings(stack, document, swarm, said, args["ignore"])
         except compose.ComposeError as problem:
             return printing.refuse(self, f"the stack {stack} cannot be checked: {problem}")
-        result = lint.outcome(lint.judge(found, wishes))
+        result = lint.outcome(lint.judge(found, wishes, args["remarks"]))
         return {"changed": False, "room": [], **result}
 
 

@@ -56,6 +56,13 @@ options:
     type: list
     elements: str
     default: []
+  remarks:
+    description:
+      - Findings from reading the stack's files. O(strict) and O(ignore) apply to them too.
+      - Each has C(level), C(where), C(problem), C(remedy) and C(rule).
+    type: list
+    elements: dict
+    default: []
   inventory:
     description:
       - Lint before there is a swarm, on the controller, against the groups C(managers) and
@@ -378,7 +385,7 @@ def main() -> None:
     except (compose.ComposeError, EngineError) as problem:
         module.fail_json(msg=f"the stack {stack} cannot be checked: {problem}")
     has_workers = any(node.role == "worker" for node in swarm.free)
-    result = lint.outcome(lint.judge(found, wishes))
+    result = lint.outcome(lint.judge(found, wishes, module.params["remarks"]))
     result["room"] = room_lines(document, prepared.nodes, has_workers, module.params["updating"])
     result["room"] += prepared.lines
     if said is not None:

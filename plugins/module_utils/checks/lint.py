@@ -28,7 +28,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
+    InventoryHost,
+    inventory_host,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
     Node,
     eligible,
@@ -52,6 +55,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes im
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
     LEVELS,
     RULES,
+    excused,
     ignored_rule,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
@@ -68,6 +72,7 @@ SPEC: dict[str, Any] = {
     "strict": {"type": "bool", "default": False},
     "ignore": {"type": "dict", "default": {}},
     "client_warnings": {"type": "list", "elements": "str", "default": []},
+    "remarks": {"type": "list", "elements": "dict", "default": []},
     "to_come": {"type": "list", "elements": "str", "default": [], **old_name("secrets_to_come")},
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},
@@ -181,6 +186,16 @@ def planned(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -
     return Swarm(free=inventory_nodes(hosts, pins), ssh_ports=ports)
 
 
+def of_inventory(variables: Mapping[str, Any], pins: Mapping[str, Sequence[str]]) -> Swarm:
+    """`planned`, from a task's variables."""
+    hosts = [
+        inventory_host(name, group, variables["hostvars"][name])
+        for group in ("managers", "workers")
+        for name in variables["groups"].get(group, [])
+    ]
+    return planned(hosts, pins)
+
+
 def with_data(
     release: data.Release, swarm: Swarm, wishes: Mapping[str, Any], hooked: bool = False
 ) -> tuple[list[Finding], data.Outcome]:
@@ -209,13 +224,27 @@ def planned_findings(
     ignored: Iterable[str],
 ) -> list[Finding]:
     """The findings of a first release on the swarm of an inventory. Raises ComposeError."""
-    nodes = [replace(node, node_id=node.name) for node in swarm.free]
-    cluster = volumes.Cluster(nodes)
-    parse(document)  # first: it names a file that has no services
-    whole = volumes.pinned(stack, volumes.prepared(stack, document, wishes, set(ignored)), cluster)
-    parsed = _judgeable(parse(whole), swarm)
+    cluster = _planned_cluster(swarm)
+    parsed = _judgeable(parse(planned_document(stack, document, swarm, wishes, ignored)), swarm)
     release = data.Release(stack, parsed, set(parsed.services), cluster)
-    return with_data(release, replace(swarm, free=nodes), wishes)[0]
+    return with_data(release, replace(swarm, free=cluster.nodes), wishes)[0]
+
+
+def planned_document(
+    stack: str,
+    document: Mapping[str, Any],
+    swarm: Swarm,
+    wishes: Mapping[str, Any],
+    ignored: Iterable[str],
+) -> dict[str, Any]:
+    """A stack file with the shared volumes and pins of a first release. Raises ComposeError."""
+    parse(document)  # first: it names a file that has no services
+    prepared = volumes.prepared(stack, document, wishes, set(ignored))
+    return volumes.pinned(stack, prepared, _planned_cluster(swarm))
+
+
+def _planned_cluster(swarm: Swarm) -> volumes.Cluster:
+    return volumes.Cluster([replace(node, node_id=node.name) for node in swarm.free])
 
 
 def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
@@ -255,14 +284,21 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
     return _sorted(findings)
 
 
-def judge(findings: Sequence[Finding], wishes: Mapping[str, Any]) -> list[Finding]:
+def judge(
+    findings: Sequence[Finding],
+    wishes: Mapping[str, Any],
+    remarks: Iterable[Mapping[str, str]] = (),
+) -> list[Finding]:
     """What is left of them by `lint` of a definition.yml: {strict: bool, ignore: {rule: reason}}.
 
-    An entry of `ignore` that no finding needs becomes a notice.
+    `remarks` are further findings, as data. An entry of `ignore` that no finding needs becomes a
+    notice.
     """
     ignore = wishes.get("ignore") or {}
-    broken = {finding.rule for finding in findings}
-    left = [finding for finding in findings if finding.rule not in ignore]
+    findings = [*findings, *(Finding(**one) for one in remarks)]
+    # Preflight alone sees several stacks, and nodes that do not answer.
+    broken = {finding.rule for finding in findings} | {"route-neighbour", "place-away"}
+    left = list(findings)
     if wishes.get("strict"):
         left = [replace(one, level="error") if one.level == "warning" else one for one in left]
     remedy = "Take the entry out, unless the stack needs it on another cluster."
@@ -272,7 +308,7 @@ def judge(findings: Sequence[Finding], wishes: Mapping[str, Any]) -> list[Findin
         for rule in ignore
         if rule not in broken
     ]
-    return _sorted(left)
+    return _sorted(excused(left, ignore))
 
 
 def outcome(findings: Sequence[Finding]) -> dict[str, Any]:

@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, replace
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 
 # From what refuses a release to what is only said.
 LEVELS = ("error", "warning", "notice")
@@ -56,6 +59,22 @@ def ignored_rule(option: str) -> str:
     return f"ignored-{option.replace('_', '-')}"
 
 
+def excused(
+    findings: Iterable[Finding], ignore: Collection[str], force: bool = False
+) -> list[Finding]:
+    """The findings without those of ignored rules; with `force` the errors of rules are warnings.
+
+    A port that locks SSH out cannot be taken back, so it is only excused by name.
+    """
+    return [
+        replace(one, level="warning")
+        if force and one.level == "error" and one.rule not in ("", "port-reserved")
+        else one
+        for one in findings
+        if one.rule not in ignore
+    ]
+
+
 # A name never changes: people's definition.yml have them.
 RULES: dict[str, Rule] = {
     # Images
@@ -71,6 +90,7 @@ RULES: dict[str, Rule] = {
     "object-missing": _error("an external secret or config that the swarm does not have"),
     "network-missing": _error("an external network that the swarm does not have"),
     "network-changed": _error("a network that exists with other options: Swarm never changes one"),
+    "network-bridge": _notice("a network with `driver: bridge`, which becomes an overlay network"),
     # Ports
     "port-reserved": _error("a published port that SSH or Swarm itself needs, or that is none"),
     "port-taken": _error("a published port that another service has"),
@@ -102,6 +122,13 @@ RULES: dict[str, Rule] = {
     "volume-moves": _warning("a volume of one node, for a service that can move to another"),
     "volume-unnamed": _notice("a volume without a name, which is new in every task"),
     "bind-relative": _error("a relative path of a folder: on a node there is no such folder"),
+    "bind-carried": _notice(
+        "a file or folder beside the stack file, which the nodes get as read-only configs"
+    ),
+    "bind-data": _notice("a relative folder that a service writes to, which becomes a volume"),
+    "bind-written": _warning(
+        "a relative mount whose data is not copied, or whose file cannot be written"
+    ),
     "bind-missing": _error("a path of the host that an eligible node does not have"),
     "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),
@@ -135,6 +162,20 @@ RULES: dict[str, Rule] = {
     # What Docker's client drops
     **{ignored_rule(name): _warning(f"`{name}`, which Swarm ignores") for name in MISSED},
     **{ignored_rule(name): _notice(f"`{name}`, which Swarm ignores") for name in REPLACED},
+    "ignored-key": _warning(
+        "another key that Docker accepts and Swarm ignores, such as `ipv4_address`"
+    ),
+    "build-ignored": _warning("a key of `build` that has no effect here"),
+    "env-quotes": _warning(
+        "a value in quotes in an `env_file`: Swarm keeps the quotes, Compose removes them"
+    ),
+    "env-unset": _warning("a value in `.env` that uses a variable without a value"),
+    "yaml-dropped": _warning(
+        "YAML that Docker drops: a second document, or a tag such as `!reset`"
+    ),
+    "file-unread": _warning(
+        "a Compose override file that is not read, or a file that is not where Docker looks"
+    ),
     "client": _warning("what Docker's own client warns of"),
     "ignore-unused": _notice("an entry of `lint.ignore` that no finding needs"),
 }

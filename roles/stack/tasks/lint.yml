@@ -40,9 +40,9 @@
 
 - name: Lint | Show it
   monsterstack.swarm.say:
-    lines: "{{ stack_plan.plan_lines + __stack_lint.room + (__stack_lint.errors if stack_force else []) }}"
-  changed_when: ansible_check_mode
-  when: stack_plan.deploy_needed
+    lines: "{{ (stack_plan.plan_lines + __stack_lint.room if stack_plan.deploy_needed else []) + (__stack_lint.errors if stack_force else []) }}"
+  changed_when: ansible_check_mode and stack_plan.deploy_needed
+  when: stack_plan.deploy_needed or (stack_force and __stack_lint.errors | length > 0)
 
 - name: Lint | Refuse what will hurt
   monsterstack.swarm.say:

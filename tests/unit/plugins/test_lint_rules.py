@@ -28,7 +28,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import co
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS, RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
+    LEVELS,
+    RULES,
+    excused,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import image_info, stack_lint
 from tests.unit.playing import PROJECT
 
@@ -497,7 +501,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
             shm_size="256m",
         ),
         KNOWN,
-        sorted(rule for rule in RULES if rule.startswith("ignored-")),
+        sorted(rule for rule in RULES if rule.startswith("ignored-") and rule != "ignored-key"),
     ),
     "not ignored": (web(restart="", privileged=False, links=[]), KNOWN, []),
     "the client's warnings": (web(), known(said=["network a: driver b"]), ["client"]),
@@ -547,6 +551,9 @@ def test_every_rule_has_a_case() -> None:
     # test_data.py has those that need the nodes' disks or definition.yml.
     elsewhere |= {"data-left-behind", "bind-missing"}
     elsewhere |= {f"volume-{end}" for end in ("options", "external", "unwritable", "unknown")}
+    # The reader of plain stack files finds these.
+    elsewhere |= {"bind-carried", "bind-data", "bind-written", "network-bridge", "ignored-key"}
+    elsewhere |= {"build-ignored", "env-quotes", "env-unset", "yaml-dropped", "file-unread"}
     tried = {rule for _document, _swarm, rules in CASES.values() for rule in rules}
     assert tried | DEFAULTS | elsewhere == set(RULES)
 
@@ -613,6 +620,34 @@ def test_a_stack_may_break_rules_for_a_reason() -> None:
     left = judge(found, {"ignore": {"health-missing": "old", "port-taken": "once"}})
     assert [finding.rule for finding in left] == ["update-pause", "ignore-unused"]
     assert str(left[1]).startswith("lint.ignore.port-taken: nothing in the stack breaks this rule.")
+
+
+def test_remarks_of_the_reader_are_judged_like_the_rest() -> None:
+    remark = {"level": "warning", "where": "w", "problem": "p", "remedy": "", "rule": "ignored-key"}
+    assert [one.level for one in judge([], {"strict": True}, [remark])] == ["error"]
+    assert judge([], {"ignore": {"ignored-key": "known"}}, [remark]) == []
+
+
+@pytest.mark.parametrize("rule", ["route-neighbour", "place-away", "ignore-unused"])
+def test_entries_that_the_lint_cannot_call_unused(rule: str) -> None:
+    assert judge([], {"ignore": {rule: "meant"}}) == []
+
+
+@pytest.mark.parametrize(
+    ("rule", "ignore", "force", "levels"),
+    [
+        ("port-taken", [], False, ["error"]),
+        ("port-taken", ["port-taken"], False, []),
+        ("port-taken", ["place-room"], True, ["warning"]),
+        ("", [], True, ["error"]),
+        ("port-reserved", [], True, ["error"]),
+        ("port-reserved", ["port-reserved"], False, []),
+    ],
+    ids=["plain", "ignored", "forced", "no rule", "SSH is not forced", "but ignored by name"],
+)
+def test_what_is_excused(rule: str, ignore: list[str], force: bool, levels: list[str]) -> None:
+    found = excused([Finding("error", "where", "what", "", rule)], ignore, force)
+    assert [one.level for one in found] == levels
 
 
 def test_strict_takes_warnings_for_errors_and_leaves_notices() -> None:
