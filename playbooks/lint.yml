@@ -1,6 +1,6 @@
 ---
-# ansible-playbook playbooks/lint.yml [-e stack=name] [-e offline=true] [-e report=FILE]: what in the stack will hurt on
-# this cluster, or on the one that the inventory describes. Changes nothing.
+# ansible-playbook playbooks/lint.yml [-e stack=name] [-e offline=true] [-e report=FILE] [-e render=FILE]: what in the
+# stack will hurt on this cluster, or on the one that the inventory describes. Changes nothing.
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
@@ -23,6 +23,16 @@
   check_mode: true  # so that no lookup makes a password
   vars_files: [vars/common.yml]
   tasks:
+    - name: Write the stack file that would be deployed
+      monsterstack.swarm._stack_render:
+        path: "{{ render }}"
+        folder: "{{ __stack_folder }}"
+        draft: "{{ __compose_draft }}"
+        inputs: "{{ __inputs }}"
+        pins: "{{ __pins }}"
+        registry: "{{ [__registry_own, registry_path | default('')] | select | join('/') }}"
+      when: render is defined
+
     - name: Lint
       monsterstack.swarm.stack_lint:
         inventory: true
@@ -32,5 +42,6 @@
         volumes: "{{ __inputs.volumes }}"
         strict: "{{ __inputs.lint.strict | default(false) }}"
         ignore: "{{ __inputs.lint.ignore | default({}) }}"
+        remarks: "{{ __inputs.remarks | default([]) }}"
         report: "{{ __lint_report }}"
         fail: "{{ not __force }}"

@@ -351,6 +351,10 @@ words:
     kind: file
     help: the file for the JSON report; without it artifacts/doctor.json, lint.json or stats.json
     playbooks: [doctor.yml, lint.yml, stats.yml]
+  render:
+    kind: file
+    help: the file for the stack file that would be deployed, without the contents of secrets
+    playbooks: [lint.yml]
   offline:
     kind: bool
     help: asks no host and compares with the inventory alone; on where this computer has no cluster's credentials

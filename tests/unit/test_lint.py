@@ -7,7 +7,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.action._stack_render import _may_replace
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import rendering
 from tests.unit.stand_ins import OURS, Answers, Stage
 
 # Addresses of a range for documentation: whoever asks these hosts learns that there are none.
@@ -52,8 +56,10 @@ def stage_with_shop(folder: Path, answers: Answers) -> tuple[Stage, list[str]]:
 
 def test_a_laptop_lints_without_hosts_and_without_passwords(tmp_path: Path) -> None:
     stage, words = stage_with_shop(tmp_path, {})
-    done = stage.play("lint.yml", *words, hosts=AWAY)
+    done = stage.play("lint.yml", *words, "-e", "render=new/shop.yml", hosts=AWAY)
     assert done.code == 0, done.output
+    rendered = yaml.safe_load((stage.folder / "new/shop.yml").read_text())
+    assert rendered["secrets"]["url"] == {"external": True, "name": "shop_url_000000000000"}
     assert "compared with the inventory alone: no errors, 0 warnings" in done.output, done.output
     assert not list(tmp_path.rglob("credentials"))
     report = json.loads((stage.folder / "artifacts/lint.json").read_text())
@@ -79,6 +85,57 @@ def test_what_the_inventory_cannot_take_is_an_error(tmp_path: Path, forced: bool
     report = json.loads((tmp_path / "new/found.json").read_text())
     assert report["counts"]["error"] == 1
     assert report["findings"][0]["rule"] == "place-none"
+
+
+PLAIN = """
+services:
+  web:
+    build: .
+    environment: {PRICE: "5 $$ for ${WHO}"}
+    secrets: [inline, variable, theirs]
+    volumes: [data:/data]
+    deploy: {placement: {constraints: [node.role == worker]}}
+  nowhere: {image: "web:1", deploy: {placement: {constraints: [node.role == nobody]}}}
+volumes: {data: }
+secrets:
+  inline: {content: hidden-one}
+  variable: {environment: TOKEN}
+  theirs: {external: true}
+"""
+
+
+def test_the_rendered_file_is_private_and_is_written_despite_errors(tmp_path: Path) -> None:
+    stage, shop, out = Stage(tmp_path / "stage", {}), tmp_path / "stacks/shop", tmp_path / "out.yml"
+    shop.mkdir(parents=True)
+    (shop / "stack.yml").write_text(PLAIN)
+    (shop / ".env").write_text("WHO=you\nTOKEN=hidden-two\n")
+    (shop / "Dockerfile").write_text("FROM scratch\n")
+    out.write_text("old")
+    out.chmod(0o644)
+    words = ["-e", f"stacks_dir={shop.parent} stack=shop tag=7 render={out}"]
+    hosts = {**AWAY, "w2": {**AWAY["w1"], "ansible_host": "192.0.2.3"}}
+    done = stage.play("lint.yml", *words, hosts=hosts)
+    assert done.code == 2, done.output
+    assert out.stat().st_mode & 0o777 == 0o600
+    assert "hidden" not in out.read_text() + done.output
+    rendered = yaml.safe_load(out.read_text())
+    web = rendered["services"]["web"]
+    assert web["image"] == "registry.swarm.internal:5443/shop/web:7"
+    assert web["environment"] == {"PRICE": "5 $$ for you"}
+    assert web["deploy"]["placement"]["constraints"][1:] == [mounts.pin_constraint("shop_data")]
+    assert rendered["secrets"] == {
+        "inline": {"external": True, "name": "shop_inline_000000000000"},
+        "variable": {"external": True, "name": "shop_variable_000000000000"},
+        "theirs": {"external": True},
+    }
+
+
+def test_rendering_replaces_none_of_the_stacks_own_files(tmp_path: Path) -> None:
+    own, earlier = tmp_path / "stack.yml", tmp_path / "rendered.yml"
+    own.write_text(PLAIN)
+    earlier.write_text(rendering.OFFLINE)
+    paths = (own, tmp_path, earlier, tmp_path / "new.yml")
+    assert [_may_replace(path, tmp_path) for path in paths] == [False, False, True, True]
 
 
 def found(exists: bool) -> Answers:

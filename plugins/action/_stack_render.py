@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""_stack_render: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import image_in
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs, rendering
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks, printing
+
+SPEC: dict[str, Any] = {
+    "path": {"type": "str", "required": True},
+    "folder": {"type": "path", "required": True},
+    "text": {"type": "str"},
+    "draft": {"type": "dict"},
+    "inputs": {"type": "dict", "default": {}},
+    "pins": {"type": "dict", "default": {}},
+    "registry": {"type": "str", "default": ""},
+}
+
+
+class ActionModule(ActionBase):
+    """Works on the controller alone."""
+
+    _requires_connection = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        path = Path(args["path"]).expanduser().resolve()
+        try:
+            if not _may_replace(path, Path(args["folder"]).resolve()):
+                text = f"render: {path} is one of the stack's own files, or no regular file."
+                return printing.refuse(self, f"{text} Name another file.")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            private_files.write(path, args["text"] or _offline(args, task_vars or {}))
+        except OSError as problem:
+            return printing.refuse(self, f"render: {path} cannot be written: {problem.strerror}.")
+        except ValueError as problem:
+            return printing.refuse(self, f"render: {problem}")
+        return printing.say(self._display, f"The stack file is in {path}.")
+
+
+def _may_replace(path: Path, folder: Path) -> bool:
+    if not path.is_file():
+        return not path.exists()
+    return not path.is_relative_to(folder) or path.read_bytes().startswith(rendering.HEAD.encode())
+
+
+def _offline(args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:
+    """Raises ValueError for a draft that cannot be deployed."""
+    inputs = args["inputs"]
+    stack, ignored = inputs["name"], inputs["lint"].get("ignore") or ()
+    swarm = lint.of_inventory(task_vars, args["pins"])
+    whole = lint.planned_document(stack, args["draft"], swarm, inputs["volumes"], ignored)
+    built = {
+        one["repository"]: f"{image_in(args['registry'], one['repository'])}:{inputs['tag']}"
+        for one in inputs["build"].values()
+    }
+    return rendering.offline_text(
+        stack,
+        jobs.split(whole, inputs["before"])[0],
+        built,
+        [*inputs["secrets"], *inputs["derived_secrets"]],
+        plain_stacks.is_plain(args["folder"]),
+    )

@@ -1,0 +1,63 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _stack_render
+short_description: "[PRIVATE] Write the stack file that would be deployed"
+version_added: 0.1.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Writes a file on the controller that only its owner can read, also in check mode.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.attributes.controller
+options:
+  path:
+    description: The file to write.
+    type: str
+    required: true
+  folder:
+    description: The stack's folder. Its own files are never replaced.
+    type: path
+    required: true
+  text:
+    description: The text that a release has planned.
+    type: str
+  draft:
+    description: Instead of O(text), the stack file without digests, pins and names of secrets.
+    type: dict
+  inputs:
+    description: With O(draft), what M(monsterstack.swarm.stack_inputs) says of the stack.
+    type: dict
+    default: {}
+  pins:
+    description: With O(draft), labels that one node each will get, with the hosts for it.
+    type: dict
+    default: {}
+  registry:
+    description: With O(draft), the registry that built images are pushed to.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Write the planned file
+  monsterstack.swarm._stack_render:
+    path: artifacts/shop.yml
+    folder: stacks/shop
+    text: "{{ stack_plan.text }}"
+"""
+
+RETURN = r"""
+lines:
+  description: What was printed.
+  returned: success
+  type: list
+  elements: str
+"""
