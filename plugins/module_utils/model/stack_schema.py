@@ -1,0 +1,250 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The keys of a stack file, the forms of their values, and what Docker's client refuses."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    error,
+)
+
+# PAIRS are names with values, as a mapping or as a list of NAME=VALUE. TEXT takes numbers too. TIME
+# is a text with a unit. MODE is a file's, whose digits are octal. Several texts are those that an
+# engine knows: it refuses others when the services before this one have changed already.
+ANY, TEXT, WHOLE, NUMBER, TRUTH, PAIRS = "any", "text", "whole", "number", "truth", "pairs"
+MODE, TIME = "mode", "time"
+# What a service has several of; Docker's client takes none of them as one text.
+_LISTED = (
+    *("aliases", "cap_add", "cap_drop", "configs", "constraints", "depends_on", "devices"),
+    *("expose", "external_links", "links", "ports", "profiles", "secrets", "security_opt"),
+    "volumes",
+)
+_PACE = {
+    "parallelism": WHOLE,
+    "delay": TIME,
+    "failure_action": ("pause", "continue", "rollback"),
+    "monitor": TIME,
+    "max_failure_ratio": NUMBER,
+    "order": ("stop-first", "start-first"),
+}
+NETWORKS = {"*": dict.fromkeys(("aliases", "driver_opts", "ipv4_address", "ipv6_address"), ANY)}
+_MOUNTED = {"source": ANY, "target": ANY, "uid": TEXT, "gid": TEXT, "mode": MODE}
+_SERVICE: dict[str, Any] = {
+    **dict.fromkeys(_LISTED, ANY),
+    **dict.fromkeys(
+        ("credential_spec", "dns", "dns_search", "env_file", "extra_hosts", "tmpfs"), ANY
+    ),
+    # Those of the Compose Specification; _build says which of them are read.
+    "build": dict.fromkeys(
+        (
+            *("additional_contexts", "args", "cache_from", "cache_to", "context", "dockerfile"),
+            *("dockerfile_inline", "entitlements", "extra_hosts", "isolation", "labels", "network"),
+            *("no_cache", "platforms", "privileged", "provenance", "pull", "sbom", "secrets"),
+            *("shm_size", "ssh", "tags", "target", "ulimits"),
+        ),
+        ANY,
+    ),
+    **dict.fromkeys(
+        (
+            *("cgroup_parent", "cgroupns_mode", "command", "container_name", "domainname"),
+            *("entrypoint", "hostname", "image", "ipc", "isolation", "mac_address", "network_mode"),
+            *("pid", "restart", "shm_size", "stop_signal", "user", "userns_mode", "working_dir"),
+        ),
+        TEXT,
+    ),
+    "stop_grace_period": TIME,
+    **dict.fromkeys(("environment", "labels", "sysctls"), PAIRS),
+    **dict.fromkeys(("init", "privileged", "read_only", "stdin_open", "tty"), TRUTH),
+    "oom_score_adj": WHOLE,
+    "logging": {"driver": ANY, "options": PAIRS},
+    "networks": NETWORKS,
+    "configs": _MOUNTED,
+    "secrets": _MOUNTED,
+    "ports": {"mode": ("ingress", "host"), "protocol": ANY, "published": WHOLE, "target": WHOLE},
+    "ulimits": {"*": {"": WHOLE, "soft": WHOLE, "hard": WHOLE}},
+    "volumes": {
+        **dict.fromkeys(("type", "source", "target", "consistency", "bind"), ANY),
+        "read_only": TRUTH,
+        "volume": {"nocopy": TRUTH, "subpath": ANY},
+        "tmpfs": {"size": WHOLE, "mode": MODE},
+    },
+    "healthcheck": {
+        **dict.fromkeys(("interval", "start_interval", "start_period", "timeout"), TIME),
+        "test": ANY,
+        "retries": WHOLE,
+        "disable": TRUTH,
+    },
+    "deploy": {
+        "endpoint_mode": ("vip", "dnsrr"),
+        "mode": ("replicated", "global", "replicated-job", "global-job"),
+        "labels": PAIRS,
+        "replicas": WHOLE,
+        "placement": {
+            "constraints": TEXT,
+            "preferences": {"spread": ANY},
+            "max_replicas_per_node": WHOLE,
+        },
+        "resources": {
+            "limits": {"cpus": TEXT, "memory": TEXT, "pids": WHOLE},
+            "reservations": {"cpus": TEXT, "memory": TEXT, "generic_resources": ANY},
+        },
+        "restart_policy": {
+            "condition": ("any", "on-failure", "none"),
+            "delay": TIME,
+            "max_attempts": WHOLE,
+            "window": TIME,
+        },
+        "rollback_config": _PACE,
+        "update_config": _PACE,
+    },
+}
+_EXTERNAL = {"": TRUTH, "name": ANY}
+# The keys of a stack file, each with what its value must be: Docker's client refuses others (docker
+# stack config 28.2, whose schema is 3.13). Under `*` stand names that people choose, under an empty
+# key what the value is where it is no mapping.
+SHAPE: dict[str, Any] = {
+    "services": {"*": _SERVICE},
+    "networks": {
+        "*": {
+            **dict.fromkeys(("driver", "name"), ANY),
+            **dict.fromkeys(("driver_opts", "labels"), PAIRS),
+            "ipam": {"driver": ANY, "config": {"subnet": ANY}},
+            "external": _EXTERNAL,
+            "attachable": TRUTH,
+            "internal": TRUTH,
+        }
+    },
+    "volumes": {
+        "*": {
+            **dict.fromkeys(("driver", "name"), ANY),
+            **dict.fromkeys(("driver_opts", "labels"), PAIRS),
+            "external": _EXTERNAL,
+        }
+    },
+    "secrets": {
+        "*": {
+            **dict.fromkeys(("content", "driver", "environment", "file", "name"), ANY),
+            **dict.fromkeys(("driver_opts", "labels"), PAIRS),
+            "external": _EXTERNAL,
+            "template_driver": ANY,
+        }
+    },
+    "configs": {
+        "*": {
+            **dict.fromkeys(("content", "environment", "file", "name"), ANY),
+            "labels": PAIRS,
+            "external": _EXTERNAL,
+            "template_driver": ANY,
+        }
+    },
+}
+# What to do instead, for keys that people use often.
+INSTEAD = {
+    "extends": "Use an anchor of YAML, or name both files under `files` in definition.yml.",
+    "host_ip": (
+        "Swarm publishes a port on every address of its nodes; docker_engine_published_from says "
+        "who may reach it."
+    ),
+    "include": "Name the files under `files` in definition.yml.",
+    "platform": (
+        "Constrain the service to such nodes: node.platform.arch == x86_64, under "
+        "deploy.placement.constraints."
+    ),
+}
+
+
+NO_LIST = (
+    "Docker takes a list here, and no single text",
+    "Write each entry on a line of its own, behind a dash.",
+)
+
+
+def is_no_list(key: Any, value: Any, known: Mapping[str, Any]) -> bool:
+    """Whether it is what a service has as a list, and is none."""
+    return (
+        key in _LISTED
+        and known is not SHAPE
+        and "*" not in known
+        and not isinstance(value, (list, type(None)))
+    )
+
+
+def no_such_key(where: str, key: str, known: Mapping[str, Any], value: Any) -> Finding:
+    if known is SHAPE and {"image", "build"} & set(as_mapping(value)):
+        text = "a service stands beside `services`, not in it"
+        return error(where, text, "Indent it and its lines below `services:`.")
+    close = difflib.get_close_matches(key, known, 1, 0.8)
+    remedy = INSTEAD.get(key) or (f"Did you mean {close[0]}?" if close else "Take it out.")
+    return error(where, "a stack file for Swarm has no such key", remedy)
+
+
+# What a value must be, by its kind, as Docker's client says it. It takes no number in quotes.
+_KINDS: dict[str, tuple[str, tuple[type, ...]]] = {
+    TEXT: ("a text: put it in quotes", (str,)),
+    WHOLE: ("a whole number, without quotes", (int,)),
+    MODE: ("a file's mode as a number, without quotes", (int,)),
+    NUMBER: ("a number, without quotes", (int, float)),
+    TIME: ("a time with its unit, such as 10s", (str,)),
+    PAIRS: ("a text: put it in quotes", (str, int, float)),
+    TRUTH: ("true or false, without quotes", (bool,)),
+}
+
+
+def mistakes(value: Any, where: str) -> Iterator[Finding]:
+    """What Docker's client would refuse in a document that `read` has not been through."""
+    yield from _mistakes(value, where, SHAPE)
+
+
+def _mistakes(value: Any, where: str, shape: Any) -> Iterator[Finding]:
+    if isinstance(value, list):
+        for inner in value:
+            yield from _mistakes(inner, where, shape)
+    elif isinstance(value, Mapping) and isinstance(shape, Mapping):
+        for key, inner in value.items():
+            place = f"{where}.{key}"
+            if is_no_list(key, inner, shape):
+                yield error(place, *NO_LIST)
+            elif key in shape or "*" in shape:
+                yield from _mistakes(inner, place, shape.get(key, shape.get("*")))
+            elif not str(key).startswith("x-"):
+                yield no_such_key(place, str(key), shape, inner)
+    elif isinstance(value, Mapping) and shape == PAIRS:
+        for key, inner in value.items():
+            yield from _mistakes(inner, f"{where}.{key}", PAIRS)
+    elif not isinstance(value, (Mapping, type(None))):
+        kind = shape.get("", ANY) if isinstance(shape, Mapping) else shape
+        wanted, types = _KINDS.get(kind, ("", (object,)))
+        if not isinstance(value, types) or (
+            isinstance(value, bool) and kind in (WHOLE, NUMBER, PAIRS)
+        ):
+            yield error(where, f"{value!r} is not right here", f"Write {wanted}.")
+        elif isinstance(kind, tuple) and value not in kind:
+            yield error(where, f"{value!r} is not known", f"Write one of {', '.join(kind)}.")
+
+
+def pairs(value: Any) -> dict[str, Any]:
+    """`environment` or `labels`, whichever form they have, as {name: value, None where none is}."""
+    if isinstance(value, Mapping):
+        return {str(name): inner for name, inner in value.items()}
+    result: dict[str, Any] = {}
+    for item in value if isinstance(value, list) else ():
+        name, equals, text = str(item).partition("=")
+        result[name] = text if equals else None
+    return result
+
+
+def networks_of(value: Any) -> dict[str, Any]:
+    return dict(value) if isinstance(value, Mapping) else dict.fromkeys(value or ())
+
+
+def as_list(value: Any) -> list[Any]:
+    return value if isinstance(value, list) else [value] if value else []
+
+
+def as_mapping(value: Any) -> Mapping[str, Any]:
+    return value if isinstance(value, Mapping) else {}
