@@ -124,7 +124,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     short_name,
     stack_filter,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
     as_lines,
@@ -158,7 +158,7 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         names={"secrets": params["secret_names"], "configs": params["config_names"]},
         texts=params["configs"],
     )
-    texts = {one["Spec"]["Name"]: text_of(one) for one in engine.get("/configs")}
+    texts = {one["Spec"]["Name"]: content_of(one) for one in engine.get("/configs")}
     taken = adoption.take(meant, running, texts)
     text = compose.dump(compose.escaped(adoption.as_it_runs(meant, taken)))
     document, _warnings = stack_client.normalised(docker, text)
@@ -205,9 +205,10 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     }
 
 
-def text_of(config: dict[str, Any]) -> str:
-    """The content of a config; what is no text is no content of a file of ours."""
-    return base64.b64decode(config["Spec"].get("Data") or "").decode("utf-8", "replace")
+def content_of(config: dict[str, Any]) -> objects.Content:
+    """The content of a config, in the form that the reader of stack files gives it."""
+    driver = (config["Spec"].get("Templating") or {}).get("Name") or ""
+    return objects.content_of(base64.b64decode(config["Spec"].get("Data") or ""), driver)
 
 
 def refuse(module: AnsibleModule, lines: list[str]) -> None:

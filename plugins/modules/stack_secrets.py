@@ -33,11 +33,14 @@ options:
     choices: [present, pruned]
     default: present
   secrets:
-    description: Values by short name. They are stored as they are, a trailing newline included.
+    description:
+      - Values by short name. They are stored as they are, a trailing newline included.
+      - A value may be a dictionary with C(base64), the encoded bytes, and optionally with
+        C(template_driver), which Swarm uses to fill in the content for each task.
     type: dict
     default: {}
   configs:
-    description: Texts of configs by short name.
+    description: Contents of configs by short name, in the forms of O(secrets).
     type: dict
     default: {}
   key:
@@ -123,6 +126,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
 KINDS = ("secret", "config")
 
 
+class QuietModule(AnsibleModule):
+    """Keeps its arguments out of the host's journal: configs can be large, and can hold keys."""
+
+    def log(self, msg: str, log_args: Any = None) -> None:
+        """Writes nothing."""
+
+
 def kinds(module: AnsibleModule) -> dict[str, str]:
     """The kinds to work on, each with the option that has its values."""
     only = module.params.get("kind")
@@ -135,7 +145,7 @@ def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     names: dict[str, str] = {}
     created: list[str] = []
     for kind, option in kinds(module).items():
-        values = {name: str(value) for name, value in module.params[option].items()}
+        values = module.params[option]
         if not values:
             continue
         try:
@@ -147,8 +157,10 @@ def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         there = {item["Spec"]["Name"] for item in engine.get(f"/{kind}s")}
         missing = {name: full for name, full in full_names.items() if full not in there}
         for name, full in missing.items():
-            data = base64.b64encode(values[name].encode()).decode()
+            data = base64.b64encode(objects.content_bytes(values[name])).decode()
             body = {"Name": full, "Labels": objects.labels(stack, kind, name), "Data": data}
+            if driver := objects.template_driver(values[name]):
+                body["Templating"] = {"Name": driver}
             if not module.check_mode:
                 engine.post(f"/{kind}s/create", body)
         created += missing.values()
@@ -175,7 +187,7 @@ def prune(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = QuietModule(
         argument_spec={
             "stack": {"type": "str", "required": True},
             "state": {"type": "str", "choices": ["present", "pruned"], "default": "present"},

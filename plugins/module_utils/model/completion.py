@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import go_templates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
     EDGE,
     EDGE_ONLY,
@@ -45,6 +46,8 @@ def completed(
         if None in (environment := as_mapping(body.get("environment"))).values():
             # Docker's client would take their values from the shell of the manager.
             body["environment"] = {k: v for k, v in environment.items() if v is not None}
+        if "environment" in body:
+            body["environment"] = _as_text(body["environment"])
         deploy = as_mapping(body.get("deploy"))
         replicas = as_mapping(settings.get(name)).get("replicas")
         if replicas is not None and replicas != deploy.get("replicas", 1):
@@ -58,6 +61,15 @@ def completed(
         if named:
             result[section] = {**as_mapping(document.get(section)), **named}
     return result
+
+
+def _as_text(value: Any) -> Any:
+    """An environment whose values Swarm does not mistake for templates."""
+    if isinstance(value, Mapping):
+        return {name: _as_text(inner) for name, inner in value.items()}
+    if isinstance(value, list):
+        return [_as_text(inner) for inner in value]
+    return go_templates.as_text(value) if isinstance(value, str) else value
 
 
 def _routed(document: Mapping[str, Any], routes: Mapping[str, Mapping[str, str]]) -> dict[str, Any]:

@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-import functools
-import importlib
 import json
 import math
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, ClassVar
+from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import IGNORED
 
 DURATION = re.compile(r"(\d+(?:\.\d+)?)(h|ms|us|µs|ns|m|s)")
@@ -24,28 +23,6 @@ SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])(?:i?b)?|b)?", re.IGNORECASE)
 _BETWEEN = re.compile(r"(?<!^[a-zA-Z])(?<!:[a-zA-Z]):")
 
 
-# What a plain word of YAML means to the Docker client (go-yaml, the core schema of YAML 1.2), and
-# how it begins. Everything else is a text: `1e3` is a number and `=`, `12:30` and `yes` are texts.
-# PyYAML follows YAML 1.1 and thinks otherwise.
-_TAG = "tag:yaml.org,2002:"
-PLAIN: tuple[tuple[str, re.Pattern[str], str], ...] = (
-    (_TAG + "merge", re.compile(r"<<"), "<"),
-    (_TAG + "null", re.compile(r"~|null|Null|NULL|"), "~nN"),
-    (_TAG + "bool", re.compile(r"true|True|TRUE|false|False|FALSE"), "tTfF"),
-    (
-        _TAG + "int",
-        re.compile(r"[-+]?(?:0b[01]+|0o?[0-7]+|0x[0-9a-fA-F]+|0|[1-9][0-9_]*)"),
-        "-+0123456789",
-    ),
-    (
-        _TAG + "float",
-        re.compile(
-            r"[-+]?(?:\.[0-9]+|[0-9][0-9_]*(?:\.[0-9_]*)?)(?:[eE][-+]?[0-9]+)?"
-            r"|[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN)"
-        ),
-        "-+.0123456789",
-    ),
-)
 # What stands in JSON as it is and is a control character or the end of a line to YAML.
 _NOT_PLAIN = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 
@@ -161,35 +138,6 @@ class Compose:
     volumes: Mapping[str, Mapping[str, Any]]
 
 
-@functools.cache
-def _loader() -> Any:
-    """A loader of PyYAML that takes plain words as the Docker client does. Raises ImportError."""
-    yaml = importlib.import_module("yaml")
-    base: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-
-    class Loader(base):
-        yaml_implicit_resolvers: ClassVar[dict[str | None, list[Any]]] = {}
-
-    for tag, pattern, firsts in PLAIN:
-        whole = re.compile(rf"(?:{pattern.pattern})\Z")
-        Loader.add_implicit_resolver(tag, whole, list(firsts) + ([""] if "null" in tag else []))
-
-    def whole_number(loader: Any, node: Any) -> int:
-        text = loader.construct_scalar(node).replace("_", "")
-        # A leading 0 alone means octal to Go, and nothing to Python.
-        return int(re.sub(r"^([-+]?)0(?=[0-7])", r"\g<1>0o", text), 0)
-
-    def number(loader: Any, node: Any) -> float:
-        text = loader.construct_scalar(node).replace("_", "").lower()
-        return float(text.replace(".inf", "inf").replace(".nan", "nan"))
-
-    Loader.add_constructor(_TAG + "int", whole_number)
-    Loader.add_constructor(_TAG + "float", number)
-    # As a key it merges another mapping; as a value it is a text like another.
-    Loader.add_constructor(_TAG + "merge", lambda loader, node: loader.construct_scalar(node))
-    return Loader
-
-
 def load(text: str) -> dict[str, Any]:
     """A compose file's text as the Docker client reads it, without its `version`.
 
@@ -197,50 +145,13 @@ def load(text: str) -> dict[str, Any]:
     prints, and files without it that are to lie over this one. Raises ComposeError, and ImportError
     where there is no PyYAML.
     """
-    yaml = importlib.import_module("yaml")
-    reader = _loader()(text)
     try:
-        node = reader.get_single_node()
-        _refuse_doubles(node, set())
-        document = reader.construct_document(node) if node else None
-    # Of a number with thousands of digits Python itself complains.
-    except (yaml.YAMLError, ValueError) as error:
-        raise ComposeError(f"the compose file is no YAML: {yaml_mistake(error)}") from error
-    finally:
-        reader.dispose()
+        document = stack_yaml.load(text)
+    except stack_yaml.YamlError as error:
+        raise ComposeError(f"the compose file is no YAML: {error}") from error
     if not isinstance(document, dict):
         raise ComposeError("the compose file has no services.")
     return without_version(document)
-
-
-def yaml_mistake(error: Exception) -> str:
-    """Where a text stops being YAML and why, in one line: `line 3: …`."""
-    mark, problem = getattr(error, "problem_mark", None), getattr(error, "problem", None)
-    if not mark or not problem:
-        return str(error)
-    if "\\t" in problem or " tab " in problem:
-        problem = "a tab stands where YAML wants spaces"
-    elif "cannot start any token" in problem:  # libyaml does not say which character
-        problem = (
-            "a tab, @, ` or % stands where something begins: write spaces, or quotes around it"
-        )
-    return f"line {mark.line + 1}: {problem}"
-
-
-def _refuse_doubles(node: Any, seen: set[int]) -> None:
-    """Raises ValueError for a key that a mapping has twice: PyYAML would drop the first."""
-    if not isinstance(getattr(node, "value", None), list) or id(node) in seen:
-        return
-    seen.add(id(node))
-    lines: dict[str, int] = {}
-    for entry in node.value:
-        key, value = entry if isinstance(entry, tuple) else (None, entry)
-        if key is not None and isinstance(key.value, str):
-            line = key.start_mark.line + 1
-            if key.value in lines:
-                raise ValueError(f"line {line}: {key.value} stands in line {lines[key.value]} too")
-            lines[key.value] = line
-        _refuse_doubles(value, seen)
 
 
 def dump(document: Mapping[str, Any]) -> str:

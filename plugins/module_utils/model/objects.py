@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import hashlib
 import hmac
 import re
 from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from typing import Any, Union
 
 # Swarm's own limit for the names of secrets and configs.
 NAME_LIMIT = 64
@@ -16,16 +18,46 @@ NAME_PATTERN = re.compile(r"[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?")
 HASH_DIGITS = 12
 # A service in one of these states may still go back to its previous spec.
 UNDER_WAY = ("updating", "paused", "rollback_started", "rollback_paused")
+# Bytes that Swarm no longer takes: swarmkit, manager/controlapi, MaxSecretSize and MaxConfigSize.
+SECRET_LIMIT, CONFIG_LIMIT = 500 * 1024, 1000 * 1024
+
+# What a secret or config holds, fit for JSON: a text, or {base64, template_driver if it has one}.
+Content = Union[str, dict[str, str]]
 
 
-def full_name(stack: str, name: str, key: str, value: str, kind: str = "secret") -> str:
+def content_of(data: bytes, template_driver: str = "") -> Content:
+    """These bytes as a text where that says it all."""
+    if not template_driver:
+        with contextlib.suppress(UnicodeDecodeError):
+            return data.decode()
+    driver = {"template_driver": template_driver} if template_driver else {}
+    return {"base64": base64.b64encode(data).decode(), **driver}
+
+
+def _is_encoded(value: Any) -> bool:
+    return isinstance(value, Mapping) and set(value) - {"template_driver"} == {"base64"}
+
+
+def content_bytes(value: Any) -> bytes:
+    """What Swarm stores of a Content; any other value counts as its text. Raises ValueError."""
+    return base64.b64decode(value["base64"]) if _is_encoded(value) else str(value).encode()
+
+
+def template_driver(value: Any) -> str:
+    """The driver that fills in a Content for each task, or an empty text."""
+    return str(value.get("template_driver") or "") if _is_encoded(value) else ""
+
+
+def full_name(stack: str, name: str, key: str, value: Any, kind: str = "secret") -> str:
     """`<stack>_<name>_<hash>`: a keyed hash of name and value, so that nobody without the key can
     try out passwords against it (docker_secret's own label can be tried). Of a config's name as
     much stays as Swarm has room for; a secret is looked up by its name, so all of it must fit.
 
     Raises ValueError, "problem: remedy", when Swarm would not take the name or the value.
     """
-    code = hmac.new(key.encode(), f"{name}\0{value}".encode(), hashlib.sha256).hexdigest()
+    data, driver = content_bytes(value), template_driver(value)
+    head = f"{name} {driver}" if driver else name
+    code = hmac.new(key.encode(), f"{head}\0".encode() + data, hashlib.sha256).hexdigest()
     room = NAME_LIMIT - len(f"{stack}__") - HASH_DIGITS if kind == "config" else len(name)
     full = f"{stack}_{name[: max(room, 1)]}_{code[:HASH_DIGITS]}"
     if not NAME_PATTERN.fullmatch(name):
@@ -37,7 +69,7 @@ def full_name(stack: str, name: str, key: str, value: str, kind: str = "secret")
             f"{full} has {len(full)} characters, Swarm allows {NAME_LIMIT}: shorten the name "
             f"{name!r} or the stack's."
         )
-    if not value:
+    if not data:
         raise ValueError(f"{name} is empty: give it a value.")
     return full
 
@@ -53,7 +85,7 @@ def full_names(
 
     `adopted` has the names that somebody else gave, by those of full_name that they stand for.
     """
-    made = {name: full_name(stack, name, key, str(value), kind) for name, value in values.items()}
+    made = {name: full_name(stack, name, key, value, kind) for name, value in values.items()}
     return {name: (adopted or {}).get(full, full) for name, full in made.items()}
 
 

@@ -14,22 +14,33 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    builds,
+    compose,
+    swarm_terms,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.completion import completed
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     error,
+    warning,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
     read_env_file,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.merging import merged
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import label_text
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import (
+    CONFIG_LIMIT,
+    SECRET_LIMIT,
+    Content,
+    content_of,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
     as_list,
     as_mapping,
     mistakes,
     pairs,
+    source_of,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_values import (
     GIVE,
@@ -52,15 +63,10 @@ ENDINGS = (".yml", ".yaml")
 # A folder with this file has a template of Ansible's instead. What else lies there is for work on a
 # laptop.
 TEMPLATE = "compose.yml.j2"
-# Bytes that Swarm no longer takes: swarmkit, manager/controlapi, MaxSecretSize and MaxConfigSize.
-SECRET_LIMIT, CONFIG_LIMIT = 500 * 1024, 1000 * 1024
+
 
 # swarmkit, manager/controlapi/common.go.
 _NAME = re.compile(r"[a-zA-Z0-9]([-_a-zA-Z0-9]*[a-zA-Z0-9])?")
-_BY_HAND = (
-    "Create it on a manager (docker secret create, docker config create), and write `external: "
-    "true` here."
-)
 
 
 @dataclass
@@ -69,15 +75,17 @@ class StackFile:
 
     `document` is what Docker's client takes. Contents of secrets and configs that the files give
     are in `secrets` and `configs`, by their short names. `builds` has what images are built from,
-    by service: {context, dockerfile, target, args}. `findings` is all that is wrong. `resting` are
-    the services that profiles leave out.
+    by service (builds.build_of), and `build_secrets` the secrets that these use. `findings` are the
+    errors, `remarks` the warnings and notices. `resting` are the services that profiles leave out.
     """
 
     document: dict[str, Any] = field(default_factory=dict)
-    secrets: dict[str, str] = field(default_factory=dict)
-    configs: dict[str, str] = field(default_factory=dict)
+    secrets: dict[str, Content] = field(default_factory=dict)
+    configs: dict[str, Content] = field(default_factory=dict)
     builds: dict[str, dict[str, Any]] = field(default_factory=dict)
+    build_secrets: dict[str, Content] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
+    remarks: list[Finding] = field(default_factory=list)
     resting: set[str] = field(default_factory=set)
 
 
@@ -89,29 +97,25 @@ def names(stack: str) -> list[str]:
 def read(
     files: Mapping[str, str],
     values: Mapping[str, str],
-    content: Callable[[str], str],
+    content: Callable[[str], str | bytes],
     profiles: Collection[str] = (),
+    *,
+    loaded: Mapping[str, dict[str, Any]] | None = None,
 ) -> StackFile:
     """What several files, {name: text}, say together; later ones lie over earlier ones.
 
     `values` are those of variables; `content` reads a file that a stack file names, by its path,
-    and may raise OSError and UnicodeDecodeError. `profiles` says which services with profiles run.
+    and may raise OSError. `profiles` says which services with profiles run. `loaded` has the files'
+    documents in the order of merging, where the caller has loaded them.
     """
     result = StackFile()
-    loaded: dict[str, dict[str, Any]] = {}
     documents: dict[str, dict[str, Any]] = {}
-    for name, text in files.items():
-        try:
-            loaded[name] = compose.load(text)
-        except compose.ComposeError as problem:
-            result.findings.append(error(name, str(problem), "Correct it."))
+    if loaded is None:
+        loaded = dict(_load(files, result.findings))
     resting = _resting(loaded.values(), profiles)
     for name, given in loaded.items():
         reader = Reader(name, files[name], values, result.findings, resting)
-        try:
-            documents[name] = reader.document(given)
-        except compose.ComposeError as problem:
-            result.findings.append(error(name, str(problem), "Correct it."))
+        documents[name] = reader.document(given)
     together = merged(documents.values())
     running = _running(together, profiles)
     if isinstance(together.get("services"), Mapping) and together["services"] and not running:
@@ -136,7 +140,16 @@ def read(
         _Contents(name, result, values, content).fill_environments(document, running)
     result.document = merged(documents.values())
     _Contents(next(iter(files)), result, values, content).carry()
+    result.remarks += swarm_terms.adapt(result.document)
     return result
+
+
+def _load(files: Mapping[str, str], found: list[Finding]) -> Iterator[tuple[str, dict[str, Any]]]:
+    for name, text in files.items():
+        try:
+            yield name, compose.load(text)
+        except compose.ComposeError as problem:
+            found.append(error(name, str(problem), "Correct it."))
 
 
 def mount_files(
@@ -196,7 +209,7 @@ class _Contents:
     file: str
     result: StackFile
     values: Mapping[str, str]
-    content: Callable[[str], str]
+    content: Callable[[str], str | bytes]
 
     def fill_environments(self, document: dict[str, Any], running: Collection[str]) -> None:
         """Leaves out the other services, and puts values for `env_file` into the environments.
@@ -213,58 +226,65 @@ class _Contents:
             }
 
     def carry(self) -> None:
-        """Takes contents and builds out of the result's document, and looks for what only this
-        computer has."""
+        """Takes contents and builds out of the result's document."""
         document = self.result.document
         services = document.get("services")
         if not isinstance(services, Mapping):
             return
         document["services"] = {name: self._service(name, body) for name, body in services.items()}
+        mounted = {
+            source_of(one)
+            for body in services.values()
+            for one in as_list(as_mapping(body).get("secrets"))
+        }
+        for name in self.result.build_secrets.keys() - mounted:
+            del document["secrets"][name]
         for section, contents, limit in (
             ("secrets", self.result.secrets, SECRET_LIMIT),
             ("configs", self.result.configs, CONFIG_LIMIT),
         ):
-            for name, body in as_mapping(document.get(section)).items():
-                text = self._object(f"{section}.{name}", as_mapping(body))
-                if text == "":
+            for name, given in as_mapping(document.get(section)).items():
+                where, body = f"{section}.{name}", as_mapping(given)
+                data = self._object(where, body)
+                if data == b"":
                     remedy = "Write something into it, or take it out."
-                    self._find(f"{section}.{name}", "it is empty, which Swarm refuses", remedy)
-                elif text is not None and (size := len(text.encode())) >= limit:
-                    problem = f"it has {size} bytes, and Swarm takes less than {limit}"
-                    remedy = "Shorten it, or put it into an image or a volume."
-                    self._find(f"{section}.{name}", problem, remedy)
-                elif text is not None:
-                    contents[name] = text
+                    self._find(where, "it is empty, which Swarm refuses", remedy)
+                elif data and len(data) >= limit:
+                    problem = f"it has {len(data)} bytes, and Swarm takes less than {limit}"
+                    self._find(where, problem, "Shorten it, or put it into an image or a volume.")
+                elif data:
+                    contents[name] = content_of(data, body.get("template_driver") or "")
 
-    def _find(self, where: str, problem: str, remedy: str, rule: str = "") -> None:
-        self.result.findings.append(error(f"{self.file}: {where}", problem, remedy, rule))
+    def _find(self, where: str, problem: str, remedy: str) -> None:
+        self.result.findings.append(error(f"{self.file}: {where}", problem, remedy))
 
-    def _read(self, where: str, path: Any) -> str | None:
+    def _read(self, where: str, path: Any) -> bytes | None:
         try:
-            return self.content(str(path))
+            data = self.content(str(path))
         except OSError as problem:
             text = f"{path} cannot be read: {problem.strerror or problem}"
             self._find(where, text, "Put the file there, or correct its name.")
-        except UnicodeDecodeError:
-            self._find(where, f"{path} is no text", _BY_HAND)
-        return None
+            return None
+        return data.encode() if isinstance(data, str) else data
 
-    def _object(self, where: str, body: Mapping[str, Any]) -> str | None:
+    def _object(self, where: str, body: Mapping[str, Any]) -> bytes | None:
         """The content of a secret or config that the files give; None for the others."""
         if body.get("external") or body.get("driver"):
             return None
-        if body.get("template_driver"):
-            self._find(where, "no template is filled in what this collection creates", _BY_HAND)
+        # Swarm takes any name, and no task with another one starts.
+        if (body.get("template_driver") or "golang") != "golang":
+            self._find(where, "Swarm has no such template_driver", "Write golang.")
         if "content" in body:
             if isinstance(body["content"], (str, type(None))):
-                return body["content"] or ""
+                return (body["content"] or "").encode()
             remedy = "Write it in quotes, or as a block behind |."
             self._find(where, "its content is no text", remedy)
             return None
         if name := body.get("environment"):
-            if name not in self.values:
-                self._find(where, f"the variable {name} has no value", GIVE.format(name))
-            return self.values.get(name)
+            if str(name) in self.values:
+                return self.values[str(name)].encode()
+            self._find(where, f"the variable {name} has no value", GIVE.format(name))
+            return None
         return self._read(where, body["file"]) if body.get("file") else None
 
     def _service(self, name: str, given: Any) -> Any:
@@ -272,12 +292,24 @@ class _Contents:
             return given
         body = {key: value for key, value in given.items() if key != "profiles"}
         if build := body.pop("build", None):
-            self.result.builds[name] = _build(build, self.values)
-        for path in _relative_binds(body.get("volumes")):
-            text = f"{path} is a path beside this file, and no node has it"
-            remedy = "Write a file as a config, and the full path of a folder that the nodes have."
-            self._find(f"services.{name}.volumes", text, remedy, "bind-relative")
+            self._build(name, build)
         return body
+
+    def _build(self, name: str, given: Any) -> None:
+        secrets = as_mapping(self.result.document.get("secrets"))
+        build = self.result.builds[name] = builds.build_of(given, self.values, secrets)
+        for key in [key for key in builds.IGNORED if as_mapping(given).get(key)]:
+            text, remedy = f"its build.{key} has no effect", "Build it yourself if it needs that."
+            self.result.remarks.append(warning(f"service {name}", text, remedy, "build-ignored"))
+        for source in [one["source"] for one in build.get("secrets", ())]:
+            body = as_mapping(secrets.get(source))
+            if body.get("external") or not {"content", "environment", "file"} & set(body):
+                text = f"the secret {source} has no value that a build could get"
+                remedy = "Define it under `secrets`, with `file` or `environment`."
+                self._find(f"services.{name}.build.secrets", text, remedy)
+            elif source not in self.result.build_secrets:
+                data = self._object(f"secrets.{source}", body)
+                self.result.build_secrets[source] = content_of(data or b"")
 
     def _environment(self, where: str, given: Any) -> Any:
         """A service with all of its environment in one mapping."""
@@ -300,37 +332,13 @@ class _Contents:
                     self.content(str(path))
                 except OSError:
                     continue
-            text = self._read(f"{where}.env_file", path)
+            data = self._read(f"{where}.env_file", path)
             try:
-                found |= read_env_file(text or "", self.values)
+                found |= read_env_file((data or b"").decode(), self.values)
+            except UnicodeDecodeError:
+                self._find(
+                    f"{where}.env_file", f"{path} is not saved as UTF-8", "Save it as UTF-8."
+                )
             except ValueError as problem:
                 self._find(f"{where}.env_file", f"{path}: {problem}", "Correct it.")
         return found
-
-
-def _build(value: Any, values: Mapping[str, str]) -> dict[str, Any]:
-    """{context, dockerfile, target, args} of a service's `build`, a folder's path in short.
-
-    An argument without a value has that of the variable, or the Dockerfile's own.
-    """
-    body = value if isinstance(value, Mapping) else {"context": value}
-    return {
-        "context": str(body.get("context") or "."),
-        "dockerfile": str(body.get("dockerfile") or "Dockerfile"),
-        "target": str(body.get("target") or ""),
-        "args": {
-            name: label_text(values.get(name, "") if text is None else text)
-            for name, text in pairs(body.get("args")).items()
-            if text is not None or name in values
-        },
-    }
-
-
-def _relative_binds(volumes: Any) -> Iterator[str]:
-    for item in as_list(volumes):
-        if isinstance(item, Mapping):
-            source = str(item.get("source") or "") if item.get("type") == "bind" else ""
-        else:
-            source = compose.mount(str(item))[0]
-        if source.startswith((".", "~")) or (source[:1] not in ("/", "\\") and "/" in source):
-            yield source

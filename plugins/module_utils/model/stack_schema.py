@@ -8,6 +8,7 @@ import difflib
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import go_templates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     error,
@@ -24,6 +25,10 @@ _LISTED = (
     *("expose", "external_links", "links", "ports", "profiles", "secrets", "security_opt"),
     "volumes",
 )
+_UNIQUE = (
+    *_LISTED,
+    *("dns", "dns_search", "environment", "extra_hosts", "labels", "networks", "sysctls", "tmpfs"),
+)
 _PACE = {
     "parallelism": WHOLE,
     "delay": TIME,
@@ -39,16 +44,19 @@ _SERVICE: dict[str, Any] = {
     **dict.fromkeys(
         ("credential_spec", "dns", "dns_search", "env_file", "extra_hosts", "tmpfs"), ANY
     ),
-    # Those of the Compose Specification; _build says which of them are read.
-    "build": dict.fromkeys(
-        (
-            *("additional_contexts", "args", "cache_from", "cache_to", "context", "dockerfile"),
-            *("dockerfile_inline", "entitlements", "extra_hosts", "isolation", "labels", "network"),
-            *("no_cache", "platforms", "privileged", "provenance", "pull", "sbom", "secrets"),
-            *("shm_size", "ssh", "tags", "target", "ulimits"),
+    # Those of the Compose Specification; builds.py says which of them are read.
+    "build": {
+        **dict.fromkeys(
+            (
+                *("additional_contexts", "args", "cache_from", "cache_to", "context", "dockerfile"),
+                *("dockerfile_inline", "entitlements", "extra_hosts", "isolation", "labels"),
+                *("network", "platforms", "privileged", "provenance", "sbom", "secrets"),
+                *("shm_size", "ssh", "tags", "target", "ulimits"),
+            ),
+            ANY,
         ),
-        ANY,
-    ),
+        **dict.fromkeys(("no_cache", "pull"), TRUTH),
+    },
     **dict.fromkeys(
         (
             *("cgroup_parent", "cgroupns_mode", "command", "container_name", "domainname"),
@@ -145,12 +153,12 @@ SHAPE: dict[str, Any] = {
 }
 # What to do instead, for keys that people use often.
 INSTEAD = {
-    "extends": "Use an anchor of YAML, or name both files under `files` in definition.yml.",
+    "extends": "Only plain stack files can have it. Use an anchor of YAML.",
     "host_ip": (
         "Swarm publishes a port on every address of its nodes; docker_engine_published_from says "
         "who may reach it."
     ),
-    "include": "Name the files under `files` in definition.yml.",
+    "include": "Only plain stack files can have it.",
     "platform": (
         "Constrain the service to such nodes: node.platform.arch == x86_64, under "
         "deploy.placement.constraints."
@@ -158,6 +166,13 @@ INSTEAD = {
 }
 
 
+# Without the value, which may be a password.
+NO_TEMPLATE = (
+    "Swarm reads two opening braces here as a template, and cannot fill this one in",
+    "It knows "
+    + ", ".join(f".{top}.{one}" for top, names in go_templates.FIELDS.items() for one in names)
+    + f". Braces that belong to the text are written {go_templates.ESCAPED}.",
+)
 NO_LIST = (
     "Docker takes a list here, and no single text",
     "Write each entry on a line of its own, behind a dash.",
@@ -196,8 +211,45 @@ _KINDS: dict[str, tuple[str, tuple[type, ...]]] = {
 
 
 def mistakes(value: Any, where: str) -> Iterator[Finding]:
-    """What Docker's client would refuse in a document that `read` has not been through."""
+    """What Docker's client or Swarm would refuse in the form of a document that is deployed."""
     yield from _mistakes(value, where, SHAPE)
+    for name, body in as_mapping(as_mapping(value).get("services")).items():
+        place = f"{where}.services.{name}"
+        for key, entries in unique_lists(body):
+            if len(once(entries)) < len(entries):
+                yield error(f"{place}.{key}", "it has the same entry twice", "Take one out.")
+        for key, text in _expanded(as_mapping(body), as_mapping(value.get("volumes"))):
+            if isinstance(text, str) and not go_templates.is_valid(text):
+                yield error(f"{place}.{key}", *NO_TEMPLATE)
+
+
+def unique_lists(service: Any) -> Iterator[tuple[str, list[Any]]]:
+    """The lists of a service in which Docker takes no entry twice, each with its place."""
+    body = as_mapping(service)
+    found = {key: body.get(key) for key in _UNIQUE}
+    found["deploy.labels"] = as_mapping(body.get("deploy")).get("labels")
+    for name, network in as_mapping(body.get("networks")).items():
+        found[f"networks.{name}.aliases"] = as_mapping(network).get("aliases")
+    return ((key, entries) for key, entries in found.items() if isinstance(entries, list))
+
+
+def once(entries: list[Any]) -> list[Any]:
+    """The entries without those that repeat an earlier one."""
+    return list({repr(one): one for one in entries}.values())
+
+
+def _expanded(body: Mapping[str, Any], volumes: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    """The values of a service that Swarm reads as templates, each with its place."""
+    yield "hostname", body.get("hostname")
+    for name, value in pairs(body.get("environment")).items():
+        yield f"environment.{name}", value
+    for number, one in enumerate(as_list(body.get("volumes")), 1):
+        source = one.get("source") if isinstance(one, Mapping) else str(one).partition(":")[0]
+        volume = as_mapping(volumes.get(str(source)))
+        texts = [source, one.get("target")] if isinstance(one, Mapping) else [one]
+        texts += [volume.get("name"), *pairs(volume.get("driver_opts")).values()]
+        for text in (*texts, *pairs(volume.get("labels")).values()):
+            yield f"volumes, entry {number}", text
 
 
 def _mistakes(value: Any, where: str, shape: Any) -> Iterator[Finding]:
@@ -239,7 +291,12 @@ def pairs(value: Any) -> dict[str, Any]:
 
 
 def networks_of(value: Any) -> dict[str, Any]:
-    return dict(value) if isinstance(value, Mapping) else dict.fromkeys(value or ())
+    return dict(value) if isinstance(value, Mapping) else dict.fromkeys(map(str, as_list(value)))
+
+
+def source_of(entry: Any) -> str:
+    """The name in an entry of a service's `secrets` or `configs`."""
+    return str(entry.get("source") if isinstance(entry, Mapping) else entry)
 
 
 def as_list(value: Any) -> list[Any]:

@@ -8,7 +8,6 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     error,
@@ -70,14 +69,8 @@ class Reader:
         self.missing: dict[str, str] = {}
 
     def document(self, loaded: dict[str, Any]) -> dict[str, Any]:
-        """Of the file as YAML has it. Raises ComposeError for an alias inside itself."""
+        """Of the file as YAML has it."""
         loaded.pop("name", None)  # the stack's name is its folder's
-        try:
-            return self._whole(loaded)
-        except RecursionError:
-            raise compose.ComposeError("an alias of YAML stands inside itself") from None
-
-    def _whole(self, loaded: dict[str, Any]) -> dict[str, Any]:
         services = loaded.get("services")
         if isinstance(services, Mapping):
             loaded["services"] = {
@@ -86,7 +79,7 @@ class Reader:
             }
         taken = self._take("", loaded, SHAPE)
         for name, message in self.missing.items():
-            place = f"{self.name}:{line_of(self.text, name)}"
+            place = f"{self.name}:{line}" if (line := line_of(self.text, name)) else self.name
             text = f"the variable {name} has no value" + (f" ({message})" if message else "")
             remedy = f"{GIVE.format(name)} A dollar that belongs to the text is written twice: $$."
             self.findings.append(error(place, text, remedy))

@@ -39,7 +39,7 @@ class Meant:
     built: Collection[str] = ()
     settings: Api = field(default_factory=dict)
     names: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
-    texts: Mapping[str, str] = field(default_factory=dict)
+    texts: Mapping[str, Any] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -56,7 +56,7 @@ class Taken:
     other_texts: dict[str, str]
 
 
-def take(meant: Meant, running: Mapping[str, Api], texts: Mapping[str, str]) -> Taken:
+def take(meant: Meant, running: Mapping[str, Api], texts: Mapping[str, Any]) -> Taken:
     """What is taken from the services that run (their Specs by short name).
 
     `texts` are the contents of the swarm's configs, by their names in it.

@@ -336,7 +336,6 @@ NO_FILES = {
     "broken": "a: [",
     "a list": "- a",
     "a text": "just words",
-    "a number that is too long": f"services: {'9' * 5000}",
 }
 
 

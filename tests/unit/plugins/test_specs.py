@@ -48,10 +48,10 @@ def spec_of(name: str, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
         assert own is not None, f"{name} is documentation alone, so its action needs a SPEC"
         return own
 
-    def ask(argument_spec: dict[str, Any], **_more: Any) -> None:
+    def ask(_self: Any, argument_spec: dict[str, Any], **_more: Any) -> None:
         raise AskedError(argument_spec)
 
-    monkeypatch.setattr(module, "AnsibleModule", ask)
+    monkeypatch.setattr(module.AnsibleModule, "__init__", ask)
     with pytest.raises(AskedError) as asked:
         module.main()
     spec: dict[str, Any] = asked.value.args[0]

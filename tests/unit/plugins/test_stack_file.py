@@ -23,8 +23,6 @@ FILES = {
 
 
 def content(path: str) -> str:
-    if path == "binary.key":
-        return b"\xff\xfe\xfa".decode()
     if path not in FILES:
         raise FileNotFoundError(2, "No such file or directory", path)
     return FILES[path]
@@ -190,7 +188,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a key with another way": (
         service({"extends": "base"}),
-        "0.yml: services.web.extends: a stack file for Swarm has no such key. Use an anchor",
+        "0.yml: services.web.extends: a stack file for Swarm has no such key. Only plain",
     ),
     "an unknown key": (
         service({"deploy": {"resources": {"reservations": {"devices": []}}}}),
@@ -230,13 +228,9 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
         "0.yml: services.web.deploy.update_config.failure_action: 'rolback' is not known. Write "
         "one of pause, continue, rollback.",
     ),
-    "a template of Swarm's": (
-        {**service({}), "configs": {"a": {"content": "{{ 1 }}", "template_driver": "golang"}}},
-        "0.yml: configs.a: no template is filled in what this collection creates. Create it on a",
-    ),
     "an alias inside itself": (
         "services:\n  web:\n    image: a\n    logging:\n      options: &a\n        b: *a",
-        "0.yml: an alias of YAML stands inside itself. Correct it.",
+        "0.yml: the compose file is no YAML: line 6: an alias of YAML stands inside itself. Correct it.",
     ),
     "a truth for a text": (
         service({"environment": {"DEBUG": True}}),
@@ -259,18 +253,6 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
         {**service({}), "secrets": {"pin": {"content": 83}}},
         "0.yml: secrets.pin: its content is no text. Write it in quotes, or as a block behind |.",
     ),
-    "a folder beside the file": (
-        service({"volumes": ["./html:/srv:ro"]}),
-        "0.yml: services.web.volumes: ./html is a path beside this file, and no node has it.",
-    ),
-    "without a dot": (
-        service({"volumes": ["conf/nginx.conf:/etc/nginx/nginx.conf"]}),
-        "0.yml: services.web.volumes: conf/nginx.conf is a path beside this file, and no node has",
-    ),
-    "the same, long": (
-        service({"volumes": [{"type": "bind", "source": "~/html", "target": "/srv"}]}),
-        "0.yml: services.web.volumes: ~/html is a path beside this file, and no node has it.",
-    ),
     "an env_file that is not there": (
         service({"env_file": "no.env"}),
         "0.yml: services.web.env_file: no.env cannot be read: No such file or directory. Put the "
@@ -279,10 +261,6 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     "a wrong env_file": (
         service({"env_file": "wrong.env"}),
         "0.yml: services.web.env_file: wrong.env: line 1 is no NAME=VALUE. Correct it.",
-    ),
-    "a binary secret": (
-        {**service({}), "secrets": {"key": {"file": "binary.key"}}},
-        "0.yml: secrets.key: binary.key is no text. Create it on a manager",
     ),
     "a secret without a variable": (
         {**service({}), "secrets": {"key": {"environment": "KEY"}}},
@@ -331,7 +309,7 @@ def test_a_key_whose_lines_are_comments_is_as_good_as_absent() -> None:
 
 
 def test_everything_wrong_is_said_at_once() -> None:
-    result = read(service({"hostname": "$A", "user": "$B", "volumes": ["./a:/a"]}), "[]")
+    result = read(service({"hostname": "$A", "user": "$B", "env_file": "no.env"}), "[]")
     assert len(result.findings) == 4
 
 

@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A service's `build` in one form, whichever of the Compose Specification's it is written in."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import label_text
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
+    as_list,
+    as_mapping,
+    pairs,
+    source_of,
+)
+
+# Keys that are read and have no effect.
+IGNORED = (
+    *("cache_to", "entitlements", "isolation", "privileged", "provenance", "sbom", "tags"),
+    "ulimits",
+)
+
+
+def _texts(value: Any) -> list[str]:
+    if isinstance(value, Mapping):
+        return [str(name) if inner is None else f"{name}={inner}" for name, inner in value.items()]
+    return [str(one) for one in as_list(value)]
+
+
+def _named(value: Any) -> dict[str, str]:
+    return {name: "" if text is None else label_text(text) for name, text in pairs(value).items()}
+
+
+def _hosts(value: Any) -> dict[str, str]:
+    return _named([re.sub("[:=]", "=", one, count=1) for one in _texts(value)])
+
+
+_FORMS: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("cache_from", "platforms", "ssh"), _texts),
+    **dict.fromkeys(("additional_contexts", "labels"), _named),
+    **dict.fromkeys(("dockerfile_inline", "network", "shm_size"), str),
+    **dict.fromkeys(("no_cache", "pull"), bool),
+    "extra_hosts": _hosts,
+}
+
+
+def build_of(value: Any, values: Mapping[str, str], secrets: Mapping[str, Any]) -> dict[str, Any]:
+    """{context, dockerfile, target, args} of a service's `build`, a folder's path in short.
+
+    An argument without a value has that of the variable, or the Dockerfile's own. The keys of
+    _FORMS are there where the file has them, and so is `secrets`: [{id, source, file if it has
+    one}], never with a value. `secrets` is that section of the stack file.
+    """
+    body = value if isinstance(value, Mapping) else {"context": value}
+    build = {
+        "context": str(body.get("context") or "."),
+        "dockerfile": str(body.get("dockerfile") or "Dockerfile"),
+        "target": str(body.get("target") or ""),
+        "args": {
+            name: label_text(values.get(name, "") if text is None else text)
+            for name, text in pairs(body.get("args")).items()
+            if text is not None or name in values
+        },
+        **{key: form(body[key]) for key, form in _FORMS.items() if body.get(key)},
+    }
+    used = [_secret(one, secrets) for one in as_list(body.get("secrets"))]
+    return {**build, "secrets": used} if used else build
+
+
+def _secret(entry: Any, secrets: Mapping[str, Any]) -> dict[str, str]:
+    source = source_of(entry)
+    file = as_mapping(secrets.get(source)).get("file")
+    found = {"id": str(as_mapping(entry).get("target") or source), "source": source}
+    return {**found, "file": str(file)} if file else found

@@ -1,0 +1,251 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Mounts of files and folders beside the stack file, which no node has.
+
+What services read becomes configs, one for each file. A folder that they write to becomes a named
+volume. Nothing here opens a file: whoever calls says what lies at a path.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import posixpath
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    error,
+    notice,
+    warning,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import (
+    CONFIG_LIMIT,
+    Content,
+    content_of,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import StackFile
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
+    as_list,
+    as_mapping,
+    source_of,
+)
+
+# For one stack. Managers hold every config in memory, of each recorded release, and each task
+# carries the list of its own.
+MOST_FILES, MOST_BYTES = 500, 10 * 2**20
+# Folders of a container that hold data, whatever lies beside the stack file.
+DATA = re.compile(
+    r"/var/(?:lib|opt)/[^/]+|/(?:bitnami|var/log)(?:/[^/]+)?|/var/lib/postgresql/.*"
+    r"|.*/(?:[^/]*[-_.]|pg)?(?:backups?|cache|data|db|logs?|storage|uploads)"
+)
+# Files that only keep a folder in Git.
+PLACEHOLDERS = (".gitignore", ".gitkeep", ".keep", ".DS_Store")
+# Names of files, to tell a missing one from a folder that is yet to be made, such as conf.d.
+_FILE = re.compile(r".*[^/]\.(?!data$)[a-zA-Z][a-zA-Z0-9]+|.*/(?:\.env|[A-Z][a-z]+file)")
+_WRITTEN = re.compile(r".*(?:\.(?:db|log|sqlite3?)|/acme\.json)")
+# Swarm stores no empty config, but it mounts what a template gives.
+EMPTY = content_of(b'{{""}}', "golang")
+ELSEWHERE = "Put it into the image with `build`, or mount the full path of a folder on the nodes."
+
+
+class Disk(Protocol):
+    """What lies beside the stack file. Paths are relative to it; each method may raise OSError."""
+
+    def kind(self, path: str) -> str:
+        """file, folder, or an empty text where nothing is."""
+
+    def files(self, path: str) -> Iterator[str]:
+        """The files at any depth of a folder, relative to it, always in the same order."""
+
+    def read(self, path: str, most: int) -> tuple[bytes, bool]:
+        """So many bytes of a file at most, and whether it is executable."""
+
+
+@dataclass(frozen=True)
+class _Bind:
+    service: str
+    entry: Any
+    source: str
+    target: str
+    read_only: bool
+
+    @property
+    def shown(self) -> str:
+        return self.source if self.source.split("/")[0] in (".", "..") else f"./{self.source}"
+
+
+class _RejectedError(Exception):
+    """Has the problem and the remedy."""
+
+
+def carry(stack: StackFile, disk: Disk) -> None:
+    """Replaces the relative mounts of a stack's services, and says in its remarks by what."""
+    services = as_mapping(stack.document.get("services"))
+    by_source: dict[str, list[_Bind]] = {}
+    for name, body in services.items():
+        for entry in as_list(as_mapping(body).get("volumes")):
+            if bind := _relative(name, entry):
+                by_source.setdefault(bind.source, []).append(bind)
+    carrier = _Carrier(stack, disk)
+    for binds in by_source.values():
+        where = f"service {binds[0].service}"
+        try:
+            carrier.take(binds)
+        except _RejectedError as problem:
+            stack.findings.append(error(where, *problem.args))
+        except OSError as problem:
+            text = f"{problem.filename or binds[0].shown} cannot be carried to the nodes"
+            remedy = "Correct that, or take the mount out."
+            stack.findings.append(error(where, f"{text}: {problem.strerror or problem}", remedy))
+
+
+def _parts(entry: Any) -> tuple[str, str, bool]:
+    """(a bind mount's source or an empty text, target, read-only) of an entry under `volumes`."""
+    if isinstance(entry, Mapping):
+        source = str(entry.get("source") or "") if entry.get("type") == "bind" else ""
+        target, read_only = str(entry.get("target") or ""), bool(entry.get("read_only"))
+    else:
+        source, target, options = compose.mount(str(entry))
+        source = source if source.startswith(".") or "/" in source else ""
+        read_only = "ro" in options.split(",")
+    return source, posixpath.normpath(target), read_only
+
+
+def _relative(service: str, entry: Any) -> _Bind | None:
+    """None also for a home folder and for a template of Swarm's, which the lint reports."""
+    source, target, read_only = _parts(entry)
+    if not source or re.match(r"[/\\~]|[a-zA-Z]:", source) or "{{" in source + target:
+        return None
+    return _Bind(service, entry, posixpath.normpath(source.replace("\\", "/")), target, read_only)
+
+
+def _is_below(path: str, folder: str) -> bool:
+    return f"{path}/".startswith(f"{folder}/")
+
+
+class _Carrier:
+    def __init__(self, stack: StackFile, disk: Disk) -> None:
+        self.stack, self.disk = stack, disk
+        self.services = as_mapping(stack.document.get("services"))
+        self.targets = {name: _targets(as_mapping(body)) for name, body in self.services.items()}
+        self.volumes: list[str] = []
+        self.mounted = self.size = 0
+
+    def take(self, binds: Sequence[_Bind]) -> None:
+        """All mounts of one path. Raises _RejectedError and OSError."""
+        first, writers = binds[0], [one for one in binds if not one.read_only]
+        if any(not one.target.startswith("/") or one.target == "/" for one in binds):
+            text = f"{first.shown} has no proper place in the container"
+            raise _RejectedError(text, "Write a full path other than / as its target.")
+        kind = self.disk.kind(first.source)
+        if not kind and (not writers or _FILE.fullmatch(writers[0].target)):
+            text = f"it mounts {first.shown}, which is not beside the stack file"
+            raise _RejectedError(text, "Put it there, or correct the path.")
+        filled = kind == "folder" and any(
+            posixpath.basename(one) not in PLACEHOLDERS for one in self._files(first, writers)
+        )
+        is_data = not filled or any(DATA.fullmatch(one.target) for one in writers)
+        if kind != "file" and writers and is_data:
+            self._as_volume(binds, filled)
+            return
+        for bind in binds:
+            if kind == "file":
+                self._file(bind)
+            else:
+                self._folder(bind)
+
+    def _files(self, bind: _Bind, writers: Sequence[_Bind]) -> Iterator[str]:
+        try:
+            yield from self.disk.files(bind.source)
+        except OSError:
+            if not any(DATA.fullmatch(one.target) for one in writers):
+                raise
+            yield "unknown"  # a database that ran on this computer keeps its folder to itself
+
+    def _as_volume(self, binds: Sequence[_Bind], filled: bool) -> None:
+        first = binds[0]
+        words = re.findall(r"[a-zA-Z0-9_]+", first.source.replace("..", "up"))
+        name = "-".join(("dir", *words))
+        defined = as_mapping(self.stack.document.get("volumes"))
+        if name in defined:
+            text = f"{first.shown} would become the volume {name}, which the stack has already"
+            raise _RejectedError(text, "Rename the folder, or mount a named volume in its place.")
+        self.stack.document["volumes"] = {**defined, name: {}}
+        for bind in binds:
+            mount = {"type": "volume", "source": name, "target": bind.target}
+            self._replace(bind, {**mount, "read_only": True} if bind.read_only else mount)
+        text = f"{first.shown} is data, and becomes the volume {name}"
+        if filled:
+            remedy = "Mount it with :ro if the service only reads them, or copy them in yourself."
+            self._warn(first, f"{text}; the files in that folder are not copied", remedy)
+        else:
+            self.stack.remarks.append(notice(f"service {first.service}", text, "bind-data"))
+        for other in self.volumes:
+            if _is_below(other, first.source) or _is_below(first.source, other):
+                text = f"{first.shown} and ./{other} become two volumes that share no files"
+                self._warn(first, text, "Mount the same folder in both places if they must.")
+        self.volumes.append(first.source)
+
+    def _file(self, bind: _Bind) -> None:
+        content = self._config(bind, bind.source, bind.target)
+        self._replace(bind)
+        text = f"{bind.shown} is carried to the nodes as a read-only config"
+        if not bind.read_only and (content == EMPTY or _WRITTEN.fullmatch(bind.target)):
+            remedy = "If the service writes to it, mount a volume at its folder; else add :ro."
+            self._warn(bind, text, remedy)
+        else:
+            self.stack.remarks.append(notice(f"service {bind.service}", text, "bind-carried"))
+
+    def _folder(self, bind: _Bind) -> None:
+        others = self.targets[bind.service] - {bind.target}
+        inner = [one for one in others if _is_below(one, bind.target)]
+        for file in self.disk.files(bind.source):
+            target = f"{bind.target}/{file}"
+            if not any(_is_below(target, one) for one in inner):
+                self._config(bind, posixpath.normpath(f"{bind.source}/{file}"), target)
+        # It hides the image's own files as a bind mount does, and no write is lost unnoticed.
+        self._replace(bind, {"type": "tmpfs", "target": bind.target, "read_only": True})
+        text = f"{bind.shown} is carried to the nodes as read-only configs"
+        text += "" if bind.read_only else "; if the service writes there, mount a volume instead"
+        self.stack.remarks.append(notice(f"service {bind.service}", text, "bind-carried"))
+
+    def _config(self, bind: _Bind, path: str, target: str) -> Content:
+        data, executable = self.disk.read(path, CONFIG_LIMIT)
+        if len(data) >= CONFIG_LIMIT:
+            text = f"{path} is too large to be carried: Swarm takes less than {CONFIG_LIMIT} bytes"
+            raise _RejectedError(text, ELSEWHERE)
+        stem = re.sub(r"[^a-z0-9]", "", posixpath.basename(path).lower())[:12] or "file"
+        name = f"{stem}-{hashlib.sha256(path.encode()).hexdigest()[:10]}"
+        self.mounted += 1
+        self.size += 0 if name in self.stack.configs else len(data)
+        if self.mounted > MOST_FILES or self.size > MOST_BYTES:
+            text = f"with {bind.shown} the stack carries more than {MOST_FILES} files or "
+            raise _RejectedError(f"{text}{MOST_BYTES // 2**20} MiB to the nodes", ELSEWHERE)
+        content = self.stack.configs[name] = content_of(data) if data else EMPTY
+        document, body = self.stack.document, self.services[bind.service]
+        document["configs"] = {**as_mapping(document.get("configs")), name: {"file": path}}
+        mount = {"source": name, "target": target, **({"mode": 0o555} if executable else {})}
+        body["configs"] = [*as_list(body.get("configs")), mount]
+        return content
+
+    def _replace(self, bind: _Bind, *entries: Mapping[str, Any]) -> None:
+        body = self.services[bind.service]
+        at = body["volumes"].index(bind.entry)
+        body["volumes"][at : at + 1] = entries
+        if not body["volumes"]:
+            del body["volumes"]
+
+    def _warn(self, bind: _Bind, text: str, remedy: str) -> None:
+        self.stack.remarks.append(warning(f"service {bind.service}", text, remedy, "bind-written"))
+
+
+def _targets(body: Mapping[str, Any]) -> set[str]:
+    """Where a service has mounts, configs and secrets: these lie over a folder's own files."""
+    found = {_parts(one)[1] for one in as_list(body.get("volumes"))}
+    for section, folder in (("configs", "/"), ("secrets", "/run/secrets")):
+        for one in as_list(body.get(section)):
+            found.add(posixpath.join(folder, str(as_mapping(one).get("target") or source_of(one))))
+    return found

@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads the files and folders that a stack mounts from beside its stack file."""
+
+from __future__ import annotations
+
+import errno
+import os
+import stat
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relative_mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import StackFile
+
+
+def carry(stack: StackFile, beside: Path, root: Path) -> None:
+    """relative_mounts.carry. Paths start at `beside`; `root` is the stack's folder."""
+    relative_mounts.carry(stack, _Disk(beside, root.resolve()))
+
+
+@dataclass(frozen=True)
+class _Disk:
+    """A relative_mounts.Disk. Links are followed, but not to the controller's other files."""
+
+    beside: Path
+    root: Path
+
+    def kind(self, path: str) -> str:
+        try:
+            return "folder" if stat.S_ISDIR((self.beside / path).stat().st_mode) else "file"
+        except FileNotFoundError:
+            return ""
+
+    def files(self, path: str) -> Iterator[str]:
+        top = self.beside / path
+        if top.resolve() in self.root.parents:
+            raise _problem(top, "it holds other stacks, and may hold the cluster's credentials")
+        return (one.relative_to(top).as_posix() for one in self._walk(top, (top.resolve(),)))
+
+    def _walk(self, folder: Path, above: tuple[Path, ...]) -> Iterator[Path]:
+        for one in sorted(one for one in folder.iterdir() if one.name != ".git"):
+            real = Path(os.path.realpath(one))
+            if not one.name.isprintable():
+                raise _problem(folder, "a name in it is not UTF-8, or has a control character")
+            if not (real.is_relative_to(above[0]) or real.is_relative_to(self.root)):
+                raise _problem(one, "it links to a file outside of the stack's folder")
+            if any(parent.is_relative_to(real) for parent in above):
+                raise _problem(one, "it links to a folder that contains it")
+            yield from self._walk(one, (*above, real)) if one.is_dir() else [one]
+
+    def read(self, path: str, most: int) -> tuple[bytes, bool]:
+        file = self.beside / path
+        mode = file.stat().st_mode
+        if not stat.S_ISREG(mode):
+            raise _problem(file, "it is a socket, a pipe or a device")
+        with file.open("rb") as opened:
+            return opened.read(most), bool(mode & stat.S_IXUSR)
+
+
+def _problem(path: Path, text: str) -> OSError:
+    return OSError(errno.EINVAL, text, str(path))
