@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/maintenance.yml -e do=reboot [-e node=w1,w2]: one node after the other,
-# without work on it. do: reboot, upgrade, engine, nothing, or a file of tasks of your own.
+# without work on it. do: reboot, restart, upgrade, engine, nothing, or a file of tasks of your own.
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:

@@ -264,7 +264,7 @@ words:
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
   do:
     kind: text
-    help: the work on each node, which is reboot, upgrade, engine, nothing, or a file of tasks; for volume_backup.yml backup, list, drill or prune
+    help: the work on each node, which is reboot, restart, upgrade, engine, nothing, or a file of tasks; for volume_backup.yml backup, list, drill or prune
     playbooks: [maintenance.yml, volume_backup.yml]
   dead:
     kind: bool

@@ -190,6 +190,7 @@ class ActionModule(ActionBase):
             ports, stack = args["published_ports"], args["stack"]
             memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
             findings += check_hosts(hosts, document, stack, ports, memory)
+            findings += servers.check_rules(hosts)
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars or {}, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)

@@ -91,6 +91,12 @@ other_firewall:
       and C(vrrp) and C(ipv6) say whether it takes rules for these.
   returned: always
   type: dict
+docker_rules_lost:
+  description:
+    - Whether the running engine's iptables rules are gone, as after a firewall reload.
+    - False also where the engine makes none, or where they cannot be read.
+  returned: always
+  type: bool
 sysctl_sha256:
   description: SHA-256 of the kernel settings that the host was last given.
   returned: always
@@ -321,6 +327,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     backups,
     commands,
+    docker_rules,
     host,
     lock,
     peer_rules,
@@ -655,6 +662,7 @@ def main() -> None:
         docker_sources=system.docker_sources(),
         busy={"cloud_init": system.cloud_init_runs(), "packages": system.package_lock()},
         other_firewall=peer_rules.look(),
+        docker_rules_lost=docker_rules.are_lost(engine["engine"]),
         sysctl_sha256=sysctl.made_for(read(host.SYSCTL_FILE) or ""),
         kernel=platform.release(),
         python=platform.python_version(),

@@ -100,6 +100,10 @@ tasks:
   returned: always
   type: list
   elements: str
+listening:
+  description: By service, the TCP ports on which its tasks on this node listen, except on loopback.
+  returned: always
+  type: dict
 error:
   description: Why the engine could not be asked for its networks, or null.
   returned: always
@@ -148,6 +152,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     Engine,
     EngineError,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
     parse_services,
 )
@@ -264,6 +269,22 @@ def running_tasks(engine: Engine) -> list[str]:
     return sorted(container["Labels"][TASK_LABEL] for container in listed)
 
 
+def listening(engine: Engine) -> dict[str, list[int]]:
+    """TCP ports that others can reach in this node's tasks, by service."""
+    found: dict[str, set[int]] = {}
+    for container in engine.get("/containers/json", filters={"label": [SERVICE_LABEL]}):
+        pid = first_process(engine, container["Id"])
+        tables = [read(f"/proc/{pid}/net/{name}") for name in ("tcp", "tcp6")]
+        if any(tables):  # else it has just ended
+            found.setdefault(container["Labels"][SERVICE_LABEL], set()).update(
+                port
+                for table in tables
+                for port, address, _inode in host.parse_sockets(table or "", "tcp")
+                if not address.startswith(("127.", "::1", "::ffff:127."))
+            )
+    return {service: sorted(ports) for service, ports in found.items()}
+
+
 def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
     """What the published ports that this node knows of answer through its own part of the mesh."""
     ingress = engine.get("/networks", filters={"name": ["ingress"], "driver": ["overlay"]})
@@ -276,17 +297,18 @@ def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
 
 
 def look_at_engine(docker_host: str, address: str) -> dict[str, Any]:
-    """networks, published and tasks; empty where the engine is silent, which host_info says."""
+    """The engine's part of the result; empty where it is silent, which host_info says."""
     engine = Engine(docker_host, timeout=20)
     try:
         return {
             "networks": look_inside(engine),
             "published": look_at_ingress(engine, address),
+            "listening": listening(engine),
             "tasks": running_tasks(engine),
             "error": None,
         }
     except (EngineError, OSError) as error:
-        return {"networks": {}, "published": {}, "tasks": [], "error": str(error)}
+        return {"networks": {}, "published": {}, "listening": {}, "tasks": [], "error": str(error)}
 
 
 def look_at_registries() -> dict[str, dict[str, str | None]]:

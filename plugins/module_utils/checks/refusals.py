@@ -22,7 +22,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import is_network
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import TEMPLATE
 
-WORKS = ("reboot", "upgrade", "engine", "nothing")
+WORKS = ("reboot", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")
 
 
@@ -143,8 +143,9 @@ def _maintenance(asked: Asked) -> list[str]:
     said: list[str] = []
     if work not in WORKS and not is_file:
         text = f"do={work}: there is no such work. " if work else ""
-        text += "Say what is to be done on each node: -e do=reboot, -e do=upgrade (the engine's "
-        text += "packages), -e do=engine (settings of daemon.json from the inventory), "
+        text += "Say what is to be done on each node: -e do=reboot, -e do=restart (the engine), "
+        text += "-e do=upgrade (the engine's packages), "
+        text += "-e do=engine (settings of daemon.json from the inventory), "
         said.append(f"{text}-e do=nothing, or a file of tasks, -e do=my-tasks.yml.")
     path = Path.cwd().resolve() / Path(work).expanduser()
     if is_file and not path.is_file():

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host's kernel and engine version cannot do for a Swarm."""
+"""What a host's kernel, engine version and firewall rules cannot do for a Swarm."""
 
 from __future__ import annotations
 
@@ -84,6 +84,25 @@ def check_engines(hosts: Sequence[InventoryHost], encrypted: bool) -> list[Findi
             else:
                 remedy = "Install another version there, or remove the engine and run site.yml."
                 findings.append((error if bug.blocks else warning)(host.name, text, remedy))
+    return findings
+
+
+def check_rules(hosts: Sequence[InventoryHost]) -> list[Finding]:
+    """Engines that have lost their firewall rules. Warnings: the repair runs preflight too."""
+    lost = [host for host in hosts if (host.info or {}).get("docker_rules_lost")]
+    text = (
+        "Docker's firewall rules are gone, as after a firewall reload, so published ports and "
+        "containers' connections fail there"
+    )
+    remedy = "Restarting the engine restores them: "
+    findings = [
+        warning(host.name, text, f"{remedy}systemctl restart docker on that host.")
+        for host in lost
+        if not _is_member(host)
+    ]
+    if names := [host.name for host in lost if _is_member(host)]:
+        remedy += "ansible-playbook playbooks/maintenance.yml -e do=restart -e node="
+        findings.append(warning(", ".join(names), text, remedy + ",".join(names)))
     return findings
 
 

@@ -30,7 +30,7 @@ def parse_services(network: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
         if not name:
             continue  # containers that belong to no service
         services[name] = {
-            "vip": service.get("VIP") or "",
+            "vip": (service.get("VIP") or "").replace("<nil>", ""),  # Go's text for no address
             "published": [
                 int(port)
                 for text in service.get("Ports") or []

@@ -11,7 +11,7 @@ import ipaddress
 import re
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import permutations
 from typing import Any
 
@@ -58,6 +58,7 @@ OUTSIDE = (
 DAY = 86400
 LEVELS = ("error", "warning", "notice")
 MEMORY_MIN = 400 * 2**20
+DNS_RECORDS = 5  # so many fit into 512 bytes even with the longest name
 Pair = tuple[str, str]
 
 
@@ -144,10 +145,16 @@ class Explained:
 
     nodes: set[str] = field(default_factory=set)
     pairs: set[Pair] = field(default_factory=set)
+    without_rules: set[str] = field(default_factory=set)  # nodes that lost Docker's firewall rules
 
     def about(self, name: str) -> bool:
         """Whether what a node does not reach is explained."""
-        return name in self.nodes or any(name in pair for pair in self.pairs)
+        return name in self.nodes | self.without_rules or any(name in pair for pair in self.pairs)
+
+    def between(self, one: str, other: str) -> bool:
+        """Whether it is explained that tasks on one node do not reach those on another."""
+        unruled = bool(self.without_rules & {one, other})
+        return unruled or other in self.nodes or (one, other) in self.pairs
 
 
 def diagnose(case: Case) -> list[Finding]:
@@ -157,6 +164,7 @@ def diagnose(case: Case) -> list[Finding]:
         return [*check_paths(case, explained), *check_mtu(case, explained)]
     findings = [
         *check_answers(case, explained),
+        *check_rules(case, explained),
         *check_hosts(case),
         *check_paths(case, explained),
         *check_mtu(case, explained),
@@ -166,7 +174,7 @@ def diagnose(case: Case) -> list[Finding]:
         *check_names(case, explained),
         *check_published(case, explained),
         *check_certificates(case, explained),
-        *check_edge(case),
+        *check_edge(case, explained),
         *check_shared(case),
         *check_logins(case),
         *check_room(case),
@@ -238,6 +246,14 @@ def check_answers(case: Case, explained: Explained) -> list[Finding]:
             continue
         explained.nodes.add(host.name)
     return findings
+
+
+def check_rules(case: Case, explained: Explained) -> list[Finding]:
+    """Engines that have lost their firewall rules."""
+    explained.without_rules |= {
+        host.name for host in case.hosts if (host.info or {}).get("docker_rules_lost")
+    }
+    return [replace(finding, level="error") for finding in servers.check_rules(case.hosts)]
 
 
 def check_hosts(case: Case) -> list[Finding]:
@@ -601,7 +617,7 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
             for service, known in seen["services"].items():
                 where = f"{name}/{service}"
                 hosts = {by_address.get(t["host"], t["host"]) for t in known["tasks"].values()}
-                cut = {h for h in hosts if (name, h) in explained.pairs or h in explained.nodes}
+                cut = {h for h in hosts if explained.between(name, h)}
                 # A task in several networks gets the address in any of them.
                 right = [
                     _addresses(of["services"][service])
@@ -690,7 +706,11 @@ def _addresses(known: Mapping[str, Any]) -> list[str]:
 def _check_name(
     where: str, service: str, network: str, answer: list[str] | str, right: Sequence[list[str]]
 ) -> list[Finding]:
-    if answer in right:
+    # A DNS packet holds only some of the many tasks of a service without a virtual IP.
+    if answer in right or (
+        isinstance(answer, list)
+        and any(len(one) > DNS_RECORDS and set(answer) <= set(one) for one in right)
+    ):
         return []
     said = answer if isinstance(answer, str) else ", ".join(answer)
     wanted = " or ".join(", ".join(one) for one in right)
@@ -741,13 +761,17 @@ def _check_view(
 def check_published(case: Case, explained: Explained) -> list[Finding]:
     """Published TCP ports through every node's own part of the routing mesh."""
     away = case.away(explained)
+    # A service's own count includes the tasks that have finished their work.
+    serving = {
+        one["service"] for one in case.status.get("tasks") or [] if one["state"] == "running"
+    }
     owners = {
-        str(port["published"]): service["full_name"]
+        str(port["published"]): service
         for service in case.status.get("services") or []
         for port in service["ports"]
         if (port["protocol"], port["mode"]) == ("tcp", "ingress")
         and service["running"]
-        and service["full_name"] not in away
+        and service["full_name"] in serving - set(away)
     }
     asked = [
         name
@@ -755,9 +779,13 @@ def check_published(case: Case, explained: Explained) -> list[Finding]:
         if name in case.members and not checkup["error"] and not explained.about(name)
     ]
     findings: list[Finding] = []
-    for port, service in owners.items():
+    for port, owner in owners.items():
+        service = owner["full_name"]
         answers = {name: case.checkups[name]["published"].get(port) for name in asked}
         closed = {name: answer for name, answer in answers.items() if answer != "open"}
+        if len(closed) == len(asked) and (unused := _check_listening(case, owner, int(port))):
+            findings += unused
+            continue
         if len(closed) == len(asked) > 1:
             # Seen after both workers had been with the minority of the managers.
             text = f"its published port {port} answers on no node, though its tasks run"
@@ -770,6 +798,30 @@ def check_published(case: Case, explained: Explained) -> list[Finding]:
             remedy = "The routing mesh there is broken: systemctl restart docker on it."
             findings.append(error(name, text, remedy))
     return findings
+
+
+def _check_listening(case: Case, service: Mapping[str, Any], published: int) -> list[Finding]:
+    """A published port behind which no task listens: no error if the service uses another one."""
+    name = service["full_name"]
+    seen = [
+        one["listening"][name] for one in case.checkups.values() if name in one.get("listening", {})
+    ]
+    if not seen:
+        return []
+    listening = set().union(*seen)
+    targets = {
+        one["published"]: one["target"] for one in service["ports"] if one["protocol"] == "tcp"
+    }
+    if targets[published] in listening:
+        return []
+    text = (
+        f"its published port {published} leads to port {targets[published]}, where no task listens"
+    )
+    uses_udp = any(one["protocol"] != "tcp" for one in service["ports"])
+    if uses_udp or listening.intersection(targets.values()):
+        return [notice(name, text)]
+    remedy = "Correct the port in the stack file, or make the program listen on 0.0.0.0."
+    return [error(name, text, remedy)]
 
 
 # Certificates
@@ -843,11 +895,17 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
     return findings
 
 
-def check_edge(case: Case) -> list[Finding]:
+def check_edge(case: Case, explained: Explained) -> list[Finding]:
     """What visitors of the stack edge are shown."""
     findings: list[Finding] = []
     by_acme = any(one["full_name"] == edge.ACME for one in case.status.get("services") or [])
-    for one in edge.judge(case.status.get("certificates") or [], case.now):
+    cut = {
+        one.info["hostname"]
+        for one in case.hosts
+        if one.info and one.name in explained.without_rules
+    }
+    shown = [one for one in case.status.get("certificates") or [] if one["node"] not in cut]
+    for one in edge.judge(shown, case.now):
         if not one["problem"]:
             continue
         ending = f" (it ends in {_span(one['left'])})" if one["left"] > 0 else ""

@@ -8,7 +8,10 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    epoch,
+    short_name,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import MTU_OPTION
@@ -29,6 +32,8 @@ WANTED = ("running", "ready")
 FAILURES = 20  # the newest ones that are told
 # What a task is called that Swarm still calls running, on a node that is down (moby#45922).
 LOST = {"state": "lost", "error": "its node is down"}
+SHORT_WORK = 600  # seconds: a task that ended by itself after longer was a server
+SCHEDULE = 60 * 10**9  # nanoseconds: a restart delay from here on is a schedule
 NO_MANAGER = "this host is no manager of a Swarm"
 NO_PLACE = "no node that takes tasks may have it"
 
@@ -53,7 +58,14 @@ def _says_running(task: Api) -> bool:
 def summarise_services(
     services: Iterable[Api], tasks: Iterable[Api], live: Collection[str]
 ) -> list[dict[str, Any]]:
-    """`/services?status=true` by stack and name. Only tasks on `live` nodes count as running."""
+    """`/services?status=true` by stack and name. Only tasks on `live` nodes count as running, and
+    those that have finished their work."""
+    tasks = sorted(tasks, key=lambda task: str(task.get("CreatedAt")))
+    last: dict[str, dict[Any, Api]] = {}
+    for task in tasks:
+        if task.get("DesiredState") not in ("ready", "remove"):  # "ready" waits for its delay
+            places = last.setdefault(task.get("ServiceID", ""), {})
+            places[task.get("Slot") or task.get("NodeID")] = task
     alive = Counter(
         task.get("ServiceID")
         for task in tasks
@@ -64,8 +76,41 @@ def summarise_services(
         status = service.get("ServiceStatus") or {}
         running = min(status.get("RunningTasks", 0), alive[service["ID"]])
         counted = {**service, "ServiceStatus": {**status, "RunningTasks": running}}
-        found.append(summarise_service(counted))
+        summary = summarise_service(counted)
+        done = [
+            task
+            for task in last.get(service["ID"], {}).values()
+            if _has_finished(task, service["Spec"], bool(summary["ports"] or summary["hosts"]))
+        ]
+        found.append(_with_finished(summary, len(done)))
     return sorted(found, key=lambda service: (service["stack"], service["name"]))
+
+
+def _has_finished(task: Api, spec: Api, serves: bool) -> bool:
+    """Whether the last task of a slot ended as its service means it to.
+
+    With `on-failure` a server is not restarted either, after a reboot has made it exit with 0.
+    """
+    status = task.get("Status") or {}
+    if status.get("State") != "complete":
+        return False
+    policy = (spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
+    if policy.get("Condition") == "on-failure":
+        return not serves and epoch(status["Timestamp"]) - epoch(task["CreatedAt"]) < SHORT_WORK
+    return bool(policy.get("Condition") == "none" or policy.get("Delay", 0) >= SCHEDULE)
+
+
+def _with_finished(service: dict[str, Any], done: int) -> dict[str, Any]:
+    """A service's summary in which finished tasks count, as those of a job do."""
+    if not done or service["stopped"] or service["mode"] not in ("replicated", "global"):
+        return service
+    desired = service["desired"] + (done if service["mode"] == "global" else 0)
+    running = max(service["running"], min(service["running"] + done, desired))
+    update = service["update"]
+    # Swarm takes a task that finishes during an update for a failure.
+    if update["state"] == "paused" and running >= desired:
+        update = {**update, "state": "completed", "message": ""}
+    return {**service, "running": running, "desired": desired, "update": update}
 
 
 def _tasks(mode: Api, status: Api) -> tuple[int, int]:
@@ -107,6 +152,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
         "ports": [
             {
                 "published": port.get("PublishedPort", 0),
+                "target": port.get("TargetPort", 0),
                 "protocol": port.get("Protocol", "tcp"),
                 "mode": port.get("PublishMode", "ingress"),
             }

@@ -1,0 +1,5 @@
+---
+- name: Restart the engine
+  ansible.builtin.systemd_service:
+    name: docker.service
+    state: restarted

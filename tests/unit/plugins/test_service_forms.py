@@ -1,0 +1,133 @@
+"""Status and doctor are quiet on every healthy form of service, as a real engine described them."""
+
+from __future__ import annotations
+
+import copy
+import json
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import networks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+    diagnosis,
+    status,
+    status_page,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import NOW, Cluster
+
+RECORDED = json.loads((Path(__file__).parent / "recorded/service_forms.json").read_text())
+HEALTHY = [
+    *("dnsrr", "hostport", "host", "udp", "zero", "job", "global-job"),
+    *("once", "retried", "everywhere", "hourly", "hourly-global", "updated"),
+]
+
+
+def cluster_with(form, change=lambda _service, _tasks: None):
+    """A cluster that runs one of the recorded services on w1."""
+    name = f"forms_{form}"
+    recorded = copy.deepcopy(RECORDED)
+    (service,) = [one for one in recorded["services"] if one["Spec"]["Name"] == name]
+    tasks = [
+        one | {"NodeID": "id-w1"} for one in recorded["tasks"] if one["ServiceID"] == service["ID"]
+    ]
+    change(service, tasks)
+    cluster = Cluster()
+    cluster.status["services"] = status.summarise_services([service], tasks, {"id-w1"})
+    cluster.status["tasks"] = status.summarise_tasks(tasks, {service["ID"]: name}, {"id-w1"})
+    for checkup in cluster.checkups.values():
+        checkup.update(networks={}, tasks=[], published={"8005": "open", "8006": "closed"})
+    seen = {k: v for k, v in networks.parse_services(recorded["network"]).items() if k == name}
+    view = {
+        "services": seen,
+        "names": recorded["names"],
+        "reached": {f"10.0.1.{number}": "closed" for number in range(255)},
+    }
+    cluster.checkups["w1"].update(
+        networks={"forms_default": view},
+        tasks=[one["ID"] for one in tasks if one["Status"]["State"] == "running"],
+        listening=recorded["listening"],
+    )
+    return cluster
+
+
+def diagnosed(cluster):
+    """Without the notice that the cluster has one manager."""
+    return [one for one in diagnosis.diagnose(cluster.case()) if one.where != "raft"]
+
+
+def findings(cluster):
+    return [(one.level, one.where) for one in diagnosed(cluster)]
+
+
+def problems(cluster):
+    answer = {**cluster.status, "nodes": [], "certificates": [], "locks": [], "releases": {}}
+    return status_page.make_view(answer, "m1", NOW)["problems"]
+
+
+@pytest.mark.parametrize("form", HEALTHY)
+def test_a_healthy_service_has_no_finding(form):
+    cluster = cluster_with(form)
+    assert findings(cluster) == []
+    assert problems(cluster) == []
+
+
+def ran_for_days(_service, tasks):
+    for task in tasks:
+        task["CreatedAt"] = "2026-01-01T00:00:00Z"
+
+
+def publishes(service, _tasks):
+    service["Endpoint"] = {"Ports": [{"PublishedPort": 80, "TargetPort": 80}]}
+
+
+def restarts_at_once(service, _tasks):
+    service["Spec"]["TaskTemplate"]["RestartPolicy"]["Delay"] = 5 * 10**9
+
+
+def last_run_failed(_service, tasks):
+    max(tasks, key=lambda task: task["CreatedAt"])["Status"]["State"] = "failed"
+
+
+UNHEALTHY = {
+    "it failed": ["bad-once"],
+    "its scheduled run failed": ["bad-hourly"],
+    "an earlier run is no excuse": ["updated", last_run_failed],
+    "a server that a reboot stopped": ["retried", ran_for_days],
+    "a server that exits with 0": ["retried", publishes],
+    "a restart loop": ["hourly", restarts_at_once],
+}
+
+
+@pytest.mark.parametrize("given", UNHEALTHY.values(), ids=UNHEALTHY)
+def test_a_service_that_should_run_is_still_reported(given):
+    cluster = cluster_with(*given)
+    assert ("error", f"service forms_{given[0]}") in findings(cluster)
+    assert problems(cluster)
+
+
+@pytest.mark.parametrize(
+    ("listening", "level"), [([8000], "notice"), ([], "error")], ids=["one of two", "none"]
+)
+def test_a_port_without_a_listener_is_not_blamed_on_the_mesh(listening, level):
+    cluster = cluster_with("unused")
+    cluster.checkups["w1"]["listening"] = {"forms_unused": listening}
+    (found,) = diagnosed(cluster)
+    assert found.level == level
+    assert "9000" in found.problem
+    assert "--force" not in found.remedy
+
+
+def test_a_port_with_a_listener_that_responds_nowhere_is_the_meshs_fault():
+    cluster = cluster_with("unused")
+    cluster.checkups["w1"]["listening"] = {"forms_unused": [8000, 9000]}
+    (found,) = diagnosed(cluster)
+    assert "--force" in found.remedy
+
+
+@pytest.mark.parametrize(
+    ("answer", "right"), [(["10.0.1.101"], True), (["10.0.1.99"], False), ("no address", False)]
+)
+def test_a_truncated_dns_response_may_have_only_some_tasks(answer, right):
+    tasks = [f"10.0.1.{number}" for number in range(100, 140)]
+    assert (diagnosis._check_name("w1/web", "web", "net", answer, [tasks]) == []) is right
