@@ -37,11 +37,9 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
-    read_dotenv,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
 
 LIST = Path(__file__).with_name("files.csv")
@@ -102,7 +100,7 @@ def variables(file: Path) -> dict[str, str]:
     for name in DOTENV:
         beside = file.with_name(name)
         if beside.is_file():
-            given = read_dotenv(beside.read_text("utf-8"))
+            given = read_dotenv(beside.read_text("utf-8"), {}, {}).values
             # An example has no value where people are to write their own.
             values = {key: value for key, value in given.items() if value or name == DOTENV[0]}
             break

@@ -41,8 +41,11 @@ EXAMPLES = r"""
 RETURN = r"""
 _raw:
   description:
-    - One dictionary with C(document), the stack file as data, and the texts of C(secrets) and
-      C(configs) that come from files, by their short names. Empty for a folder with a template.
+    - One dictionary with C(document), the stack file as data, and the contents of C(secrets),
+      C(configs) and C(build_secrets) that come from files, by their short names. Empty for a folder
+      with a template.
+    - A content is a text, or a dictionary with C(base64) if it is binary or has a
+      C(template_driver).
   type: list
   elements: dict
 """
@@ -54,10 +57,14 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
     ENV,
+    VARIABLE,
     inventory_variable,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import defined
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    content_of,
+    defined,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import of_inventory
 
 
@@ -74,14 +81,21 @@ class LookupModule(LookupBase):
             return [{}]
         given, _wrong = of_inventory(self._templar, name, ("env",))
         variable = inventory_variable(name, "env")
-        values, _findings = plain_stacks.values_of(folder, given.get("env", {}), variable)
+        values, _findings = plain_stacks.given_values(given.get("env", {}), variable)
         file = self.get_option("file")
+        own = content_of(self._loader, file)[VARIABLE] if file else {}
+        env = plain_stacks.values_of(folder, own, values)
         keys = ("files", "profiles", "tag_variable", "config_folders")
         templar = self._templar.copy_with_new_env(
-            available_variables={**self._templar.available_variables, ENV: dict(values)}
+            available_variables={**self._templar.available_variables, ENV: env}
         )
         definition = defined(self._loader, templar, file, keys) if file else {}
         if (tag := self.get_option("tag")) is not None:
             values[str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)] = tag
         stack = plain_stacks.read(folder, definition, values).read
-        return [{"document": stack.document, "secrets": stack.secrets, "configs": stack.configs}]
+        return [
+            {
+                key: getattr(stack, key)
+                for key in ("document", "secrets", "configs", "build_secrets")
+            }
+        ]

@@ -200,6 +200,10 @@ stacks:
       description: What is wrong, each with C(where), C(problem) and C(remedy).
       type: list
       elements: dict
+    remarks:
+      description: Warnings and notices for the lint, like C(errors) with C(level) and C(rule).
+      type: list
+      elements: dict
 findings:
   description: Why there is no such release.
   returned: when refused

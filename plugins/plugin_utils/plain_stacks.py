@@ -5,34 +5,65 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Mapping
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import FORMER_FILE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stack_folders import (
+    is_override,
+    stack_files_in,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import includes, stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    FILE,
+    FORMER_FILE,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import (
+    DotEnv,
+    read_dotenv,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     error,
+    notice,
+    warning,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
-    line_of,
-    read_dotenv,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import line_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
+    as_list,
+    as_mapping,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import has_definition
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import carried
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    bytes_of,
+    has_definition,
+    text_of,
+)
 
 VALUES = ".env"
 TAG_VARIABLE = "TAG"
+# The one variable of a shell that stack files get: the stack's folder.
+PWD = "PWD"
 
 
 @dataclass
 class PlainStack:
-    """The stack file with its variables' values; names of its files, and of those passed over."""
+    """The stack file with its variables' values; names of its files, and of those passed over.
+
+    `beside` is the folder where relative paths begin. `texts` are those of all files that may have
+    variables: the stack files, what they include, and .env.
+    """
 
     read: stack_file.StackFile
+    beside: Path
     files: list[str] = field(default_factory=list)
     passed_over: list[str] = field(default_factory=list)
+    texts: list[str] = field(default_factory=list)
+
+    def uses(self, variable: str) -> bool:
+        return any(line_of(text, variable) for text in self.texts)
 
 
 def is_plain(folder: str | Path) -> bool:
@@ -40,32 +71,26 @@ def is_plain(folder: str | Path) -> bool:
 
 
 def files_of(folder: Path) -> list[str]:
-    """The names of all stack files in a folder, the one that counts first."""
+    """The stack files of a folder that have a usual name, the one that counts first.
+
+    A broken link counts: the next file may be meant for a laptop.
+    """
     return [
         name
         for name in stack_file.names(folder.name)
-        if (folder / name).is_file() and not (name == FORMER_FILE and has_definition(folder / name))
+        if os.path.lexists(folder / name)
+        and not (folder / name).is_dir()
+        and not (name == FORMER_FILE and has_definition(folder / name))
     ]
 
 
-def values_of(
-    folder: str | Path, given: Any, variable: str
-) -> tuple[dict[str, str], list[Finding]]:
-    """The values of variables: `.env` in the stack's folder, and over it what the inventory gives.
-
-    `variable` is the inventory's name for the latter.
-    """
-    values: dict[str, str] = {}
-    findings: list[Finding] = []
-    file = Path(folder) / VALUES
-    if file.is_file():
-        try:
-            values = read_dotenv(file.read_text("utf-8"))
-        except (OSError, ValueError) as problem:
-            findings.append(error(str(file), str(problem), "Correct it."))
+def given_values(given: Any, variable: str) -> tuple[dict[str, str], list[Finding]]:
+    """The values that the inventory gives, as text. `variable` is the inventory's name for them."""
     if not isinstance(given, Mapping):
         text, remedy = "it is no dictionary", "Write NAME: value, each on a line of its own."
-        return values, [*findings, error(variable, text, remedy)]
+        return {}, [error(variable, text, remedy)]
+    values: dict[str, str] = {}
+    findings: list[Finding] = []
     for name, value in given.items():
         if value is None or isinstance(value, Mapping | list | tuple):
             findings.append(error(f"{variable}.{name}", "it is no text", "Write one value."))
@@ -78,55 +103,180 @@ def values_of(
     return values, findings
 
 
-def read(
-    folder: str | Path, definition: Mapping[str, Any], values: Mapping[str, str]
-) -> PlainStack:
-    """The stack's files as one. `definition` has `files`, `profiles`, `config_folders`."""
-    there = files_of(Path(folder))
-    wanted = [str(name) for name in definition.get("files") or there[:1]]
-    result = PlainStack(stack_file.StackFile(), wanted, [one for one in there if one not in wanted])
-    texts: dict[str, str] = {}
-    if not wanted:
-        names = stack_file.names(Path(folder).name)[::2]
-        text = f"it has no stack file: {', '.join(names)}"
-        result.read.findings.append(error(str(folder), text, "Put yours there under such a name."))
-        return result
-    for name in wanted:
-        where = str(Path(folder) / name)
-        if name.endswith(".j2"):
-            text = (
-                f"a stack is plain files or one template, and that is called {stack_file.TEMPLATE}"
-            )
-            result.read.findings.append(error(where, text, "Take it out of `files`."))
-            continue
+def values_of(
+    folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str]
+) -> dict[str, str]:
+    """The values of variables: `.env`, and `given` over it. `read` says what is wrong with them."""
+    return _Variables(Path(folder), definition, given).values
+
+
+def names_of(folder: str | Path, definition: Mapping[str, Any]) -> dict[str, str]:
+    """The names that `.env` has, each with an empty text."""
+    variables = _Variables(Path(folder), definition, {})
+    return dict.fromkeys([*variables.values, *variables.incomplete], "")
+
+
+class _Variables:
+    """The `.env` in the stack's folder, else the one beside its first stack file."""
+
+    def __init__(self, folder: Path, definition: Mapping[str, Any], given: Mapping[str, str]):
+        self.file = folder / VALUES
+        if not self.file.is_file():
+            self.file = _beside(folder, definition) / VALUES
+        self.text, self.findings, found = "", [], DotEnv()
         try:
-            texts[where] = Path(where).read_text("utf-8")
+            self.text = text_of(self.file) if self.file.is_file() else ""
+            found = read_dotenv(self.text, given, {PWD: os.path.abspath(folder)})
         except UnicodeDecodeError:
-            result.read.findings.append(error(where, "it is not saved as UTF-8", "Save it so."))
-        except OSError as problem:
-            text = f"it cannot be read: {problem.strerror or problem}"
-            remedy = "Correct its name under `files` in definition.yml, or the file."
-            result.read.findings.append(error(where, text, remedy))
-    if not result.read.findings:
-        profiles = [str(one) for one in definition.get("profiles") or ()]
-        result.read = stack_file.read(
-            texts, values, lambda path: _content(Path(folder), path), profiles
-        )
-        for wanted_folder in definition.get("config_folders") or ():
-            _mount_folder(result.read, Path(folder), wanted_folder)
-        for service, build in result.read.builds.items():
-            file = Path(folder) / build["context"] / build["dockerfile"]
-            if "://" not in build["context"] and not file.is_file():
-                where = f"{next(iter(texts))}: services.{service}.build"
-                remedy = "Correct `context` or `dockerfile`."
-                result.read.findings.append(error(where, f"{file} cannot be found", remedy))
-            elif "://" not in build["context"] and not Path(os.path.normpath(file)).is_relative_to(
-                os.path.normpath(Path(folder) / build["context"])
-            ):
-                where = f"{next(iter(texts))}: services.{service}.build"
-                text = f"{build['dockerfile']} lies outside its context, and only that is sent"
-                result.read.findings.append(error(where, text, "Move it there."))
+            self.findings = [error(str(self.file), "it is not saved as UTF-8", "Save it as UTF-8.")]
+        except (OSError, ValueError) as problem:
+            text = str(getattr(problem, "strerror", problem))
+            self.findings = [error(str(self.file), text, "Correct it.")]
+        self.incomplete = found.incomplete
+        self.values = {k: v for k, v in found.values.items() if k not in found.incomplete}
+        self.values |= given
+
+    def judge(self, texts: Mapping[str, str], stack: stack_file.StackFile) -> None:
+        """An incomplete value is an error where a stack file names it, else a warning."""
+        stack.findings += self.findings
+        for name, line in self.incomplete.items():
+            where = f"{self.file}:{line}"
+            text = f"the value of {name} uses a variable that has no value"
+            remedy = (
+                "Set that variable above it or under NAME_env in the inventory; the shell is not "
+                "read. If the dollar belongs to the text, put the value in single quotes."
+            )
+            word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
+            if any(word.search(one) for one in texts.values()):
+                stack.findings.append(error(where, text, remedy))
+            else:
+                stack.remarks.append(warning(where, text, remedy, "env-unset"))
+
+
+def _beside(folder: Path, definition: Mapping[str, Any]) -> Path:
+    """As in Docker, the relative paths of all stack files begin beside the first."""
+    files = as_list(definition.get("files"))
+    return (folder / str(files[0])).parent if files else folder
+
+
+def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str]) -> PlainStack:
+    """The stack's files as one. `definition` has `files`, `profiles`, `config_folders`.
+
+    `given` are values of variables that win over `.env`.
+    """
+    folder = Path(os.path.abspath(folder))
+    result = PlainStack(stack_file.StackFile(), _beside(folder, definition))
+    _choose(result, folder, [str(name) for name in definition.get("files") or ()])
+    if result.read.findings:
+        return result
+    variables = _Variables(folder, definition, given)
+    values = {PWD: str(folder), **variables.values}
+    paths = [os.path.normpath(folder / name) for name in result.files]
+    project = includes.load(paths, values, lambda path: text_of(Path(path)))
+    result.texts = [*project.texts.values(), variables.text]
+    _pass_over(result, folder, project, chosen=bool(definition.get("files")))
+    result.read.findings += project.findings
+    variables.judge(project.texts, result.read)
+    if result.read.findings:
+        return result
+    remarks = result.read.remarks + project.remarks
+
+    def content(path: str) -> bytes:
+        return bytes_of(_found(os.path.expanduser(path), result.beside, folder, remarks))
+
+    profiles = [str(one) for one in definition.get("profiles") or ()]
+    stack = stack_file.read(project.texts, values, content, profiles, loaded=project.documents)
+    result.read = stack
+    if PWD not in variables.values and result.uses(PWD):
+        _make_mounts_relative(stack.document, folder, result.beside)
+    if not stack.findings:
+        carried.carry(stack, result.beside, folder)
+    for wanted_folder in definition.get("config_folders") or ():
+        _mount_folder(stack, folder, wanted_folder)
+    for service, build in stack.builds.items():
+        where = f"{paths[0]}: services.{service}.build"
+        stack.findings += _check_build(where, build, result.beside, folder, remarks)
+    stack.remarks = list(dict.fromkeys(remarks + stack.remarks))
     return result
+
+
+def _choose(result: PlainStack, folder: Path, named: list[str]) -> None:
+    """The files that definition.yml names, else the first with a usual name, else the only one."""
+    result.files = named or files_of(folder)[:1]
+    if not result.files:
+        others = stack_files_in(folder)
+        result.files = [name for name in others if not is_override(name)] or others
+        if len(result.files) != 1:
+            usual = ", ".join(stack_file.names(folder.name)[::2])
+            text = "it has no stack file"
+            if others:
+                text = (
+                    f"it has several stack files, and none with a usual name: {', '.join(others)}"
+                )
+            remedy = f"Name yours under `files` in {FILE}, or call it one of {usual}."
+            result.read.findings.append(error(str(folder), text, remedy))
+    for name in [name for name in result.files if name.endswith(".j2")]:
+        text = f"a stack is plain files or one template, and that is called {stack_file.TEMPLATE}"
+        result.read.findings.append(error(str(folder / name), text, "Take it out of `files`."))
+
+
+def _pass_over(result: PlainStack, folder: Path, project: includes.Project, chosen: bool) -> None:
+    """Names the usual stack files that are not read, and the override files that Compose reads."""
+    first = Path(result.files[0])
+    overrides = [
+        name
+        for stem in dict.fromkeys((first.stem, "compose", "docker-compose"))
+        for ending in stack_file.ENDINGS
+        if (folder / (name := f"{stem}.override{ending}")).is_file()
+    ]
+    unread = [one for one in files_of(folder) + overrides if str(folder / one) not in project.texts]
+    result.passed_over = unread
+    if not chosen and (first.stem in ("compose", "docker-compose") or not files_of(folder)):
+        for name in filter(is_override, unread):
+            text = "it is passed over, as by docker stack deploy. To merge it, or to confirm "
+            text += f"that it stays out, list the stack's `files` in {FILE}"
+            result.read.remarks.append(notice(str(folder / name), text, "file-unread"))
+
+
+def _found(path: str, beside: Path, folder: Path, remarks: list[Finding]) -> Path:
+    """A relative path begins beside the first stack file. Earlier versions began in the stack's
+    folder, so a file that is only there still counts."""
+    if os.path.lexists(beside / path) or not os.path.exists(folder / path):
+        return beside / path
+    text = f"it is used, but Docker would look for it in {beside}"
+    remarks.append(notice(str(folder / path), text, "file-unread"))
+    return folder / path
+
+
+def _make_mounts_relative(document: Mapping[str, Any], folder: Path, beside: Path) -> None:
+    """`$PWD/conf` means `./conf`: the nodes do not have the controller's folder."""
+    top = os.path.join(".", os.path.relpath(folder, beside))
+    own = re.compile(rf"^{re.escape(str(folder))}(?=[/:]|$)")
+    for body in as_mapping(document.get("services")).values():
+        mounts = as_list(as_mapping(body).get("volumes"))
+        for number, mount in enumerate(mounts):
+            if isinstance(mount, str) and ":" in mount:
+                mounts[number] = own.sub(top, mount)
+            elif isinstance(as_mapping(mount).get("source"), str):
+                mount["source"] = own.sub(top, mount["source"])
+
+
+def _check_build(
+    where: str, build: dict[str, Any], beside: Path, folder: Path, remarks: list[Finding]
+) -> list[Finding]:
+    """Whether its Dockerfile is there. Corrects a context that begins in the stack's folder."""
+    if "://" in build["context"] or build.get("dockerfile_inline"):
+        return []
+    path = os.path.join(build["context"], build["dockerfile"])
+    file = _found(path, beside, folder, remarks)
+    if not os.path.isfile(file):
+        return [error(where, f"{file} cannot be found", "Correct `context` or `dockerfile`.")]
+    if file != beside / path:
+        build["context"] = os.path.join(folder, build["context"])
+    if not Path(os.path.normpath(file)).is_relative_to(os.path.normpath(beside / build["context"])):
+        text = f"{build['dockerfile']} lies outside its context, and only that is sent"
+        return [error(where, text, "Move it there.")]
+    return []
 
 
 def _mount_folder(stack: stack_file.StackFile, own: Path, wanted: Mapping[str, Any]) -> None:
@@ -146,20 +296,10 @@ def _mount_folder(stack: stack_file.StackFile, own: Path, wanted: Mapping[str, A
         if path.name.startswith(".") or path.is_dir():
             continue
         try:
-            files[str(path)] = _content(folder, path.name)
+            files[str(path)] = bytes_of(path).decode("utf-8")
         except UnicodeDecodeError:
             stack.findings.append(error(str(path), "it is not saved as UTF-8", "Save it so."))
         except OSError as problem:
             text = f"it cannot be read: {problem.strerror or problem}"
             stack.findings.append(error(str(path), text, "Correct that, or remove it."))
     stack_file.mount_files(stack, files, wanted["services"], str(wanted["target"]))
-
-
-def _content(folder: Path, path: str) -> str:
-    return (folder / Path(path).expanduser()).read_bytes().decode("utf-8")
-
-
-def uses(folder: str | Path, files: Iterable[str], variable: str) -> bool:
-    """Whether any of a stack's files has this variable."""
-    texts = (Path(folder) / name for name in files)
-    return any(line_of(text.read_text("utf-8"), variable) for text in texts if text.is_file())

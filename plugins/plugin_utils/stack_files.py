@@ -98,13 +98,21 @@ def has_definition(file: Path) -> bool:
         return False
 
 
-def text_of(file: Path) -> str:
-    """A file of YAML or variables. Raises OSError, also for its size, and UnicodeDecodeError."""
+def bytes_of(file: Path) -> bytes:
+    """The content of a file that a stack names. Raises OSError, also for its size."""
+    if "\0" in str(file):
+        raise OSError(errno.EINVAL, "its name has a null character")
     with file.open("rb") as opened:
         content = opened.read(stack_yaml.MAX_BYTES + 1)
     if len(content) > stack_yaml.MAX_BYTES:
         limit = f"it is larger than the limit of {stack_yaml.MAX_BYTES // 2**20} MiB"
         raise OSError(errno.EFBIG, limit)
+    return content
+
+
+def text_of(file: Path) -> str:
+    """A file of YAML or variables. Raises OSError and UnicodeDecodeError."""
+    content = bytes_of(file)
     # Windows PowerShell writes UTF-16, and Docker's client reads YAML in it.
     wide = content[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
     return content.decode("utf-16" if wide and file.suffix in (".yml", ".yaml") else "utf-8")

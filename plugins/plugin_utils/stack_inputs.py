@@ -75,6 +75,7 @@ class Described:
     files: list[str] = field(default_factory=list)
     passed_over: list[str] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
+    remarks: list[Finding] = field(default_factory=list)
 
 
 def take(
@@ -87,8 +88,9 @@ def take(
 ) -> dict[str, dict[str, Any]]:
     """{name: what this run means by the stack}, of [{name, file, folder}].
 
-    The keys are those of Inputs; `files` and `passed_over`, the names of plain stack files; and
-    `errors`: [{where, problem, remedy}]. `asked` and `running` are the options of the action
+    The keys are those of Inputs; `files` and `passed_over`, the names of plain stack files;
+    `errors`: [{where, problem, remedy}]; and `remarks` for the lint, with `level` and `rule` too.
+    `asked` and `running` are the options of the action
     stack_inputs. Raises MissingReleaseError.
     """
     asked = dict(asked)
@@ -133,28 +135,28 @@ def describe(
     if findings:
         # All of its variables would count as missing.
         return Described(dict(definition), findings=findings)
+    env = given.get("env", {})
     if name == EDGE:
-        own, _wrong = plain_stacks.values_of(folder, {}, "")
-        values = given.get("env")
-        findings += check_edge_values(values if isinstance(values, Mapping) else {}, own)
+        own = plain_stacks.values_of(folder, definition, {})
+        findings += check_edge_values(env if isinstance(env, Mapping) else {}, own)
     variable = inventory_variable(name, "env")
-    if definition.get("strict_env") and isinstance(given.get("env"), Mapping):
-        findings += check_overrides(
-            variable, given["env"], plain_stacks.values_of(folder, {}, "")[0]
-        )
-    values, wrong = plain_stacks.values_of(folder, given.get("env", {}), variable)
+    values, wrong = plain_stacks.given_values(env, variable)
+    if definition.get("strict_env") and isinstance(env, Mapping):
+        findings += check_overrides(variable, env, plain_stacks.names_of(folder, definition))
     findings += wrong
     tag_variable = str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)
     first = None if definition.get("tag") is None else str(definition["tag"])
-    tag_from = variable_tag(name, asked, running, values.get(tag_variable, first))
+    said = plain_stacks.values_of(folder, definition, values).get(tag_variable, first)
+    tag_from = variable_tag(name, asked, running, said)
     if tag_from["value"] is not None:
         values[tag_variable] = str(tag_from["value"])
     plain = plain_stacks.read(folder, definition, values)
     findings += plain.read.findings
+    remarks = plain.read.remarks
     derived: dict[str, Any] = {}
     if not findings:
         try:
-            derived = definition_of(plain.read.document, plain.read.builds, name, folder)
+            derived = definition_of(plain.read.document, plain.read.builds, name, str(plain.beside))
         except ComposeError as problem:
             findings.append(error(f"{folder}/{plain.files[0]}", str(problem), "Correct it."))
         else:
@@ -169,7 +171,7 @@ def describe(
         asked.tag is not None
         and not findings
         and not derived["build"]
-        and not plain_stacks.uses(folder, plain.files, tag_variable)
+        and not plain.uses(tag_variable)
     ):
         text = f"nothing in {', '.join(plain.files)} has a tag that could be set"
         remedy = f"Write it as a variable, for example image: shop/web:${{{tag_variable}}}."
@@ -184,11 +186,11 @@ def describe(
     if asked.tag is not None and not findings:
         other = plain_stacks.read(folder, definition, {**values, tag_variable: "other"}).read
         typed_now, otherwise = (
-            {name: body.get("image") for name, body in one.document["services"].items()}
+            {name: body.get("image") for name, body in one.document.get("services", {}).items()}
             for one in (plain.read, other)
         )
         tagged = [name for name, image in typed_now.items() if image != otherwise.get(name)]
-    return Described(described, tag_from, tagged, plain.files, plain.passed_over, findings)
+    return Described(described, tag_from, tagged, plain.files, plain.passed_over, findings, remarks)
 
 
 def _take_one(
@@ -208,11 +210,11 @@ def _take_one(
     if plain_stacks.is_plain(stack["folder"]):
         # describe() reports what is wrong with these values.
         env = of_inventory(templar, name, ("env",))[0].get("env", {})
+        values = plain_stacks.values_of(
+            stack["folder"], content, plain_stacks.given_values(env, "")[0]
+        )
         templar = templar.copy_with_new_env(
-            available_variables={
-                **templar.available_variables,
-                ENV: plain_stacks.values_of(stack["folder"], env, "")[0],
-            }
+            available_variables={**templar.available_variables, ENV: values}
         )
     definition = defined(loader, templar, stack["file"], content.keys() - SECRET)
     for key in SECRET:
@@ -247,11 +249,13 @@ def _take_one(
         "files": described.files,
         "passed_over": described.passed_over,
         "errors": _as_data(findings),
+        "remarks": _as_data(described.remarks, "level", "rule"),
     }
 
 
-def _as_data(findings: Iterable[Finding]) -> list[dict[str, str]]:
-    return [{"where": one.where, "problem": one.problem, "remedy": one.remedy} for one in findings]
+def _as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
+    keys = ("where", "problem", "remedy", *more)
+    return [{key: getattr(one, key) for key in keys} for one in findings]
 
 
 def of_inventory(

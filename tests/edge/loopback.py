@@ -11,9 +11,7 @@ from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
-    read_dotenv,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
 
 STACK = Path(__file__).resolve().parents[2] / "stacks/edge"
 HOST = "shop.example.com"
@@ -57,7 +55,7 @@ def as_file(services: Iterable[Mapping[str, str]]) -> dict[str, Any]:
 
 def written(folder: Path, services: Iterable[Mapping[str, str]]) -> Programs:
     """The programs' files in a folder; `services` are the labels of what runs."""
-    values = read_dotenv((STACK / ".env").read_text("utf-8"))
+    values = read_dotenv((STACK / ".env").read_text("utf-8"), {}, {}).values
     text = (STACK / "docker-stack.yml").read_text("utf-8")
     stack = stack_file.read({"docker-stack.yml": text}, values, str)
     assert not stack.findings

@@ -11,6 +11,9 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stack_folders import (
+    stack_files_in,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
     FILE,
@@ -85,6 +88,7 @@ def stack_names(folders: Iterable[str], pattern: str = "*") -> set[str]:
             (path / name).is_file()
             for name in (FILE, stack_file.TEMPLATE, *stack_file.names(path.name))
         )
+        or stack_files_in(path)
     }
 
 

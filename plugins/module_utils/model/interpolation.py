@@ -116,76 +116,9 @@ def line_of(text: str, name: str) -> int:
     return 0
 
 
-_LINE = re.compile(r"\s*(?:export\s+)?([_a-zA-Z][_a-zA-Z0-9.-]*)\s*=[ \t]*(.*)", re.DOTALL)
-_ESCAPES = {"n": "\n", "r": "\r", "t": "\t"}
-
-
-def read_dotenv(text: str) -> dict[str, str]:
-    """{name: value} of a `.env` file, as Docker Compose reads it. Raises ValueError with the line.
-
-    A value in single quotes is taken as it is, but for a quote behind a backslash. One in double
-    quotes may have escapes and lines, of one without quotes a comment is left away. The last two
-    may use the values above them. Only two dollars are something else there: here they stay two.
-    """
-    found: dict[str, str] = {}
-    lines = _lines(text)
-    number = 0
-    while number < len(lines):
-        line, first = lines[number], number + 1
-        number += 1
-        if not line.strip() or line.lstrip().startswith("#"):
-            continue
-        entry = _LINE.fullmatch(line)
-        if not entry:
-            raise ValueError(f"line {first} is no NAME=VALUE")
-        name, value = entry.groups()
-        quote = value[:1] if value[:1] in ("'", '"') else ""
-        if not quote:
-            found[name] = _filled(re.split(r"\s#", value, maxsplit=1)[0].strip(), found)
-            continue
-        while (end := _closing(value, quote)) < 0:
-            if number >= len(lines):
-                raise ValueError(f"line {first} has a quote that nothing closes")
-            value += "\n" + lines[number]
-            number += 1
-        value = value[1:end]
-        if quote == '"':
-            value = _filled(value, found)
-            value = re.sub(r'\\([nrt"\\$])', lambda one: _ESCAPES.get(one[1], one[1]), value)
-        else:
-            value = value.replace("\\'", "'")
-        found[name] = value
-    return found
-
-
 def _lines(text: str) -> list[str]:
     """Only a line feed ends a line here: Python knows more characters that do."""
     return [line.removesuffix("\r") for line in text.removeprefix("\ufeff").split("\n")]
-
-
-def _closing(value: str, quote: str) -> int:
-    """Where a quoted value ends; -1 where it goes on in the next line."""
-    place = 1
-    while place < len(value):
-        if value[place] == "\\" and (quote == '"' or value.startswith("'", place + 1)):
-            place += 1
-        elif value[place] == quote:
-            return place
-        place += 1
-    return -1
-
-
-def _filled(value: str, known: Mapping[str, str]) -> str:
-    """A dollar that begins no known variable belongs to the value: many passwords have one."""
-
-    def one(found: re.Match[str]) -> str:
-        name, operator, default = found[1] or found[4], found[2] or "", found[3]
-        if operator and not (known.get(name) if operator == ":-" else name in known):
-            return str(default)
-        return known.get(name, found[0])
-
-    begin = r"(?<!\\)\$(?:"
-    return re.sub(begin + r"\{([_a-zA-Z]\w*)(?:(:?-)([^}]*))?\}|([_a-zA-Z]\w*))", one, value)
 
 
 def read_env_file(text: str, known: Mapping[str, str]) -> dict[str, str]:

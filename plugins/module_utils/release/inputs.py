@@ -318,6 +318,8 @@ def definition_of(
                 path = f"{path}/{builder}"
             context = os.path.join(folder, builds[builder]["context"])
             build[name] = {**builds[builder], "context": context, "repository": path.lower()}
+            if build[name].get("ssh"):
+                build[name]["folder"] = folder  # where the paths of its keys begin
             if named[name]:
                 former[name] = [path.lower(), named[name], f"{named[name]}/{builder}".lower()]
         elif service.image:

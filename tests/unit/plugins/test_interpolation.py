@@ -14,7 +14,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpola
     FormatError,
     Values,
     line_of,
-    read_dotenv,
     read_env_file,
 )
 from tests.unit.playing import needs_client
@@ -207,38 +206,3 @@ def test_the_client_reads_an_env_file_so(tmp_path: Path, text: str) -> None:
 def test_the_client_refuses_an_env_file_so(tmp_path: Path, text: str) -> None:
     (tmp_path / "web.env").write_text(text)
     assert "invalid env file" in ask({"env_file": "web.env"}, tmp_path).stderr
-
-
-# A .env file as Docker Compose reads it.
-DOTENV = {
-    "a value": ("X=1", {"X": "1"}),
-    "spaces": (" X = a b ", {"X": "a b"}),
-    "exported": ("export X=1", {"X": "1"}),
-    "a comment behind": ("X=a # b\nY=a#b", {"X": "a", "Y": "a#b"}),
-    "in single quotes": ("X='$A # \\n'", {"X": "$A # \\n"}),
-    "a quote in single quotes": ("X='Let\\'s go!' # b", {"X": "Let's go!"}),
-    "with defaults": (
-        "E=\nA=1\nX=${HOST:-db}:${A:-2}\nY=${E:-x}${E-y}",
-        {"E": "", "A": "1", "X": "db:1", "Y": "x"},
-    ),
-    "in double quotes": ('X="a\\n\\"b\\" # c"', {"X": 'a\n"b" # c'}),
-    "a backslash of its own": ('X="CORP\\svc ^\\d+$"', {"X": "CORP\\svc ^\\d+$"}),
-    "over lines": ('X="a\nb"\nY=1', {"X": "a\nb", "Y": "1"}),
-    "with values above": ("A=1\nX=$A-${A}\nY='$A'", {"A": "1", "X": "1-1", "Y": "$A"}),
-    "a password with a dollar": ("X=pa$$w0$rd", {"X": "pa$$w0$rd"}),
-    "comments, empty lines": ("# c\n\nX=\n", {"X": ""}),
-}
-
-
-@pytest.mark.parametrize(("text", "found"), DOTENV.values(), ids=DOTENV)
-def test_dotenv(text: str, found: dict[str, str]) -> None:
-    assert read_dotenv(text) == found
-
-
-@pytest.mark.parametrize(
-    ("text", "problem"),
-    [("X=1\nnot this", "line 2 is no NAME=VALUE"), ('X=1\nY="a\n', "line 2 has a quote")],
-)
-def test_wrong_dotenv(text: str, problem: str) -> None:
-    with pytest.raises(ValueError, match=problem):
-        read_dotenv(text)

@@ -1,0 +1,33 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which files of a folder are stack files."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import ENDINGS
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import MAX_BYTES
+
+# By the text alone: a file with a mistake in it is a stack file too, and gets its own error.
+_SERVICES = re.compile(rb'(?m)^(?:\xef\xbb\xbf)?(?:services|include|[ {]*"services") *:')
+
+
+def is_override(name: str) -> bool:
+    return Path(name).stem.endswith(".override")
+
+
+def has_services(file: Path) -> bool:
+    """Whether a file can be read, and has `services` or `include` at its top level."""
+    try:
+        with file.open("rb") as opened:
+            return bool(_SERVICES.search(opened.read(MAX_BYTES)))
+    except OSError:
+        return False
+
+
+def stack_files_in(folder: Path) -> list[str]:
+    """The sorted names of a folder's visible stack files, whatever they are called."""
+    files = (one for one in folder.glob("[!.]*") if one.suffix in ENDINGS and one.is_file())
+    return sorted(one.name for one in files if has_services(one))

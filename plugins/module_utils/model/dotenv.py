@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A `.env` file as Docker Compose reads it. An `env_file` has other rules: interpolation.py."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import (
+    MAX_ALIASED_CHARACTERS,
+    MAX_DEPTH,
+)
+
+_BLANK = r"[ \t\v\f\r\x85\xa0]*"
+_BETWEEN = re.compile(r"(?:\s+|#.*)*")
+_KEY = re.compile(rf"(?:export\s{_BLANK})?([\w.\[\]-]+){_BLANK}(?:([=:]){_BLANK}|\n|\Z)")
+_QUOTED = {quote: re.compile(rf"{quote}((?:[^{quote}\\]|\\.)*){quote}", re.S) for quote in "'\""}
+_ESCAPE = re.compile(r"\\(0[0-3][0-7]{2}|.)", re.S)
+_ESCAPES = {
+    "'": {"'": "'"},
+    '"': {**dict(zip('abfnrtv"\\', '\a\b\f\n\r\t\v"\\')), "$": "$$"},
+}
+_DOLLAR = re.compile(r"\$(?:(\$)|([_a-zA-Z]\w*)|\{(?:([_a-zA-Z]\w*)(\}|:?[-+?]))?)", re.ASCII)
+_BRACE = re.compile(r"[{}\n]")
+
+
+@dataclass
+class DotEnv:
+    """`incomplete` has the line of each value that uses a variable without a value, or a broken
+    `${`. Compose leaves that part out with a warning, or stops."""
+
+    values: dict[str, str] = field(default_factory=dict)
+    incomplete: dict[str, int] = field(default_factory=dict)
+
+
+def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]) -> DotEnv:
+    """The file's values. Raises ValueError with the line, and never with a value.
+
+    `given` takes the place of Compose's shell: it wins over the file, also inside other values.
+    `defaults` are for variables that neither has.
+    """
+    text = text.removeprefix("\ufeff")
+    result = DotEnv()
+    filler = _Filler(given, result, defaults)
+    place = counted = 0
+    line = 1
+    while (between := _BETWEEN.match(text, place)) and (place := between.end()) < len(text):
+        line, counted = line + text.count("\n", counted, place), place
+        key = _KEY.match(text, place)
+        if not key:
+            raise ValueError(f"line {line} is no NAME=VALUE")
+        name, place = key[1], key.end()
+        if not key[2]:
+            continue  # a name alone only passes on what is given
+        try:
+            value, place, literal = _value(text, place)
+            filler.complete = True
+            value = value if literal else filler.fill(value)
+        except ValueError as problem:
+            raise ValueError(f"line {line} {problem}") from None
+        result.values[name] = given.get(name, value)
+        result.incomplete.pop(name, None)
+        if not filler.complete and name not in given:
+            result.incomplete[name] = line
+    return result
+
+
+def _value(text: str, place: int) -> tuple[str, int, bool]:
+    """(the value without quotes and escapes, where it ends, whether it has no variables)."""
+    quote = text[place : place + 1]
+    if quote not in _QUOTED:
+        end = len(text) if (end := text.find("\n", place)) < 0 else end
+        return text[place:end].partition(" #")[0].rstrip(), end, False
+    quoted = _QUOTED[quote].match(text, place)
+    if not quoted:
+        raise ValueError("has a quote that nothing closes")
+
+    def unescaped(found: re.Match[str]) -> str:
+        if quote == '"' and len(found[1]) > 1:
+            return chr(int(found[1], 8))
+        return _ESCAPES[quote].get(found[1], found[0])
+
+    return _ESCAPE.sub(unescaped, quoted[1]), quoted.end(), quote == "'"
+
+
+@dataclass
+class _Filler:
+    """Compose's interpolation. Unlike in a stack file, `$A-b` has no default and `$1` is text."""
+
+    given: Mapping[str, str]
+    above: DotEnv
+    defaults: Mapping[str, str]
+    complete: bool = True
+    characters: int = 0
+
+    def fill(self, text: str, depth: int = 0) -> str:
+        if depth > MAX_DEPTH:
+            raise ValueError(f"has variables nested more than {MAX_DEPTH} levels deep")
+        parts, place = [], 0
+        while found := _DOLLAR.search(text, place):
+            parts.append(text[place : found.start()])
+            dollar, bare, name, operator = found.groups()
+            place = found.end()
+            if dollar:
+                parts.append(dollar)
+            elif bare or operator == "}":
+                parts.append(self._variable(bare or name, "", "", depth))
+            elif name and (end := _closing(text, place)) >= 0:
+                parts.append(self._variable(name, operator, text[place:end], depth))
+                place = end + 1
+            else:
+                self.complete = False
+                break
+        return "".join([*parts, text[place:]])
+
+    def _variable(self, name: str, operator: str, argument: str, depth: int) -> str:
+        value = self.given.get(name, self.above.values.get(name, self.defaults.get(name)))
+        there = bool(value) if operator.startswith(":") else value is not None
+        self.complete &= name not in self.above.incomplete
+        if operator.endswith("+" if there else "-"):
+            return self.fill(argument, depth + 1)
+        self.complete &= there or operator.endswith("+")
+        self.characters += len(value or "")
+        if self.characters > MAX_ALIASED_CHARACTERS:
+            raise ValueError(
+                f"expands variables to more than {MAX_ALIASED_CHARACTERS:,} characters"
+            )
+        return value or ""
+
+
+def _closing(text: str, place: int) -> int:
+    """Where the brace closes that was opened before, else the line's last one; -1 without any."""
+    depth, last = 1, -1
+    for brace in _BRACE.finditer(text, place):
+        if brace[0] == "\n":
+            break
+        depth += 1 if brace[0] == "{" else -1
+        last = brace.start() if brace[0] == "}" else last
+        if not depth:
+            break
+    return last
