@@ -39,6 +39,7 @@
         stack: "{{ __stack }}"
         compose: "{{ __compose_draft }}"
         pins: "{{ __pins }}"
+        jobs: "{{ __inputs.before }}"
         volumes: "{{ __inputs.volumes }}"
         strict: "{{ __inputs.lint.strict | default(false) }}"
         ignore: "{{ __inputs.lint.ignore | default({}) }}"

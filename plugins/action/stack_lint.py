@@ -12,9 +12,10 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, definition
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
 
 
@@ -60,10 +61,19 @@ class ActionModule(printing.Speaking):
                 found = lint.lint(compose.parse(document), stack, swarm)
             else:
                 found = lint.planned_findings(stack, document, swarm, said, args["ignore"])
+            lasting, before = jobs.split(document, args["jobs"])
+            whole = {**lasting, "services": {**lasting["services"], **before}}
+            found += swarmkit.check(stack, whole, swarm.free, subnet_size=_subnet_size(task_vars))
         except compose.ComposeError as problem:
             return printing.refuse(self, f"the stack {stack} cannot be checked: {problem}")
         result = lint.outcome(lint.judge(found, wishes, args["remarks"]))
         return {"changed": False, "room": [], **result}
+
+
+def _subnet_size(task_vars: Mapping[str, Any]) -> int | None:
+    """The prefix length that the inventory gives new networks; None where it is no plain one."""
+    size = str(task_vars.get("swarm_subnet_size", 24))
+    return int(size) if size.isdecimal() and int(size) <= 32 else None
 
 
 def _headline(given: Mapping[str, Any], planned: bool, summary: str) -> str:

@@ -70,6 +70,11 @@ options:
       - Memory, processors, images, secrets, configs and networks are not considered then.
     type: bool
     default: false
+  jobs:
+    description: With O(inventory), services that run as jobs before a release.
+    type: list
+    elements: str
+    default: []
   pins:
     description: With O(inventory), labels that one node each will get, with the hosts for it.
     type: dict
@@ -205,7 +210,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import room_lines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
@@ -254,6 +259,14 @@ def containerd_version(engine: Engine) -> str:
     """The version of this node's containerd, or an empty text."""
     parts = engine.get("/version").get("Components") or []
     return next((part["Version"] for part in parts if part.get("Name") == "containerd"), "")
+
+
+def subnet_size(engine: Engine) -> int | None:
+    """The prefix length of networks that name no subnet; None where the engine does not say."""
+    try:
+        return int(engine.get("/swarm").get("SubnetSize") or 0) or None
+    except EngineError:
+        return None
 
 
 def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> lint.Swarm:
@@ -382,6 +395,9 @@ def main() -> None:
         else:
             release = release_of(engine, module, document)
             found, prepared = lint.with_data(release, swarm, said, module.params["hooked"])
+        given, hooked = module.params["compose"], module.params["hooked"]
+        size = subnet_size(engine)
+        found += swarmkit.check(stack, given, swarm.free, swarm.networks, hooked, size)
     except (compose.ComposeError, EngineError) as problem:
         module.fail_json(msg=f"the stack {stack} cannot be checked: {problem}")
     has_workers = any(node.role == "worker" for node in swarm.free)

@@ -76,6 +76,7 @@ SPEC: dict[str, Any] = {
     "to_come": {"type": "list", "elements": "str", "default": [], **old_name("secrets_to_come")},
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},
+    "jobs": {"type": "list", "elements": "str", "default": []},
     "pins": {"type": "dict", "default": {}},
     "volumes": {"type": "dict"},
     "touched": {"type": "list", "elements": "str"},
@@ -134,6 +135,8 @@ FOR_ALL = (
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
 # A registry's name of an architecture for the kernel's.
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm"}
+# What a processor runs beside its own kind.
+RUNS = {"linux/amd64": "linux/386", "linux/arm64": "linux/arm"}
 
 
 @dataclass(frozen=True)
@@ -255,6 +258,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         findings += _image(service, swarm)
         findings += _addresses(service)
         findings += _ignored(service)
+        findings += _empty_check(service)
         findings += _taken(service, swarm)
         findings += _routes(service, compose)
         if service.mode == "replicated" and not service.replicas:
@@ -437,7 +441,9 @@ def _platform(service: Service, swarm: Swarm) -> Iterator[Finding]:
         for node in _places(service, swarm)
         if node.os and node.arch
     }
-    wrong = {name: own for name, own in nodes.items() if made_for and own not in made_for}
+    wrong = {
+        name: own for name, own in nodes.items() if made_for and not {own, RUNS.get(own)} & made_for
+    }
     if not wrong or not made_for:
         return
     text = f"{service.image} is made for {', '.join(sorted(made_for))}, not for "
@@ -448,6 +454,13 @@ def _platform(service: Service, swarm: Swarm) -> Iterator[Finding]:
     else:
         remedy = "Constrain the service to the right nodes with node.platform.arch."
         yield _found("image-platform-some", service, text, remedy)
+
+
+def _empty_check(service: Service) -> Iterator[Finding]:
+    """Seen: Docker 26.1 ends with a panic when it runs this check, also that of a job."""
+    if service.healthcheck and service.healthcheck.test == ("CMD",):
+        text = "its health check has no command, which can crash the engine of its node"
+        yield _found("health-command", service, text, "Write the command after CMD.")
 
 
 def _ignored(service: Service) -> Iterator[Finding]:

@@ -58,6 +58,8 @@ class Node:
     down: bool = False  # its managers do not hear it, or do not know yet
     memory_total: int = 0  # with what is taken; 0 where it is not known
     engine: str = ""  # its version
+    cpus_total: float = 0.0  # as memory_total
+    offers: frozenset[tuple[str, str]] | None = None  # (kind, name) of plugins, generic resources
 
 
 @dataclass(frozen=True)
@@ -179,7 +181,20 @@ def node_from_api(node: Mapping[str, Any]) -> Node:
         down=status.get("State") != "ready",
         memory_total=resources.get("MemoryBytes", 0),
         engine=(description.get("Engine") or {}).get("EngineVersion", ""),
+        cpus_total=resources.get("NanoCPUs", 0) / 1e9,
+        offers=_offers(description),
     )
+
+
+def _offers(description: Mapping[str, Any]) -> frozenset[tuple[str, str]] | None:
+    """None for a node that has not listed its plugins."""
+    plugins = (description.get("Engine") or {}).get("Plugins") or ()
+    generic = (description.get("Resources") or {}).get("GenericResources") or ()
+    found = {(f"{one['Type'].lower()} driver", one["Name"]) for one in plugins}
+    found |= {
+        ("generic resource", spec["Kind"]) for one in generic for spec in one.values() if spec
+    }
+    return frozenset(found) if plugins else None
 
 
 def fit(demands: Sequence[Demand], nodes: Sequence[Node]) -> list[Shortage]:

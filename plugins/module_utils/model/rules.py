@@ -91,6 +91,20 @@ RULES: dict[str, Rule] = {
     "network-missing": _error("an external network that the swarm does not have"),
     "network-changed": _error("a network that exists with other options: Swarm never changes one"),
     "network-bridge": _notice("a network with `driver: bridge`, which becomes an overlay network"),
+    "network-rejected": _error(
+        "a network whose name or subnet is invalid or taken, so that Swarm cannot create it"
+    ),
+    "network-full": _error("a subnet with too few addresses for the tasks"),
+    "network-tight": _warning("a subnet that is full when tasks spread, or during an update"),
+    # What Swarm or the engine rejects
+    "spec-rejected": _error(
+        "a service that Swarm rejects: too few resources, a port or target twice, a job with "
+        "`update_config`"
+    ),
+    "task-rejected": _error(
+        "a container that the engine cannot start: a relative path, an unknown signal, capability "
+        "or limit, a sysctl of the node, a limit above the node's CPUs"
+    ),
     # Ports
     "port-reserved": _error("a published port that SSH or Swarm itself needs, or that is none"),
     "port-taken": _error("a published port that another service has"),
@@ -141,11 +155,13 @@ RULES: dict[str, Rule] = {
     "place-away": _warning("a service whose only nodes do not answer"),
     "place-managers": _notice("a service for workers where there are none"),
     "place-limit": _warning("a memory limit above the memory of every node that may run it"),
+    "place-cpus": _warning("a CPU limit above the CPUs of some nodes that may run it"),
+    "place-missing": _error("a log driver, volume driver or generic resource that no node has"),
     "spread-label": _warning("a spread over a label that no node has"),
     "spread-twice": _warning("two spread preferences with an engine that can hang on them"),
     # Health and restarts
     "health-missing": _warning("no health check"),
-    "health-command": _error("a health check without `CMD` or `CMD-SHELL`"),
+    "health-command": _error("a health check without `CMD` or `CMD-SHELL`, or without a command"),
     "health-redis": _warning("a health check that takes an error of Redis for health"),
     "restart-on-failure": _warning(
         "`condition: on-failure`: nothing replaces a task that ends with 0"
@@ -173,9 +189,10 @@ RULES: dict[str, Rule] = {
     "yaml-dropped": _warning(
         "YAML that Docker drops: a second document, or a tag such as `!reset`"
     ),
-    "file-unread": _warning(
+    "file-unread": _notice(
         "a Compose override file that is not read, or a file that is not where Docker looks"
     ),
+    "definition-unknown": _warning("a name in definition.yml that nothing in the stack has"),
     "client": _warning("what Docker's own client warns of"),
     "ignore-unused": _notice("an entry of `lint.ignore` that no finding needs"),
 }

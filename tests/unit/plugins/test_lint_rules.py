@@ -146,6 +146,16 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         KNOWN,
         [],
     ),
+    "a health check without a command": (
+        web(healthcheck={"test": ["CMD"]}, deploy={"mode": "replicated-job"}),
+        KNOWN,
+        ["health-command"],
+    ),
+    "an image of 32 bits": (
+        web(),
+        known(facts={"nginx:1.27": Image(frozenset({"linux/386"}))}),
+        [],
+    ),
     "a health check that never runs": (
         web(healthcheck={"test": ["python3", "-c", "1"]}),
         KNOWN,
@@ -554,6 +564,10 @@ def test_every_rule_has_a_case() -> None:
     # The reader of plain stack files finds these.
     elsewhere |= {"bind-carried", "bind-data", "bind-written", "network-bridge", "ignored-key"}
     elsewhere |= {"build-ignored", "env-quotes", "env-unset", "yaml-dropped", "file-unread"}
+    elsewhere |= {"definition-unknown"}
+    # test_swarmkit.py
+    elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}
+    elsewhere |= {"network-rejected", "network-full", "network-tight"}
     tried = {rule for _document, _swarm, rules in CASES.values() for rule in rules}
     assert tried | DEFAULTS | elsewhere == set(RULES)
 

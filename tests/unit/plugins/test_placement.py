@@ -159,7 +159,8 @@ def test_node_from_api() -> None:
         }
     )
     expected = Node("m1", "manager", 2.0, 1024, {"zone": "b"}, {"disk": "ssd"}, "x", "198.18.0.11")
-    assert node == Node(**{**expected.__dict__, "available": False, "memory_total": 1024})
+    totals = {"memory_total": 1024, "cpus_total": 2.0}
+    assert node == Node(**{**expected.__dict__, "available": False, **totals})
 
 
 WORKER = (parse_constraint("node.role == worker"),)
