@@ -67,6 +67,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts imp
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE, in_edge
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import excused
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import (
     mistakes,
 )
@@ -132,6 +133,8 @@ SPEC: dict[str, Any] = {
     },
     "stack_folders": {"type": "list", "elements": "str", "default": []},
     "known_variables": {"type": "list", "elements": "str", "default": []},
+    "ignore": {"type": "list", "elements": "str", "default": []},
+    "force": {"type": "bool", "default": False},
     "fail": {"type": "bool", "default": True},
     **preflight_options.SPEC,
 }
@@ -199,7 +202,7 @@ class ActionModule(ActionBase):
             if document:
                 findings += check_capacity(document, hosts, [stack], args["pins"])
                 findings += servers.check_release(hosts, document, stack, registry=bool(ports))
-        result = _result(self, findings, args["fail"])
+        result = _result(self, excused(findings, args["ignore"], args["force"]), args["fail"])
         # People read what a refusal has.
         if result.get("failed"):
             return result

@@ -191,6 +191,13 @@ tags:
   returned: always
   type: list
   elements: str
+sources:
+  description:
+    - The hash of the sources of images that this collection built, by C(name:tag) and
+      C(name@digest).
+    - Empty unless O(services=true).
+  returned: always
+  type: dict
 images:
   description:
     - Images, as C(name@digest), that services or builds of this collection brought to the host.
@@ -341,6 +348,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import TABLE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 # By package manager: cloud-init ships the templates of all families, and uses one.
@@ -537,6 +545,7 @@ def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
     installed = module.get_bin_path("dockerd", opt_dirs=["/usr/sbin"]) is not None
     result: dict[str, Any] = {"stacks": {}, "reserved": {}, "secrets": [], "bound_labels": {}}
     result["locks"], result["images"], result["tags"], result["releases"] = [], [], [], {}
+    result["sources"] = {}
     # A manager whose leader has just gone answers /info when its own questions to that leader have
     # run out: seen after more than 20 s. One that hangs is found out by its first request.
     client = Engine(module.params["docker_host"], timeout=45)
@@ -587,6 +596,7 @@ def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
         with suppress(EngineError):  # one that is busy pulling: its images can go another time
             images = client.get("/images/json")
             result["images"] = sorted(host.put_there(images))
+            result["sources"] = references.sources_of(images)
             result["tags"] = sorted({tag for one in images for tag in one.get("RepoTags") or []})
     if not swarm["control_available"]:
         return result

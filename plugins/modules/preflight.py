@@ -154,6 +154,15 @@ options:
     type: list
     elements: str
     default: []
+  ignore:
+    description: Rules of the lint whose findings are left out.
+    type: list
+    elements: str
+    default: []
+  force:
+    description: Turn errors that belong to a rule of the lint into warnings, but C(port-reserved).
+    type: bool
+    default: false
   fail:
     description: Fail when there are errors. Without it they are only returned.
     type: bool

@@ -25,6 +25,8 @@ REFERENCE = re.compile(
 HUB = "docker.io"
 # Under this key `docker login` stores the login of the registry that needs no name.
 HUB_KEY = "https://index.docker.io/v1/"
+# The label of a built image that has the hash of its sources.
+SOURCES = "monsterstack.swarm.sources"
 
 
 class Reference(NamedTuple):
@@ -47,6 +49,16 @@ def parse_reference(text: str) -> Reference:
     if not colon or "/" in tag:
         return Reference(rest, "", digest)
     return Reference(head, tag, digest)
+
+
+def sources_of(images: Iterable[Mapping[str, Any]]) -> dict[str, str]:
+    """{name:tag or name@digest: hash of the sources} of the engine's /images/json."""
+    return {
+        name: seed
+        for one in images
+        if (seed := (one.get("Labels") or {}).get(SOURCES))
+        for name in [*(one.get("RepoTags") or ()), *(one.get("RepoDigests") or ())]
+    }
 
 
 def image_name(image: str) -> str:

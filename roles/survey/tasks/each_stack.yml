@@ -18,5 +18,6 @@
     stacks: "{{ dict(ansible_play_hosts | map('extract', hostvars, 'stack')
       | zip(ansible_play_hosts | map('extract', hostvars, ['survey_fits', 'services']))) }}"
     pins: "{{ __pins }}"
+    ignore: "{{ __inputs_all.values() | map(attribute='lint.ignore', default={}) | map('list') | flatten }}"
     fail: "{{ not __force }}"
   run_once: true

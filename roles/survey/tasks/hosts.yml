@@ -13,5 +13,6 @@
     pins: "{{ __pins }}"
     address_pool: "{{ swarm_address_pool | default(['10.201.0.0/16']) }}"
     subnet_size: "{{ swarm_subnet_size | default(24) }}"
+    ignore: "{{ __inputs.lint.ignore | default({}) | list }}"
     fail: "{{ not (__force or survey_lint) }}"
   register: survey_fits

@@ -15,5 +15,7 @@
     edge:
       addresses: "{{ [virtual_address | default([], true)] | flatten }}"
       nodes: "{{ __edge_values.NODES | default('', true) }}"
+    ignore: "{{ __inputs.lint.ignore | default({}) | list }}"
+    force: "{{ __force }}"
     stack_folders: "{{ __stack_folders }}"
     known_variables: "{{ other_variables | default([]) + __scalable }}"
