@@ -315,7 +315,7 @@ def _service(name: str, given: Any) -> Service:
         ports=tuple(
             port
             for item in _items(body.get("ports"), f"{where}, ports")
-            for port in _ports(item, where)
+            for port in ports_of(item, where)
         ),
         secrets=_sources(body.get("secrets"), f"{where}, secrets"),
         configs=_sources(body.get("configs"), f"{where}, configs"),
@@ -378,7 +378,8 @@ def _environment(items: Any, where: str) -> dict[str, str]:
     return {key: value for key, _equals, value in pairs}
 
 
-def _ports(item: Any, where: str) -> Iterable[Port]:
+def ports_of(item: Any, where: str) -> Iterable[Port]:
+    """The ports of one entry under `ports`. Raises ComposeError."""
     if isinstance(item, Mapping):
         published = _port_numbers(item.get("published") or 0, where)
         (target, *more) = _port_numbers(item.get("target"), where)

@@ -29,12 +29,13 @@ _WORDS = {
     *_FUNCTIONS,
     *("break", "continue", "else", "end", "false", "nil", "print", "println", "true"),
 }
+_BETWEEN = ("|", ",", "=", ":=")
 _COMMENT = re.compile(r"(?:-\s)?/\*.*?\*/(?:\s-)?}}", re.DOTALL)
 _CLOSE = re.compile(r"(?:\s+-|\s*)}}")
 _TOKEN = re.compile(
     r"""\s*("(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\]|\\[^']+|\\')'|:?=|[|(),]"""
     r"|(?:[-+]?(?:0[xX][0-9a-fA-F]+|\d+(?:\.\d*)?(?:[eE][-+]?\d+)?)"
-    r"|[$.][\w.]*|[^\W\d]\w*)(?=[\s|(),:=}]))"
+    r"|[$.][\w.]*|[^\W\d]\w*)(?=[\s|(),.:=}]))"
 )
 _MEANT = re.compile(r"\{\{[^{}]*(?<![\w.])\.(?:Service|Node|Task)\b")
 
@@ -49,14 +50,11 @@ def is_valid(text: str) -> bool:
             at = comment.end()
             continue
         tokens, at = _action(text, start + 2)
-        if not tokens or tokens.count("(") != tokens.count(")"):
+        if not _is_pipeline(tokens):
             return False
         if ":=" in tokens:
             variables.update(tokens[: tokens.index(":=")])
         if tokens[0] in ("else", "end") and not blocks:
-            return False
-        lacks_argument = tokens[-1] in (*_OPENING, *_FUNCTIONS) and tokens[-2:-1] != ["|"]
-        if lacks_argument or tokens[0] in ("|", ",", "=", ":=", "nil"):
             return False
         # Inside of a block a field may belong to something else, or may never be evaluated.
         if not all(_is_known(one, variables, bool(blocks) or ")" in tokens) for one in tokens):
@@ -78,6 +76,18 @@ def _action(text: str, at: int) -> tuple[list[str], int]:
         tokens.append(token[1])
         at = token.end()
     return tokens, close.end()
+
+
+def _is_pipeline(tokens: list[str]) -> bool:
+    if not tokens or tokens.count("(") != tokens.count(")"):
+        return False
+    first, last = tokens[0], tokens[-1]
+    if first in (*_BETWEEN, ")", "nil") or (last in _BETWEEN and last != "|"):
+        return False
+    if last in (*_OPENING, *_FUNCTIONS) and tokens[-2:-1] != ["|"]:
+        return False
+    # Only a function takes arguments.
+    return len(tokens) == 1 or first.isidentifier() or first == "(" or tokens[1] in _BETWEEN
 
 
 def _is_known(token: str, variables: set[str], any_field: bool) -> bool:

@@ -4,29 +4,39 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    warning,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
     as_list,
+    as_mapping,
     networks_of,
     pairs,
 )
 
 # Lists whose entries have a name of their own; a later entry takes an earlier one's place.
 _KEYED = {"ports": "published", "volumes": "target", "secrets": "source", "configs": "source"}
-_MAPPINGS = ("environment", "labels", "sysctls")
+_MAPPINGS = ("environment", "labels", "deploy.labels", "sysctls", "build.args", "build.labels")
 _LISTS = ("dns", "dns_search", "tmpfs")  # or one text
-_WHOLE = ("command", "entrypoint", "test")
+_WHOLE = ("command", "entrypoint", "healthcheck.test")
 
 
-def merged(documents: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
+def merged(
+    documents: Iterable[Mapping[str, Any]], remarks: list[Finding] | None = None
+) -> dict[str, Any]:
     """Several files as one, as `docker stack deploy -c … -c …` lays them over each other.
 
-    Services are merged, of networks, volumes, secrets and configs the later one counts. In two
-    places Docker's client does what nobody can want: it joins the commands of two health checks to
-    one that fails, and a later `false` changes nothing.
+    Services are merged, of networks, volumes, secrets and configs the later one counts. A later
+    empty text changes nothing, and `remarks` gets a warning of it. In some places Docker's client
+    does what nobody can want: it joins the commands of two health checks to one that fails, a later
+    `false` or 0 changes nothing, and it loses later options of a log driver or a network.
     """
     result: dict[str, Any] = {}
     for document in documents:
@@ -35,34 +45,114 @@ def merged(documents: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
             if not isinstance(bodies, Mapping) or not isinstance(there, Mapping):
                 result[section] = bodies
                 continue
-            for name, body in bodies.items():
-                if section == "services" and isinstance(there.get(name), Mapping):
-                    body = _laid_over("", there[name], body)
-                result[section] = {**result[section], name: body}
+            result[section] = {**there, **bodies}
+            for name in bodies if section == "services" else ():
+                if isinstance(there.get(name), Mapping):
+                    service = _Service(name, [] if remarks is None else remarks)
+                    result[section][name] = service.laid_over("", there[name], bodies[name] or {})
     return result
 
 
-def _laid_over(key: str, below: Any, above: Any) -> Any:
-    if key in _MAPPINGS:
-        # A variable that only has its name takes nothing away.
-        later = {name: value for name, value in pairs(above).items() if value is not None}
-        return {**pairs(above), **pairs(below), **later}
-    if key == "networks":
-        return {**networks_of(below), **networks_of(above)}
-    if key in _LISTS:
-        below, above = as_list(below), as_list(above)
-    if isinstance(below, Mapping) and isinstance(above, Mapping):
-        drivers = {below.get("driver"), above.get("driver")} - {None}
-        if key == "logging" and len(drivers) > 1:
-            return above  # its options belong to its own driver
-        both = {name: _laid_over(name, below[name], above[name]) for name in below if name in above}
+@dataclass(frozen=True)
+class _Service:
+    name: str
+    remarks: list[Finding]
+
+    def laid_over(self, place: str, below: Any, above: Any) -> Any:
+        """Two values at one place of the service, such as deploy.labels."""
+        if place in _MAPPINGS:
+            below, above = pairs(below), pairs(above)
+            if place != "environment":
+                return {**below, **above}
+            # A variable that only has its name takes nothing away.
+            named = {
+                key: below[key] for key in below if above.get(key) is None and below[key] != ""
+            }
+            return {**above, **self._both(place, below, {**above, **named})}
+        if place == "build":
+            below, above = (
+                one if isinstance(one, Mapping) else {"context": one} for one in (below, above)
+            )
+        if place == "logging.options":
+            return {**as_mapping(below), **as_mapping(above)}
+        if place == "networks":
+            return _networks(networks_of(below), networks_of(above))
+        if place == "extra_hosts" and not _agree(below, above):
+            below, above = _hosts(below), _hosts(above)
+        if place in _LISTS:
+            below, above = as_list(below), as_list(above)
+        if isinstance(below, Mapping) and isinstance(above, Mapping):
+            if (
+                place == "logging"
+                and len({str(one["driver"]) for one in (below, above) if one.get("driver")}) > 1
+            ):
+                return above  # its options belong to its own driver
+            return self._both(place, below, above)
+        if isinstance(below, list) and isinstance(above, list) and place not in _WHOLE:
+            return _joined(place, below, above)
+        if above in ("", []) and below not in ("", [], None):
+            text = f"a later file empties its {place}, which Docker ignores"
+            remedy = "Move the earlier value into a file that this cluster does not use."
+            self.remarks.append(warning(f"service {self.name}", text, remedy, "ignored-key"))
+            return below
+        return above
+
+    def _both(
+        self, place: str, below: Mapping[str, Any], above: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        both = {
+            key: self.laid_over(f"{place}.{key}".lstrip("."), below[key], above[key])
+            for key in below
+            if key in above
+        }
         return {**below, **above, **both}
-    if key in _KEYED and isinstance(below, list) and isinstance(above, list):
-        entries = {_entry(key, one): one for one in [*below, *above]}
-        return list(entries.values())
-    if isinstance(below, list) and isinstance(above, list) and key not in _WHOLE:
+
+
+def _networks(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
+    """A network that is only named keeps its settings; any later setting ends its aliases."""
+    result = {**below, **above}
+    for name in below.keys() & above.keys():
+        kept = {key: value for key, value in as_mapping(below[name]).items() if key != "aliases"}
+        result[name] = below[name] if above[name] is None else {**kept, **as_mapping(above[name])}
+    return result
+
+
+def _agree(below: Any, above: Any) -> bool:
+    """Whether both are mappings, and no name has two values."""
+    both = isinstance(below, Mapping) and isinstance(above, Mapping)
+    return both and all(above.get(name, value) == value for name, value in below.items())
+
+
+def _hosts(value: Any) -> list[Any]:
+    return [f"{k}:{v}" for k, v in value.items()] if isinstance(value, Mapping) else as_list(value)
+
+
+def _joined(place: str, below: list[Any], above: list[Any]) -> list[Any]:
+    if place not in _KEYED:
         return [*below, *(one for one in above if one not in below)]
-    return above
+    entries = [*below, *above]
+    if place == "ports":
+        single = [_single_ports(one) for one in entries]
+        counts = Counter(_entry(place, one) for ports in single for one in ports)
+        # A range stays as it is written, unless one of its ports is replaced.
+        entries = [
+            port
+            for one, ports in zip(entries, single)
+            for port in (ports if any(counts[_entry(place, p)] > 1 for p in ports) else [one])
+        ]
+    return list({_entry(place, one): one for one in entries}.values())
+
+
+def _single_ports(entry: Any) -> list[Any]:
+    """An entry of `ports`, or one for each published port of its range."""
+    try:
+        ports = list(compose.ports_of(entry, ""))
+    except compose.ComposeError:
+        return [entry]  # reported with the merged file
+    if len(ports) < 2 or isinstance(entry, Mapping) or not ports[0].published:
+        return [entry]
+    address = "".join(f"{part}:" for part in str(entry).split(":")[:-2])
+    return [f"{address}{one.published}:{one.target}/{one.protocol}" for one in ports]
 
 
 def _entry(key: str, item: Any) -> Any:

@@ -67,6 +67,7 @@ TEMPLATE = "compose.yml.j2"
 
 # swarmkit, manager/controlapi/common.go.
 _NAME = re.compile(r"[a-zA-Z0-9]([-_a-zA-Z0-9]*[a-zA-Z0-9])?")
+_QUOTED = re.compile(r"(['\"]).*\1")
 
 
 @dataclass
@@ -138,7 +139,7 @@ def read(
         )
     for name, document in documents.items():
         _Contents(name, result, values, content).fill_environments(document, running)
-    result.document = merged(documents.values())
+    result.document = merged(documents.values(), result.remarks)
     _Contents(next(iter(files)), result, values, content).carry()
     result.remarks += swarm_terms.adapt(result.document)
     return result
@@ -334,7 +335,9 @@ class _Contents:
                     continue
             data = self._read(f"{where}.env_file", path)
             try:
-                found |= read_env_file((data or b"").decode(), self.values)
+                found |= self._unchanged(
+                    str(path), read_env_file((data or b"").decode(), self.values)
+                )
             except UnicodeDecodeError:
                 self._find(
                     f"{where}.env_file", f"{path} is not saved as UTF-8", "Save it as UTF-8."
@@ -342,3 +345,12 @@ class _Contents:
             except ValueError as problem:
                 self._find(f"{where}.env_file", f"{path}: {problem}", "Correct it.")
         return found
+
+    def _unchanged(self, path: str, own: dict[str, str]) -> dict[str, str]:
+        """The values of an env_file, with a warning if some are in quotes."""
+        if quoted := [name for name, text in own.items() if _QUOTED.fullmatch(text or "")]:
+            text = f"Swarm keeps the quotes around the value of {', '.join(quoted)}"
+            remedy = "Remove the quotes, unless they belong to the value."
+            remark = warning(path, f"{text}; Compose removes them", remedy, "env-quotes")
+            self.result.remarks += [] if remark in self.result.remarks else [remark]
+        return own

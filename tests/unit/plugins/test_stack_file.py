@@ -230,7 +230,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "an alias inside itself": (
         "services:\n  web:\n    image: a\n    logging:\n      options: &a\n        b: *a",
-        "0.yml: the compose file is no YAML: line 6: an alias of YAML stands inside itself. Correct it.",
+        "0.yml: the compose file is no YAML: line 6: an alias of YAML stands inside itself.",
     ),
     "a truth for a text": (
         service({"environment": {"DEBUG": True}}),
