@@ -6,6 +6,8 @@ action_groups:
   engine: # all that ask the Docker Engine, by docker_host
     - _registry_prune
     - _stack_data
+    - _stack_obstacles
+    - _task_cause_info
     - _task_stats_info
     - _volume_backup_info
     - _volume_copy
@@ -96,6 +98,8 @@ plugin_routing:
     _volume_restore:
       action_plugin: monsterstack.swarm.stack_absent
     _volume_services:
+      action_plugin: monsterstack.swarm.service_spread
+    _stack_obstacles:
       action_plugin: monsterstack.swarm.service_spread
     _stack_data:
       action_plugin: monsterstack.swarm.stack_absent

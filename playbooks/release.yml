@@ -47,12 +47,13 @@
     stack_serial: "{{ serial | default(0) | int }}"
     stack_pipeline: "{{ pipeline_number | default(0) | int }}"
     stack_keep_images: "{{ release_keeps_images }}"
+    stack_recreate: "{{ recreate | default('') | string | split(',') | map('trim') | select | list }}"
     stack_force: "{{ __force }}"
     stack_lint_rules: "{{ __inputs.lint }}"
     # With the addresses that earlier releases have, from before a change to a hosted registry.
     stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own, __registry_own ~ ':443', 'registry.swarm.internal:5443'])
       | map('regex_replace', '/.*', '') | list }}"
-    stack_smoke: "{{ __stack_smoke }}"
+    stack_smoke: "{{ __stack_smoke | combine({'nodes': __present}) }}"
     stack_nodes: "{{ __nodes_by_hostname }}"
   roles:
     # What a playbook means with it are inputs of the role, given where it imports this one.

@@ -78,6 +78,11 @@ options:
         description: The published port.
         type: int
         required: true
+      new_port:
+        description:
+          - The port is not published yet. Requests to a node count from its first response.
+        type: bool
+        default: false
       check:
         description: What is asked for and what the answer must be, as in
           O(monsterstack.swarm.http_smoke#module:checks).

@@ -73,6 +73,13 @@ options:
     type: list
     elements: str
     default: []
+  recreate:
+    description:
+      - Services that may be removed and created again where Swarm cannot update them in place.
+        See RV(obstacles).
+    type: list
+    elements: str
+    default: []
   standing:
     description:
       - What RV(monsterstack.swarm.host_info#module:releases) has under this name.
@@ -247,6 +254,27 @@ secrets:
   returned: when O(state=read)
   type: list
   elements: str
+own_secrets:
+  description: Those of RV(secrets) that have the stack's label. Empty before its first release.
+  returned: when O(state=read)
+  type: list
+  elements: str
+obstacles:
+  description:
+    - What must go before the file is deployed, or empty. C(services) and C(networks) are removed,
+      and C(ports) are unpublished, by service. C(harmless) says that no running task is touched.
+  returned: when O(state=read) and O(compose) or O(release) is given
+  type: dict
+rejections:
+  description: Why the file must not be deployed without more names in O(recreate), as lines.
+  returned: when O(state=read) and O(compose) is given
+  type: list
+  elements: str
+unrecorded_jobs:
+  description: Jobs that an interrupted release left, and that the file does not have.
+  returned: when O(state=read) and O(compose) is given
+  type: list
+  elements: str
 releases:
   description: Summaries of all releases, newest first.
   returned: when O(state=read)
@@ -274,6 +302,8 @@ plan:
     - By short service name C(action) (new, changed, unchanged or removed), C(reasons) (of image,
       replicas, config and drift), C(image_from), C(image_to), C(replicas_from), C(replicas_to) and
       C(unjudged), whether its image came with an update that no run saw to its end.
+    - C(changes) names what differs in the configuration, such as C(environment LOG_LEVEL), without
+      values.
     - C(by_hand) has what somebody changed since the last good release, one text each, where
       O(compose_text) is given. A release keeps of it what its own file says.
   returned: when O(state=read) and O(compose) is given
@@ -413,13 +443,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     adoption,
     history,
     jobs,
+    obstacles,
     pipelines,
+    plan,
     verdict,
     volumes,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     config_name,
     look,
+    look_at_obstacles,
     look_at_releases,
     look_at_volumes,
     store,
@@ -454,7 +487,8 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             result["services"] = sorted(again["services"])
             result["redeployable"] = again
             result["redeployable_text"] = compose.dump(again)
-            then = history.plan(whole["compose"], running, whole)
+            then = plan.entries_of(whole["compose"], running, whole)
+            result["obstacles"] = in_the_way(module, engine, kept, then).work()
             waiting = left_waiting(stack, then, look_once(engine, stack))
             working = history.without_jobs(again, then, waiting)
             result["handed_over"] = compose.dump(working)
@@ -483,16 +517,26 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         result["compose_sha256"] = hashlib.sha256(result["text"].encode()).hexdigest()
     if document is not None:
         good = history.current_record(records)
-        entries = history.plan(document, running, good)
+        entries = plan.entries_of(document, running, good)
+        found = in_the_way(module, engine, document, entries)
+        result["obstacles"], result["rejections"] = found.work(), found.rejections
+        result["unrecorded_jobs"] = [
+            name
+            for name, one in running.items()
+            if one["mode"].endswith("job")
+            and entries[name]["action"] == "removed"
+            and name not in (good or {}).get("images", ())
+        ]
         if text is not None and wishes is not None:
             result |= of_data(stack, given, entries, steps, cluster)
         snapshot = look_once(engine, stack)
         if text is not None and good and snapshot:
             for name, lines in by_hand(docker, engine, stack, good, entries, snapshot).items():
                 entries[name]["by_hand"] = lines
-        steps = result["steps"] = jobs.new_first(stack, document, entries, steps)
+        blocked = bool(found.work()) and not found.harmless
+        steps = result["steps"] = jobs.new_first(stack, document, entries, steps, blocked)
         result["plan"] = entries
-        result["plan_lines"] = jobs.lines(steps) + history.plan_lines(entries)
+        result["plan_lines"] = jobs.lines(steps) + plan.lines(entries) + found.lines
         seconds, serial = module.params["canary_seconds"], module.params["serial"]
         pace = history.pace(document, entries, seconds, serial)
         result["pace"] = pace
@@ -515,6 +559,19 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     return result
 
 
+def in_the_way(
+    module: AnsibleModule, engine: Engine, document: dict[str, Any], entries: dict[str, Any]
+) -> obstacles.Obstacles:
+    """The obstacles of a deployment. A service that is recreated becomes a changed one."""
+    if all(entry["action"] == "unchanged" for entry in entries.values()):
+        return obstacles.Obstacles()
+    found = look_at_obstacles(engine, module.params["stack"], document, module.params["recreate"])
+    for name in found.services:
+        if entries.get(name, {}).get("action") == "unchanged":
+            entries[name]["action"] = "changed"
+    return found
+
+
 def of_data(
     stack: str,
     given: dict[str, Any],
@@ -525,7 +582,7 @@ def of_data(
     """`touched` and `data_questions`. A service whose pin no node has becomes a changed one."""
     for name in volumes.unplaced(given, cluster):
         if entries.get(name, {}).get("action") == "unchanged":
-            entries[name] |= {"action": "changed", "reasons": ["config"]}
+            entries[name] |= {"action": "changed", "reasons": ["config"], "changes": ["pin"]}
     touched = {name for name, one in entries.items() if one["action"] in ("new", "changed")}
     touched.update(name for step in steps for name in step["services"])
     release = data.Release(stack, compose.parse(given), touched, cluster)
@@ -708,6 +765,7 @@ def main() -> None:
             "jobs": {"type": "list", "elements": "str", "default": []},
             "volumes": {"type": "dict"},
             "ignore": {"type": "list", "elements": "str", "default": []},
+            "recreate": {"type": "list", "elements": "str", "default": []},
             "standing": {"type": "dict"},
             "release": {"type": "int"},
             "pipeline": {"type": "int"},

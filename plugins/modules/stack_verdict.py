@@ -132,6 +132,12 @@ ill_before:
   returned: always
   type: list
   elements: str
+ports:
+  description:
+    - The published TCP ports. One in mode C(host) has the host names of the nodes that run a task,
+      one of the routing mesh has null.
+  returned: always
+  type: dict
 seconds:
   description: How long the module waited.
   returned: always
@@ -197,6 +203,9 @@ services:
       description: How many tasks count.
       returned: always
       type: int
+    eligible_nodes:
+      description: How many nodes take tasks and meet its constraints.
+      type: int
     nodes:
       description: Host names of their nodes, one per task.
       returned: always
@@ -259,7 +268,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     headline,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, verdict
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import pull_error
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import (
+    JOURNAL,
+    pull_error,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     LOG_LINES,
     look,
@@ -328,8 +340,7 @@ def with_pull_error(result: verdict.Result) -> verdict.Result:
     if not result.unpulled:
         return result
     task = result.unpulled[0]
-    journal = ["journalctl", "--identifier=dockerd", "--since=-1h", "--output=cat"]
-    if error := pull_error(commands.run([*journal, f"--grep={task}"])[1], task):
+    if error := pull_error(commands.run([*JOURNAL, f"--grep={task}"])[1], task):
         text = f"{result.last_error}: the pull failed: {error}"
         return replace(result, last_error=text, unpulled=None)
     return result

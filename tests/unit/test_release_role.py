@@ -46,6 +46,7 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
     """A run of the role; the plan is the first question of stack_release."""
     (tmp_path / "compose.yml.j2").write_text("services: {web: {image: 'web:2'}}\n")
     plan = {**PLAN, **given.pop("plan", {})}
+    options, hosts = given.pop("options", ()), given.pop("hosts", None)
     usual: Answers = {
         "monsterstack.swarm.stack_release": [
             ({"state": "recorded"}, {"number": 2}),
@@ -60,7 +61,6 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
         "monsterstack.swarm.job_absent": [({}, {"lines": []})],
         "community.docker.docker_stack": [({}, {})],
         "community.docker.docker_swarm_service": [({"state": "absent"}, {})],
-        "community.docker.docker_container_info": [({}, {"exists": False, "container": None})],
     }
     stage = Stage(tmp_path / "stage", {**usual, **(answers or {})})
     variables = {
@@ -80,7 +80,7 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
         "__stack_pause": 0,  # no leader is waited for here
         **given,
     }
-    return stage.play(role("stack", **variables))
+    return stage.play(role("stack", **variables), *options, hosts=hosts)
 
 
 def recorded(done: Played) -> list[str]:
@@ -349,11 +349,11 @@ def test_the_node_of_a_failed_task_is_asked_why(tmp_path: Path) -> None:
     bad = {**GOOD, "verdict": "failed", "ended": ended}
     answers: Answers = {
         "monsterstack.swarm.stack_verdict": [({}, bad)],
-        "community.docker.docker_container_info": [({}, {"exists": True, "container": container})],
+        "monsterstack.swarm._task_cause_info": [({}, {"container": container})],
     }
     done = released(tmp_path, answers, stack_nodes={"host1": "m1"})
     assert done.code == 2, done.output
-    assert [call["args"]["name"] for call in done.of("docker_container_info")] == ["4c00"]
+    assert [call["args"]["container"] for call in done.of("_task_cause_info")] == ["4c00"]
     said = "web on host1: the kernel ended a process for its memory; its limit is 32 MiB"
     assert said in done.output
 

@@ -10,6 +10,7 @@ from typing import Any
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted
 
 # The client's own log, where it goes to no terminal: time="…" level=warning msg="…".
 CLIENT_WARNING = re.compile(r'level=warning msg="((?:[^"\\]|\\.)*)"')
@@ -20,7 +21,7 @@ def normalised(docker: str, text: str) -> tuple[dict[str, Any], list[str]]:
     of. Raises ComposeError."""
     rc, output, error = commands.run([docker, "stack", "config", "-c", "-"], text)
     if rc:
-        raise ComposeError(f"the compose file is not valid: {' '.join(error.split())}")
+        raise ComposeError(f"the compose file is not valid: {' '.join(redacted(error).split())}")
     try:
         return compose.load(output), CLIENT_WARNING.findall(error)
     except ImportError as missing:

@@ -235,12 +235,20 @@ DEFAULTS = {
     "EndpointSpec/Mode": "vip",
     "RollbackConfig/FailureAction": "pause",
     "RollbackConfig/Order": "stop-first",
+    "RollbackConfig/Monitor": 5 * 10**9,
+    "RollbackConfig/Parallelism": 1,
     "TaskTemplate/RestartPolicy/Condition": "any",
+    "TaskTemplate/RestartPolicy/Delay": 5 * 10**9,
     "TaskTemplate/Runtime": "container",
     "UpdateConfig/FailureAction": "pause",
+    "UpdateConfig/Monitor": 5 * 10**9,
     "UpdateConfig/Order": "stop-first",
+    "UpdateConfig/Parallelism": 1,
     f"{_CONTAINER}/Isolation": "default",
+    f"{_CONTAINER}/StopGracePeriod": 10 * 10**9,
 }
+# Where 0 is not the default: all tasks at once, or no time at all.
+ZERO_COUNTS = re.compile(r".*/(Parallelism|StopGracePeriod|RestartPolicy/Delay)")
 # What is compared by itself, and what is written anew without any meaning.
 PASSED_OVER = re.compile(
     rf"Name|Labels/{re.escape(IMAGE_LABEL)}|TaskTemplate/ForceUpdate|{_CONTAINER}/Image"
@@ -326,7 +334,7 @@ def _leaves(
             yield from _leaves((*path, str(name)), inner, networks)
     elif isinstance(value, list) and value:
         yield path, ", ".join(sorted(value)) if key in UNORDERED else json.dumps(value)
-    elif value:
+    elif value or (value == 0 and ZERO_COUNTS.fullmatch("/".join(path))):
         yield path, value
 
 

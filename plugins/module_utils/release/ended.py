@@ -10,6 +10,8 @@ from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import mebibytes
 
+# The command that prints the engine's log of the last hour.
+JOURNAL = ("journalctl", "--identifier=dockerd", "--since=-1h", "--output=cat")
 # The engine logs as text (key="value", with Go's escapes) or, by `log-format`, as JSON.
 _ERROR = re.compile(r'(?:\berror=|"error":)(?:"((?:[^"\\]|\\.)*)"|(\S+))')
 
@@ -17,9 +19,8 @@ _ERROR = re.compile(r'(?:\berror=|"error":)(?:"((?:[^"\\]|\\.)*)"|(\S+))')
 def explain(asked: Iterable[Mapping[str, Any]]) -> list[str]:
     """A line for each container of which its node knows more.
 
-    `asked`: results of docker_container_info in a loop over `ended` of stack_verdict, and of a
-    command that prints the engine's log in a loop over its `unpulled`. What could not be asked, or
-    is gone, says nothing.
+    `asked`: results of _task_cause_info in a loop over `ended` and `unpulled` of stack_verdict.
+    What could not be asked, or is gone, says nothing.
     """
     lines: list[str] = []
     for one in asked:

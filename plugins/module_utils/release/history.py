@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Releases as the cluster remembers them, what really runs, and what a deployment would change."""
+"""Releases as the cluster remembers them, and what really runs."""
 
 from __future__ import annotations
 
@@ -111,10 +111,15 @@ def drift(name: str, running: Api, record: Record | None) -> list[str]:
 
 
 def config_hashes(document: Api) -> dict[str, str]:
-    """The hash of each service of a normalised compose file, with the definitions it refers to,
-    without its image, its replicas and what Swarm ignores."""
+    """The hash of each service's entry in `configurations`."""
+    return {name: sha256(parts) for name, parts in configurations(document).items()}
+
+
+def configurations(document: Api) -> dict[str, tuple[Api, Api]]:
+    """Each service of a normalised compose file: (its body without image, replicas and what Swarm
+    ignores; the definitions that it refers to, by section and name)."""
     parsed = compose.parse(document)
-    hashes: dict[str, str] = {}
+    found: dict[str, tuple[Api, Api]] = {}
     for name, service in parsed.services.items():
         given = document["services"][name] or {}
         restart = "restart" if compose.restarts_by(given) else ""
@@ -134,12 +139,12 @@ def config_hashes(document: Api) -> dict[str, str]:
             section: {key: (document.get(section) or {}).get(key) for key in keys}
             for section, keys in used.items()
         }
-        hashes[name] = sha256([body, definitions])
-    return hashes
+        found[name] = (body, definitions)
+    return found
 
 
-def _recorded_hashes(record: Record | None) -> dict[str, str]:
-    """The same of a record. Its own are by the rules of the version that made it."""
+def recorded_hashes(record: Record | None) -> dict[str, str]:
+    """config_hashes of a record. Its own are by the rules of the version that made it."""
     if not record:
         return {}
     known: dict[str, str] = record["config_hashes"]
@@ -149,54 +154,6 @@ def _recorded_hashes(record: Record | None) -> dict[str, str]:
         return {n: h for n, h in config_hashes(stored).items() if n in known} if stored else known
     except compose.ComposeError:  # it was recorded because Docker refused it
         return known
-
-
-def plan(
-    document: Api, running: Mapping[str, Api], record: Record | None
-) -> dict[str, dict[str, Any]]:
-    """What deploying a compose file would do to each service.
-
-    `record` is the newest release that converged. Each entry: {action: new, changed, unchanged or
-    removed; reasons: of image, replicas, config, drift; image_from, image_to, replicas_from,
-    replicas_to; unjudged: whether its image came with an update that no run saw to its end}.
-    """
-    hashes, recorded = config_hashes(document), _recorded_hashes(record)
-    result: dict[str, dict[str, Any]] = {}
-    for name, service in compose.parse(document).services.items():
-        there = running.get(name)
-        wanted_replicas = service.replicas if service.mode == "replicated" else None
-        reasons: list[str] = []
-        differs = drift(name, there, record) if there else []
-        if there:
-            if not same_image(service.image, there["image"]):
-                reasons.append("image")
-            if wanted_replicas != there["replicas"]:
-                reasons.append("replicas")
-            if recorded.get(name) != hashes[name]:
-                reasons.append("config")
-            if differs:
-                reasons.append("drift")
-        result[name] = {
-            "action": "new" if not there else "changed" if reasons else "unchanged",
-            "reasons": reasons,
-            "image_from": there["image"] if there else None,
-            "image_to": service.image,
-            "replicas_from": there["replicas"] if there else None,
-            "replicas_to": wanted_replicas,
-            "unjudged": "image" in differs,
-        }
-    for name, there in running.items():
-        if name not in result:
-            result[name] = {
-                "action": "removed",
-                "reasons": [],
-                "image_from": there["image"],
-                "image_to": None,
-                "replicas_from": there["replicas"],
-                "replicas_to": None,
-                "unjudged": False,
-            }
-    return dict(sorted(result.items()))
 
 
 def same_image(wanted: str, running: str) -> bool:
@@ -210,32 +167,8 @@ def same_image(wanted: str, running: str) -> bool:
     return (want.tag or "latest") == (have.tag or "latest")
 
 
-def plan_lines(entries: Mapping[str, Api]) -> list[str]:
-    """The plan for people, one line per service that changes."""
-    lines: list[str] = []
-    for name, entry in entries.items():
-        if entry["action"] == "unchanged":
-            continue
-        parts: list[str] = []
-        if entry["action"] == "new":
-            parts.append(_short(entry["image_to"]))
-        if "image" in entry["reasons"]:
-            parts.append(f"image {_short(entry['image_from'])} -> {_short(entry['image_to'])}")
-        if "replicas" in entry["reasons"]:
-            parts.append(f"replicas {entry['replicas_from']} -> {entry['replicas_to']}")
-        if "config" in entry["reasons"]:
-            parts.append("configuration")
-        if entry["unjudged"]:
-            update = f"the update to {_short(entry['image_from'])}"
-            parts.append(f"{update} was interrupted, or made by hand")
-        elif "drift" in entry["reasons"]:
-            parts.append("does not run as the last good release left it")
-        lines.append(f"{name}: {entry['action']}" + (f" ({', '.join(parts)})" if parts else ""))
-        lines += [f"  by hand since then: {one}" for one in entry.get("by_hand", ())]
-    return lines
-
-
-def _short(image: str) -> str:
+def short_image(image: str) -> str:
+    """An image for people: `name:tag@sha256:` and the digest's first digits."""
     reference = parse_reference(image)
     digest = f"@{reference.digest[:19]}" if reference.digest else ""
     return f"{reference.name.rpartition('/')[2]}:{reference.tag or 'latest'}{digest}"
@@ -497,7 +430,8 @@ def history_lines(records: Sequence[Record]) -> list[str]:
     for record in records:
         mark = "*" if record is current else " "
         images = ", ".join(
-            f"{name} {_short(image).partition(':')[2]}" for name, image in record["images"].items()
+            f"{name} {short_image(image).partition(':')[2]}"
+            for name, image in record["images"].items()
         )
         configs = "".join(
             # Behind the last line stands what tells the content.
@@ -518,6 +452,10 @@ def summary(
 
     `secrets` are all of Swarm's as the API gives them; only their names are returned."""
     current = current_record(records)
+    owners = {
+        one["Spec"]["Name"]: (one["Spec"].get("Labels") or {}).get("com.docker.stack.namespace")
+        for one in secrets
+    }
     mounted = {name for entry in running.values() for name in entry["mounts"]}
     adopted = (records[0].get("adopted") or {}) if records else {}
     return {
@@ -531,7 +469,9 @@ def summary(
             {key: record[key] for key in (*SUMMARY, "tag_from") if key in record}
             for record in records
         ],
-        "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
+        "secrets": sorted(owners),
+        # By the label: the names of the stack shop_eu begin like those of shop.
+        "own_secrets": sorted(n for n in owners if records and owners[n] == records[0]["stack"]),
         "versions": {name: entry["version"] for name, entry in running.items()},
         "running": {
             name: {
@@ -619,7 +559,7 @@ def _plain(record: Record) -> Record:
     if not stored:
         return record
     plain = sha256(compose.without_version(stored))
-    return {**record, "config_hashes": _recorded_hashes(record), "compose_sha256": plain}
+    return {**record, "config_hashes": recorded_hashes(record), "compose_sha256": plain}
 
 
 def to_prune(records: Sequence[Record], keep: int) -> list[int]:

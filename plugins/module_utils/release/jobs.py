@@ -131,14 +131,18 @@ def new_first(
     document: Document,
     entries: Mapping[str, Mapping[str, Any]],
     planned: Sequence[dict[str, Any]] = (),
+    blocked: bool = False,
 ) -> list[dict[str, Any]]:
     """`planned`, and one step more for new services of a release that also changes a global one.
 
-    `planned` are the steps for the jobs, `entries` those of history.plan. As soon as the first task
+    `planned` are the steps for the jobs, `entries` are the plan's. As soon as the first task
     of a network is given to a node, Swarm looks at that node again, and replaces the outdated tasks
     of global services there at once, whatever their update_config says (swarmkit,
     manager/orchestrator/global/global.go, reconcileServicesOneNode). Seen: a new service beside
     another version of the proxy, and the proxies of all three nodes stopped within a second.
+
+    `blocked`: running services must first give up a port or a network. New services may need it,
+    so they come with the others.
     """
     services = document["services"]
     begun = {name for step in planned for name in step["services"]}
@@ -151,7 +155,7 @@ def new_first(
         one["action"] == "changed" and (services[name].get("deploy") or {}).get("mode") == "global"
         for name, one in entries.items()
     )
-    if not new or not changes:
+    if not new or not changes or blocked:
         return list(planned)
     made = planned[-1]["made"] if planned else []
     step = {

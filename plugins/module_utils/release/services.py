@@ -21,6 +21,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs im
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     history,
+    obstacles,
+    plan,
     verdict,
     volumes,
 )
@@ -69,6 +71,15 @@ def look_at_volumes(engine: Engine, stack: str) -> volumes.Cluster:
     return volumes.cluster_of(stack, engine.get("/nodes"), services, tasks)
 
 
+def look_at_obstacles(
+    engine: Engine, stack: str, document: Mapping[str, Any], recreate: Sequence[str]
+) -> obstacles.Obstacles:
+    """What must go before a compose file can be deployed."""
+    mine = stack_filter(stack)
+    tasks, networks = engine.get("/tasks", filters=mine), engine.get("/networks", filters=mine)
+    return obstacles.find(stack, document, engine.get("/services"), tasks, networks, recreate)
+
+
 def standing(
     engine: Engine,
     stack: str,
@@ -86,12 +97,17 @@ def standing(
     if not good or not good.get("compose") or not good.get("given_sha256"):
         return None
     there, used = set(secrets), set(good["secrets"])
-    if not used <= there or any(objects.short_name(stack, name) for name in there - used):
-        return None  # some are missing, or earlier releases left some
-    entries = history.plan(good["compose"], running, good)
+    if not used <= there:
+        return None
+    entries = plan.entries_of(good["compose"], running, good)
     if any(entry["action"] != "unchanged" for entry in entries.values()):
         return None
     try:
+        # Earlier releases may have left some. Those of the stack shop_eu are named like shop's.
+        if left := {name for name in there - used if objects.short_name(stack, name)}:
+            own = engine.get("/secrets", filters=stack_filter(stack))
+            if any(secret["Spec"]["Name"] in left for secret in own):
+                return None
         snapshot = look(engine, stack_filter(stack))
     except EngineError:
         return None  # a change of the leader, say

@@ -100,10 +100,12 @@ def release_summary(
     files, nodes = files or {}, list(nodes)
     zones: dict[str, str] = {}
     addresses: list[str] = []
+    hostnames: list[str] = []
     for name in nodes:
         host = hostvars[name]
         info = host.get(HOST_INFO) or {}
-        zones[info.get("hostname") or name] = inventory_labels(host).get("zone", "")
+        hostnames.append(info.get("hostname") or name)
+        zones[hostnames[-1]] = inventory_labels(host).get("zone", "")
         addresses.append(reached_at(name, host))
     if dry:
         # What runs may be a mix, after a release that was interrupted.
@@ -114,6 +116,7 @@ def release_summary(
         ended = f"{result['verdict']} ({_changes(running, tag, asked, deployed)})"
     lines = [f"stack {stack}, release {tag}: {ended}"]
     for name, service in sorted(result["services"].items()):
+        eligible = service.get("eligible_nodes", len(zones))
         digest = str(service.get("digest") or "")[:19]
         lines.append(
             f"  {name} {service['running']}/{service['desired']}  {digest}  "
@@ -121,7 +124,7 @@ def release_summary(
         )
         if service["verdict"] != "converged":
             lines.append(f"    {service['verdict']}: {service['message']}")
-        elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and len(zones) > 1:
+        elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and eligible > 1:
             lines.append(
                 f"    all on {service['nodes'][0]}: rebalance.yml spreads what may run elsewhere"
             )
@@ -143,13 +146,15 @@ def release_summary(
             "  the stack's files are as they were, and the next site.yml releases what they say: "
             "take back there what is to stay away"
         )
+    where = "on every node"
+    if hosts := (result.get("ports") or {}).get(str(port)):
+        where = "on the nodes with a task"
+        addresses = [address for host, address in zip(hostnames, addresses) if host in hosts]
     if port and files.get("files") and not (files.get("probe") or files.get("smoke")):
-        lines.append(f"port {port} on every node: {'  '.join(addresses)}")
+        lines.append(f"port {port} {where}: {'  '.join(addresses)}")
         lines.append("  nobody asked for a page there: `smoke` in definition.yml would")
     elif port:
-        lines.append(
-            "on every node: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses)
-        )
+        lines.append(f"{where}: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses))
     if files.get("links") and nodes:
         lines += link_lines(files["links"], passwords or {}, nodes[0], hostvars[nodes[0]])
     return lines

@@ -26,9 +26,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement
     node_from_api,
     parse_constraint,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
     parse_reference,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import published
 
 Api = Mapping[str, Any]
 
@@ -126,6 +128,8 @@ class Watch:
     settle: float = 3.0
     max_failures: int = 5
     patience: float = 0.0
+    ports: dict[str, list[str] | None] = field(default_factory=dict)  # at the last look
+    eligible: dict[str, int] = field(default_factory=dict)  # nodes that may run each service
     _failures: dict[str, dict[Any, set[str]]] = field(default_factory=dict)
     _failed_at: dict[str, float] = field(default_factory=dict)
     _reasons: dict[str, str] = field(default_factory=dict)
@@ -136,6 +140,8 @@ class Watch:
     def look(self, snapshot: Snapshot) -> dict[str, Result]:
         """The verdicts as they are now, by short service name."""
         there = {short_name(self.stack, s["Spec"]["Name"]): s for s in snapshot.services}
+        self.ports = published(snapshot.services, snapshot.tasks, snapshot.nodes)
+        self.eligible = {name: len(_eligible(one, snapshot)) for name, one in there.items()}
         results: dict[str, Result] = {}
         for name in self.wanted if self.wanted is not None else sorted(there):
             if name in there:
@@ -478,6 +484,7 @@ def outcome(
             "desired": result.desired,
             "running": result.running,
             "nodes": list(result.nodes),
+            "eligible_nodes": watch.eligible.get(name, 0),
             "image": result.image,
             "digest": result.digest,
             "update_state": result.update_state,
@@ -507,6 +514,7 @@ def outcome(
             name for name, one in results.items() if name in spared and one.verdict != "converged"
         ],
         "services": services,
+        "ports": watch.ports,
         "summary": summary,
         "report": report,
         "timeline": list(story),
@@ -632,14 +640,21 @@ def _places(service: Api, good: Sequence[Api], snapshot: Snapshot) -> _Places:
     return _Places(desired, slots, max(0, desired - slots), surplus)
 
 
-def _node_places(service: Api, have: set[str], snapshot: Snapshot) -> _Places:
-    placement = service["Spec"]["TaskTemplate"].get("Placement") or {}
-    rules = placement.get("Constraints") or []
+def _constraints(service: Api) -> list[str]:
+    return list((service["Spec"]["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
+
+
+def _eligible(service: Api, snapshot: Snapshot) -> set[str]:
+    """IDs of the nodes that take tasks and meet the service's constraints."""
     try:
-        constraints = [parse_constraint(text) for text in rules]
-        may = {node.node_id for node in eligible(map(node_from_api, snapshot.nodes), constraints)}
+        constraints = [parse_constraint(text) for text in _constraints(service)]
+        return {node.node_id for node in eligible(map(node_from_api, snapshot.nodes), constraints)}
     except ConstraintError:
-        may = set()
+        return set()
+
+
+def _node_places(service: Api, have: set[str], snapshot: Snapshot) -> _Places:
+    rules, may = _constraints(service), _eligible(service, snapshot)
     # A paused node keeps its task and gets none: it may have one more than is asked for, and that
     # makes up for none that another node lacks.
     nowhere = ""
@@ -728,7 +743,10 @@ def _never_restarted(service: Api, current: Sequence[Api], missing: int) -> str 
 
 def _error(task: Api) -> str:
     status = task["Status"]
-    return str(status.get("Err") or "")
+    variables = ((task.get("Spec") or {}).get("ContainerSpec") or {}).get("Env") or ()
+    text = str(status.get("Err") or "")
+    # Only where it quotes one: a value alone may also be the name of an image or a path.
+    return redacted(text, [one for one in variables if f"{one.partition('=')[0]}=" in text])
 
 
 def _reason(task: Api, service: Api) -> str:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import html
 import http.client
+import math
 import socket
 import ssl
 import threading
@@ -427,6 +428,23 @@ _UNHEARD = frozenset({"timeout", "refused", "reset", "unreachable", "overload"})
 def is_unheard(samples: Sequence[Sample]) -> bool:
     """Whether none of several requests got an answer: then the way may be closed."""
     return bool(samples) and all(sample.kind in _UNHEARD for sample in samples)
+
+
+def from_first_response(nodes: Iterable[str]) -> Callable[[Sample], bool]:
+    """A test whether a sample counts, for a port that these nodes are only about to open.
+
+    Requests to a node count from the first one that gets a response, right or wrong. Those to the
+    edge always count.
+    """
+    opened = {node: math.inf for node in nodes if not node.startswith(SCHEME)}
+
+    def counts(sample: Sample) -> bool:
+        if sample.node in opened and sample.kind not in _UNHEARD:
+            opened[sample.node] = min(opened[sample.node], sample.at)
+        # By when it was sent: an earlier request may time out after the first response.
+        return sample.at >= opened.get(sample.node, 0.0)
+
+    return counts
 
 
 # Colours that people with a red-green weakness tell apart; failures have a shape of their own.

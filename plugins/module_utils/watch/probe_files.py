@@ -59,6 +59,7 @@ SPEC: dict[str, Any] = {
             "addresses": {"type": "list", "elements": "str", "required": True},
             "inside": {"type": "list", "elements": "str", "default": []},
             "port": {"type": "int", "required": True},
+            "new_port": {"type": "bool", "default": False},
             "check": {"type": "dict", "default": {"path": "/"}},
             "edge": {"type": "dict", "options": secure.OPTIONS},
             "rate": {"type": "float", "default": 20},
@@ -182,8 +183,11 @@ class ProbeFolder:
                 head = {"started": time.time(), **this_process(), **more}
                 out.write(json.dumps(head) + "\n")
 
+                counts = probe.from_first_response(nodes if options.get("new_port") else ())
+
                 def record(sample: probe.Sample) -> None:
-                    out.write(json.dumps(asdict(sample)) + "\n")
+                    if counts(sample):
+                        out.write(json.dumps(asdict(sample)) + "\n")
 
                 probe.run(shots, visitors.shoot, record, stopped)
         except Exception as error:

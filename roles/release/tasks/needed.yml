@@ -75,6 +75,7 @@
     guard_lock_wait: "{{ __lock_wait }}"
     guard_prepare: {name: monsterstack.swarm.release, tasks_from: supply.yml}
     # Before the first release nobody has a page to miss.
-    guard_probe: "{{ __probe if __release_probed and __stack_running.running | default({}, true) | length > 0 else {} }}"
+    guard_probe: "{{ __probe | combine({'new_port': __release_new_port})
+      if __release_probed and __stack_running.running | default({}, true) | length > 0 else {} }}"
     guard_work: {name: monsterstack.swarm.release, tasks_from: release.yml}
     guard_refusal: "{{ 'The release converged, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"

@@ -57,7 +57,8 @@ stack_patience: 90
 # What a visitor must get before the release is written down: {addresses, port, checks}, as
 # `monsterstack.swarm.http_smoke` wants them. Asked from the controller, or from this manager with
 # {asked_from: host}. `inside` are the addresses by which this manager reaches the nodes, for a
-# controller that reaches none of them.
+# controller that reaches none of them. With `nodes`, the inventory names of the addresses, a port in mode host is
+# checked only where a task runs.
 stack_smoke: {}
 
 # Inventory names of the nodes by their host names: who is asked why a task ended there.
@@ -100,6 +101,9 @@ stack_pipeline: 0
 
 # Refuse a release that would give a running service another image: for a run that is about something else.
 stack_keep_images: false
+
+# Services that may be removed and created again where Swarm cannot update them in place, such as for another mode.
+stack_recreate: []
 
 # Deploy although the lint finds errors; they are shown. And lint although nothing changes.
 stack_force: false

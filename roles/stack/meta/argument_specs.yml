@@ -102,6 +102,7 @@ argument_specs:
             P(monsterstack.swarm.http_smoke#module) wants them. Empty for nothing.
           - Asked from the controller, or from the manager with C(asked_from=host). C(inside) are the addresses by which
             the manager reaches the nodes, for a controller that reaches none of them.
+          - With C(nodes), the inventory names of the addresses, a port in mode C(host) is checked only where a task runs.
       stack_nodes:
         type: dict
         default: {}
@@ -156,6 +157,11 @@ argument_specs:
         type: bool
         default: false
         description: Whether a release is refused that would give a running service another image.
+      stack_recreate:
+        type: list
+        elements: str
+        default: []
+        description: Services that may be removed and created again where Swarm cannot update them in place.
       stack_force:
         type: bool
         default: false

@@ -24,6 +24,8 @@
       register: __stack_begun
       vars:
         __stack_answer: "{{ __stack_begun }}"
+      changed_when: __stack_took
+      no_log: true  # Docker's errors quote environment values
       until: __stack_settled
       retries: "{{ __stack_tries }}"
       delay: "{{ __stack_pause }}"
@@ -47,7 +49,7 @@
         lines: |-
           Release {{ stack_release_tag }} of the stack {{ stack_name }}: {{ __stack_step.services | join(', ') }} {{
             'has to run to its end before it, and did not' if __stack_step.job else 'has to run before the others change, and does not' }}.
-          {% for line in ansible_failed_result.report | default([ansible_failed_result.stderr | default(ansible_failed_result.msg, true)]) %}
+          {% for line in ansible_failed_result.report | default([ansible_failed_result | monsterstack.swarm._docker_error(stack_plan)]) %}
           {{ line }}
           {% endfor %}
           No other service was changed.

@@ -1,5 +1,11 @@
 ---
 # Only after convergence: until then the old release may come back and need what it used.
+- name: Clean | Jobs of an interrupted release, once they have ended
+  monsterstack.swarm.job_absent:
+    stack: "{{ stack_name }}"
+    service: "{{ item }}"
+  loop: "{{ stack_plan.unrecorded_jobs | default([]) }}"
+
 - name: Clean | Services that the stack no longer has
   ansible.builtin.include_tasks: remove_services.yml
   vars:

@@ -8,6 +8,7 @@
     jobs: "{{ stack_before | select('in', __stack_recorded.services) if stack_recorded | int > 0 else stack_before }}"
     volumes: "{{ stack_volumes }}"
     ignore: "{{ stack_lint_rules.ignore | default({}) | list }}"
+    recreate: "{{ stack_recreate }}"
     canary_seconds: "{{ stack_canary.seconds | default(0) }}"
     serial: "{{ stack_serial }}"
     before: "{{ stack_running.versions }}"

@@ -18,6 +18,12 @@
     folders: "{{ __stack_lint.prepare.folders | default([]) }}"
   when: stack_plan.deploy_needed and __stack_lint.prepare | default({}) | length > 0
 
+- name: Deploy | Remove what a failed release left in the way
+  monsterstack.swarm._stack_obstacles:
+    stack: "{{ stack_name }}"
+    obstacles: "{{ __stack_obstacles }}"
+  when: __stack_obstacles.harmless | default(false)
+
 - name: Deploy | What runs once, before the services change
   ansible.builtin.include_tasks: before.yml
   loop: "{{ stack_plan.steps | default([]) if stack_plan.deploy_needed and not ansible_check_mode else [] }}"
@@ -54,6 +60,14 @@
       delay: "{{ __stack_pause }}"
       when: __stack_unjudged | length > 0
 
+    # As late as possible: clients get no response until the new tasks run.
+    - name: Deploy | Remove what Swarm cannot update in place
+      monsterstack.swarm._stack_obstacles:
+        stack: "{{ stack_name }}"
+        obstacles: "{{ __stack_obstacles }}"
+      register: __stack_deployed
+      when: not __stack_obstacles.harmless | default(true)
+
     - name: Deploy | Hand it to Swarm
       community.docker.docker_stack:
         name: "{{ stack_name }}"
@@ -61,6 +75,8 @@
         with_registry_auth: "{{ __stack_needs_login }}"
         resolve_image: never  # the digests stand in the file; nobody may choose others
       register: __stack_deployed
+      changed_when: __stack_took
+      no_log: true  # Docker's errors quote environment values
       until: __stack_settled
       retries: "{{ __stack_tries }}"
       delay: "{{ __stack_pause }}"

@@ -50,3 +50,9 @@
 - name: Plan | Look at it as a whole, and show it
   ansible.builtin.include_tasks: lint.yml
   when: stack_plan.deploy_needed or stack_lint
+
+- name: Plan | Reject what Swarm cannot update in place
+  monsterstack.swarm.say:
+    refuse: true
+    lines: "{{ stack_plan.rejections }}"
+  when: stack_plan.rejections | default([]) | length > 0

@@ -10,6 +10,7 @@
         state: read
         release: "{{ stack_running.current.number }}"
         volumes: "{{ stack_volumes }}"
+        recreate: "{{ __stack_obstacles.services | default([]) }}"
       register: __stack_last
       until: __stack_last is success or __stack_last.msg | default('') is not search(__stack_passes)
       retries: "{{ __stack_tries }}"
@@ -19,6 +20,12 @@
       monsterstack.swarm.private_file:
         path: "{{ __stack_compose_file }}"
         text: "{{ __stack_recorded_head }}{{ __stack_last.redeployable_text }}"
+
+    - name: Restore | Remove what Swarm cannot update in place
+      monsterstack.swarm._stack_obstacles:
+        stack: "{{ stack_name }}"
+        obstacles: "{{ __stack_last.obstacles }}"
+      when: __stack_last.obstacles | default({}) | length > 0
 
     - name: Restore | What the bad release brought goes with it
       ansible.builtin.include_tasks: remove_services.yml
@@ -30,6 +37,7 @@
       ansible.builtin.include_tasks: hand_over.yml
       vars:
         __stack_text: "{{ __stack_last.handed_over }}"
+        __stack_source: "{{ __stack_last }}"
 
     - name: Restore | Verdict of every service
       monsterstack.swarm.stack_verdict:
@@ -48,7 +56,7 @@
         lines: |-
           {{ __stack_said }}
           Release {{ stack_running.current.number }} ({{ stack_running.current.tag }}) was to be put back, and that failed:
-          {{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | default('no reason given') }}
+          {{ ansible_failed_result | monsterstack.swarm._docker_error(__stack_last) }}
           What runs may be a mix of both. As soon as the managers answer,
           'ansible-playbook playbooks/rollback.yml -e stack={{ stack_name }} -e release={{ stack_running.current.number }}' puts it back.
 
@@ -71,27 +79,17 @@
       There is no release before it to go back to: what runs was left as it is.
       {% endif %}
 
-# Only now: a node that cannot be asked ends the run.
+# Only its node knows what a health check said, or why a pull failed: Swarm reports "No such image" for every cause.
 - name: Restore | Ask the nodes why their tasks ended
-  community.docker.docker_container_info:
-    name: "{{ item.container }}"
-  loop: "{{ __stack_to_ask }}"
+  monsterstack.swarm._task_cause_info:
+    container: "{{ item.container | default(omit) }}"
+    task: "{{ item.task | default(omit) }}"
+  loop: "{{ __stack_to_ask + __stack_unpulled }}"
   loop_control: {label: "{{ item.service }}"}
   delegate_to: "{{ stack_nodes[item.node] }}"
   register: __stack_ended
 
-# Swarm reports every failed pull as "No such image". Only the engine's log has the cause.
-- name: Restore | Read why the nodes could not pull
-  ansible.builtin.command:
-    argv: [journalctl, --identifier=dockerd, --since=-1h, --output=cat, "--grep={{ item.task }}"]
-  loop: "{{ __stack_unpulled }}"
-  loop_control: {label: "{{ item.service }}"}
-  delegate_to: "{{ stack_nodes[item.node] }}"
-  register: __stack_pulls
-  changed_when: false
-  failed_when: __stack_pulls.rc not in [0, 1, 2]  # 1: no such line; 2: no journalctl
-
 - name: Restore | Say why
   monsterstack.swarm.say:
     refuse: true
-    lines: "{{ [__stack_said | split('\n') | first] + (__stack_ended.results + __stack_pulls.results) | monsterstack.swarm.ended_containers }}"
+    lines: "{{ [__stack_said | split('\n') | first] + __stack_ended.results | monsterstack.swarm.ended_containers }}"

@@ -6,9 +6,10 @@
     - name: Smoke | Ask
       monsterstack.swarm.http_smoke:
         asked_from: "{{ stack_smoke.asked_from | default('controller') }}"
-        addresses: "{{ stack_smoke.addresses }}"
-        inside: "{{ stack_smoke.inside | default([]) }}"
-        port: "{{ stack_smoke.port }}"
+        addresses: "{{ __stack_smoke_now.addresses }}"
+        inside: "{{ __stack_smoke_now.inside | default([]) }}"
+        # A recorded release may be from before today's port.
+        port: "{{ stack_smoke.port if stack_recorded | int == 0 or stack_smoke.port | string in stack_result.ports | default({}) else 0 }}"
         checks: "{{ stack_smoke.checks }}"
         edge: "{{ stack_smoke.edge | default(omit, true) }}"
       become: false

@@ -29,7 +29,8 @@ __stack_rendered: "{{ lookup('ansible.builtin.vars', '__stack_recorded_text' if 
 __stack_secrets_wanted: "{{ __stack_secrets_planned.values() | list }}"
 __stack_secrets_missing: "{{ __stack_secrets_wanted | reject('in', stack_running.secrets) | list | length > 0 }}"
 # Secrets that earlier releases of this stack left. What a service still uses is removed by nobody.
-__stack_secrets_old: "{{ stack_running.secrets | select('match', '^' ~ stack_name | regex_escape ~ '_.+_[0-9a-f]{12}$')
+__stack_secrets_old: "{{ stack_running.own_secrets | default(stack_running.secrets)
+  | select('match', '^' ~ stack_name | regex_escape ~ '_.+_[0-9a-f]{12}$')
   | reject('in', __stack_secrets_wanted) | list }}"
 # A service that gets a login gets new tasks, also if it was deployed by hand and nothing else of it changes.
 __stack_needs_login: "{{ '*' in stack_registries or stack_plan.registries | select('in', stack_registries) | length > 0 }}"
@@ -46,6 +47,8 @@ __stack_unjudged: "{{ stack_plan.plan | dict2items | selectattr('value.unjudged'
 __stack_counted: "{{ stack_running.running | default({}) | dict2items | selectattr('value.replicas') | items2dict }}"
 __stack_replicas: "{{ dict(stack_scale.keys() | zip(stack_scale.values() | map(attribute='replicas')))
   | combine(dict(__stack_counted.keys() | zip(__stack_counted.values() | map(attribute='replicas')))) }}"
+# What Swarm cannot update in place.
+__stack_obstacles: "{{ stack_plan.obstacles | default({}) if stack_plan.deploy_needed and not ansible_check_mode else {} }}"
 
 # Whether Swarm gets something else than the compose file: another pace, or no jobs that ran already.
 __stack_hands_other: "{{ stack_plan.deploy_needed and stack_plan.handed_over is not none }}"
@@ -58,6 +61,8 @@ __stack_converged: "{{ stack_result.verdict == 'converged' and not __stack_canar
 # nor is a controller that reaches none, while the manager gets right answers.
 __stack_smoke_bad: "{{ (__stack_smoked | default({})) is failed and (__stack_smoked.wrong | default(true)) }}"
 __stack_good: "{{ __stack_converged and not __stack_smoke_bad }}"
+__stack_smoke_now: "{{ stack_smoke | monsterstack.swarm._on_serving_nodes(stack_smoke.nodes | default([]), stack_nodes,
+  stack_result.ports | default({})) }}"
 __stack_smokes: "{{ stack_smoke.checks | default([]) | length > 0 and not ansible_check_mode }}"
 # For judge.yml, which deploys nothing: whether nothing is wrong, of the stack or beside it.
 __stack_well: "{{ stack_result.verdict == 'converged' and stack_result.ill_before | length == 0 and (__stack_smoked | default({})) is not failed }}"
@@ -78,8 +83,9 @@ __stack_pause: 5  # seconds between two of them
 __stack_answer: "{{ __stack_deployed | default({}) }}"
 __stack_is_word: "{{ __stack_answer.rc | default(0) != 0 and __stack_answer.stderr | default('', true) | trim | length > 0 }}"
 __stack_settled: "{{ __stack_answer is success or (__stack_is_word and __stack_answer.stderr is not search(__stack_passes)) }}"
-__stack_refusal: "{{ (__stack_deployed | default({})).stderr | default('', true) | trim
-  or (__stack_deployed | default({})).msg | default('no reason given', true) }}"
+__stack_refusal: "{{ __stack_deployed | default({}) | monsterstack.swarm._docker_error(stack_plan) }}"
+# An attempt that seemed to fail may have changed everything, and then the next one changes nothing.
+__stack_took: "{{ __stack_answer is changed or __stack_answer.attempts | default(1) > 1 }}"
 # Whether Swarm refused the release half-way.
 __stack_cut: "{{ stack_plan.deploy_needed and (__stack_deployed | default({})) is failed }}"
 

@@ -14,6 +14,10 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history as release
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import (
+    entries_of,
+    lines,
+)
 
 A, B = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 
@@ -155,7 +159,7 @@ PLANS: dict[str, tuple[dict[str, Any], list[dict[str, Any]], Any, str, list[str]
         record(),
         "changed",
         ["config"],
-        "web: changed (configuration)",
+        "web: changed (environment X)",
     ),
     "drift": (
         COMPOSE,
@@ -207,14 +211,14 @@ def test_plan(
     reasons: list[str],
     line: str,
 ) -> None:
-    entries = release.plan(document, release.running_state(services, "shop"), last)
+    entries = entries_of(document, release.running_state(services, "shop"), last)
     assert (entries["web"]["action"], entries["web"]["reasons"]) == (action, reasons)
-    assert release.plan_lines(entries) == ([line] if line else [])
+    assert lines(entries) == ([line] if line else [])
 
 
 def test_plan_of_a_service_that_is_gone() -> None:
     other = {"services": {"api": {"image": "api:1"}}}
-    entries = release.plan(other, release.running_state([service()], "shop"), record())
+    entries = entries_of(other, release.running_state([service()], "shop"), record())
     assert {name: entry["action"] for name, entry in entries.items()} == {
         "api": "new",
         "web": "removed",
@@ -227,7 +231,7 @@ def test_a_global_service_has_no_replicas_to_differ_in() -> None:
     document = changed("services", "web", "deploy", value={"mode": "global"})
     state = release.running_state([running], "shop")
     assert state["web"]["replicas"] is None
-    assert "replicas" not in release.plan(document, state, record())["web"]["reasons"]
+    assert "replicas" not in entries_of(document, state, record())["web"]["reasons"]
 
 
 def test_a_record_tells_what_runs_and_borrows_the_rest() -> None:
@@ -615,7 +619,7 @@ def test_canary_overlay(path: tuple[str, ...], value: Any, watched: bool) -> Non
     before = changed("services", "web", "deploy", value={"replicas": 3, "update_config": usual})
     known = {**record(), "compose": before, "config_hashes": release.config_hashes(before)}
     running = release.running_state([service()], "shop")
-    overlay = release.pace(document, release.plan(document, running, known), canary_seconds=45)
+    overlay = release.pace(document, entries_of(document, running, known), canary_seconds=45)
     if not watched:
         assert overlay is None
         return
@@ -628,7 +632,7 @@ def test_no_canary_of_a_single_task() -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"]["replicas"] = 1
     running = release.running_state([service(replicas=1)], "shop")
-    plan = release.plan(document, running, record())
+    plan = entries_of(document, running, record())
     assert release.pace(document, plan, canary_seconds=45) is None
 
 
@@ -647,7 +651,7 @@ def test_pace(asked: dict[str, Any], expected: dict[str, Any] | None) -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"]["update_config"] = {"order": "start-first"}
     running = release.running_state([service()], "shop")
-    overlay = release.pace(document, release.plan(document, running, record()), **asked)
+    overlay = release.pace(document, entries_of(document, running, record()), **asked)
     found = overlay and overlay["services"]["web"]["deploy"]["update_config"]
     assert found == expected
 
@@ -686,7 +690,7 @@ def test_releases_of_earlier_versions_are_read(stack: str, numbers: list[int]) -
     again = release.redeployable(current["compose"])
     assert "version" not in again
     # Taken over as it is: nothing is deployed, nothing drifts.
-    entries = release.plan(current["compose"], running, current)
+    entries = entries_of(current["compose"], running, current)
     assert {entry["action"] for entry in entries.values()} == {"unchanged"}
     assert not any(release.drift(name, one, current) for name, one in running.items())
     given: dict[str, Any] = {"tag": None, "secrets": None, "verdict": GOOD, "who": "", "when": ""}

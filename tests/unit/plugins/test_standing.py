@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, services
 from tests.unit.plugins.test_release import record, service
 from tests.unit.plugins.test_verdict import node
@@ -43,6 +44,7 @@ class Manager:
         if self.silent:
             raise EngineError(500, "no leader")
         there = {"/tasks": self.tasks, "/services": [{"ID": "web", **service()}]}
+        there["/secrets"] = [{"Spec": {"Name": "shop_db_0123456789ab"}}]
         # The second has begun to join, and has said nothing of itself yet (moby#39411).
         joining = {**node("n2"), "Description": {"Platform": {}}, "Status": {"State": "unknown"}}
         return {**there, "/nodes": [node("n1"), joining]}[path]
@@ -77,6 +79,20 @@ def test_whatever_is_not_as_it_was_is_looked_into(spoil: str) -> None:
 @pytest.mark.parametrize("secrets", [[], [*SECRETS, "shop_db_0123456789ab"]])
 def test_secrets_that_are_missing_or_left_are_looked_into(secrets: list[str]) -> None:
     assert standing(secrets=secrets) is None
+
+
+def test_secrets_of_a_stack_with_a_longer_name_are_not_left_over() -> None:
+    assert standing(secrets=[*SECRETS, "shop_eu_db_0123456789ab"]) is not None
+    secrets = [
+        {
+            "Spec": {
+                "Name": f"{stack}_db_0123456789ab",
+                "Labels": objects.labels(stack, "secret", "db"),
+            }
+        }
+        for stack in ("shop", "shop_eu")
+    ]
+    assert history.summary([record()], {}, secrets)["own_secrets"] == ["shop_db_0123456789ab"]
 
 
 def test_records_of_earlier_versions_do_not_say_what_they_were_made_from() -> None:

@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, logins
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import entries_of
 
 STACK = "monsterstack"
 
@@ -54,7 +55,7 @@ def test_its_release_deployed_again_changes_nothing(old: dict[str, Any]) -> None
     record = history.current_record(records)
     assert record
     running = history.running_state(of_stack(old, "services"), STACK)
-    plan = history.plan(record["compose"], running, record)
+    plan = entries_of(record["compose"], running, record)
     assert {name: entry["action"] for name, entry in plan.items()} == dict.fromkeys(
         ["frontend", "imagebackend", "redis"], "unchanged"
     )

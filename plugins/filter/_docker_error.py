@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter of the release plays: thin over module_utils/model/redaction.py."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _docker_error
+author: the monsterstack.swarm contributors
+version_added: 0.1.0
+short_description: "[PRIVATE] Why a task failed, without environment values"
+description:
+  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Docker quotes values of environment variables in its errors, and they may be passwords.
+positional: _input, plan
+options:
+  _input:
+    description: The result of a failed task.
+    type: dict
+    required: true
+  plan:
+    description: What P(monsterstack.swarm.stack_release#module) said of the file that was deployed.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Why a task failed, without environment values
+  ansible.builtin.debug:
+    msg: "{{ deployed | monsterstack.swarm._docker_error(stack_plan) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The error.
+  type: str
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import redaction
+
+
+def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
+    """See DOCUMENTATION."""
+    text = str(result.get("stderr") or "").strip() or str(result.get("msg") or "no reason given")
+    files = [plan.get("compose"), (plan.get("release") or {}).get("compose")]
+    files.append({"services": plan.get("jobs")})
+    variables = [one for file in files for one in redaction.variables_of(file or {})]
+    return redaction.redacted(text, variables)
+
+
+class FilterModule:
+    """What Ansible looks for in a file of filters."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_docker_error": docker_error}

@@ -1,0 +1,172 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What Swarm cannot update in place, and must therefore go before a compose file is deployed.
+
+Swarm rejects another mode for a service, and a port that another service still publishes
+(swarmkit, manager/controlapi/service.go: UpdateService, checkPortConflicts). Docker's client takes
+an existing network as it is, and deploys services in no fixed order.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import ports_of
+
+Api = Mapping[str, Any]
+
+MODES = {
+    "Replicated": "replicated",
+    "Global": "global",
+    "ReplicatedJob": "replicated-job",
+    "GlobalJob": "global-job",
+}
+
+
+@dataclass
+class Obstacles:
+    """`services` are removed, `ports` (`80/tcp` by service) unpublished, `networks` removed.
+
+    Services have their short names, networks their names in Swarm. `harmless`: no running task is
+    touched. `lines` tell people; `rejections` say what needs a permission that was not given.
+    """
+
+    services: list[str] = field(default_factory=list)
+    ports: dict[str, list[str]] = field(default_factory=dict)
+    networks: list[str] = field(default_factory=list)
+    harmless: bool = False
+    lines: list[str] = field(default_factory=list)
+    rejections: list[str] = field(default_factory=list)
+
+    def work(self) -> dict[str, Any]:
+        """What the module _stack_obstacles takes; empty where there is nothing to do."""
+        work = {"services": self.services, "ports": self.ports, "networks": self.networks}
+        return {**work, "harmless": self.harmless} if any(work.values()) else {}
+
+
+def find(
+    stack: str,
+    document: Api,
+    services: Sequence[Api],
+    tasks: Iterable[Api],
+    networks: Iterable[Api],
+    recreate: Collection[str] = (),
+) -> Obstacles:
+    """What is in the way of a compose file.
+
+    `services` are all of the swarm's, `tasks` and `networks` the stack's. A service that runs tasks
+    and stays in the file is removed only if `recreate` names it.
+    """
+    parsed, found = compose.parse(document), Obstacles()
+    own = {
+        short_name(stack, one["Spec"]["Name"]): one
+        for one in services
+        if (one["Spec"].get("Labels") or {}).get("com.docker.stack.namespace") == stack
+    }
+    at_work = {task["ServiceID"] for task in tasks if task["Status"]["State"] == "running"}
+    busy = {name for name, one in own.items() if one["ID"] in at_work}
+    named = {*recreate, *(short_name(stack, name) for name in recreate)}
+    guarded = (busy & parsed.services.keys()) - named
+    going: dict[str, str] = {}
+
+    for name in sorted(own.keys() & parsed.services.keys()):
+        before = MODES[next(iter(own[name]["Spec"].get("Mode") or MODES))]
+        if before != (after := parsed.services[name].mode):
+            going[name] = f"Swarm cannot change its mode from {before} to {after}"
+    if blocked := sorted(going.keys() & guarded):
+        found.rejections = [f"{name} must be recreated: {going[name]}." for name in blocked]
+        found.rejections.append(
+            "A recreated service is down until its new tasks run; its named volumes stay. "
+            f"To accept that, add -e recreate={','.join(sorted({*blocked, *recreate}))}"
+        )
+
+    wanted = _networks(stack, parsed)
+    for network in networks:
+        full = network["Name"]
+        if full not in wanted or not (keys := differences(wanted[full], network)):
+            continue
+        users = [one for one in services if _uses(one, network)]
+        mine = sorted(name for name, one in own.items() if one in users)
+        # Otherwise it stays, and the lint rule network-changed reports it.
+        if len(mine) == len(users) and not guarded.intersection(mine):
+            why = f"Swarm cannot change {', '.join(keys)} of the network {full}"
+            found.networks.append(full)
+            found.lines.append(f"network {full}: recreated, because {why}")
+            going = {**dict.fromkeys(mine, why), **going}
+
+    for name, service in sorted(own.items()):
+        taken = _taken_over(name, service, parsed)
+        if taken and name not in parsed.services:
+            why = "; ".join(f"{other} takes over its port {port}" for port, other in taken.items())
+            going.setdefault(name, why)
+        elif taken and name not in going:
+            found.ports[name] = list(taken)
+            found.lines += [
+                f"{name}: closes port {port} first, because {other} takes it over"
+                for port, other in taken.items()
+            ]
+
+    found.services = sorted(going)
+    found.harmless = not busy & {*going, *found.ports}
+    for name in found.services:
+        what = "recreated" if name in parsed.services else "removed first"
+        down = "; clients get no response meanwhile" if name in busy else ""
+        found.lines.append(f"{name}: {what}, because {going[name]}{down}")
+    return found
+
+
+def differences(body: Api, network: Api) -> list[str]:
+    """The keys of a network's definition in a compose file that the existing network breaks."""
+    # Swarm writes what it chose itself into the options too: only what the file says counts.
+    wanted = {str(key): str(value) for key, value in (body.get("driver_opts") or {}).items()}
+    options = network.get("Options") or {}
+    keys = [key for key, value in wanted.items() if str(options.get(key)) != value]
+    # A network that the allocator rejected shows no driver. A plugin's name may have a tag.
+    driver = str(body.get("driver") or "overlay").partition(":")[0]
+    if str(network.get("Driver") or driver).partition(":")[0] != driver:
+        keys.append("driver")
+    subnets = {one.get("subnet") for one in (body.get("ipam") or {}).get("config") or ()}
+    present = {one.get("Subnet") for one in (network.get("IPAM") or {}).get("Config") or ()}
+    if subnets and subnets != present:
+        keys.append("ipam")
+    if "encrypted" in options and "encrypted" not in wanted:
+        keys.append("encrypted")
+    flags = ("attachable", "internal")
+    return keys + [key for key in flags if bool(body.get(key)) != bool(network.get(key.title()))]
+
+
+def _networks(stack: str, parsed: compose.Compose) -> dict[str, Api]:
+    """The definitions of the networks that Docker's client would create, by name in Swarm."""
+    used = {name for one in parsed.services.values() for name in one.networks or ("default",)}
+    bodies = {name: parsed.networks.get(name) or {} for name in used}
+    return {
+        str(body.get("name") or f"{stack}_{name}"): body
+        for name, body in bodies.items()
+        if not body.get("external")
+    }
+
+
+def _uses(service: Api, network: Api) -> bool:
+    spec = service["Spec"]
+    attached = spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
+    return any(one["Target"] in (network["Id"], network["Name"]) for one in attached)
+
+
+def _taken_over(name: str, service: Api, parsed: compose.Compose) -> dict[str, str]:
+    """{`80/tcp`: the service that wants it} of the ports that a running service gives up."""
+    stays = parsed.services.get(name)
+    kept = {(one.published, one.protocol) for one in stays.ports} if stays else set()
+    return {
+        f"{number}/{protocol}": other.name
+        for number, protocol, mode in ports_of(service)
+        if (number, protocol) not in kept
+        for other in parsed.services.values()
+        for one in other.ports
+        if (one.published, one.protocol) == (number, protocol)
+        # Swarm accepts two in mode host: the new task waits until the old one is updated.
+        and not (stays and mode == one.mode == "host")
+    }

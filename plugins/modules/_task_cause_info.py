@@ -1,0 +1,81 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _task_cause_info
+short_description: "[PRIVATE] What a node knows of a task that failed"
+version_added: 0.1.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - A node that cannot be reached returns nothing. The run goes on, and releases its lock.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.engine
+  - monsterstack.swarm.attributes
+options:
+  container:
+    description: The ID of the task's container.
+    type: str
+  task:
+    description: The ID of a task whose image could not be pulled.
+    type: str
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+"""
+
+EXAMPLES = r"""
+- name: Inspect the container
+  monsterstack.swarm._task_cause_info:
+    container: 4c00
+"""
+
+RETURN = r"""
+container:
+  description: C(State) and C(HostConfig) of O(container).
+  returned: when the node has it
+  type: dict
+stdout:
+  description: The lines of the engine's journal that name O(task).
+  returned: when O(task) is given
+  type: str
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    ENGINE_OPTIONS,
+    Engine,
+    EngineError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import JOURNAL
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={"container": {"type": "str"}, "task": {"type": "str"}, **ENGINE_OPTIONS},
+        supports_check_mode=True,
+    )
+    result: dict[str, Any] = {"changed": False}
+    if task := module.params["task"]:
+        result["stdout"] = commands.run([*JOURNAL, f"--grep={task}"])[1]
+    if container := module.params["container"]:
+        try:
+            found = Engine(module.params["docker_host"]).get(f"/containers/{container}/json")
+            result["container"] = {key: found[key] for key in ("State", "HostConfig")}
+        except EngineError as error:
+            result["msg"] = str(error)
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

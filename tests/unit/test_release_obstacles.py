@@ -1,0 +1,65 @@
+"""The role `stack` where Swarm cannot update in place, quotes a password, or loses a node."""
+
+from __future__ import annotations
+
+from tests.unit.stand_ins import OURS
+from tests.unit.test_release_role import BAD, GOOD, LAST, PLAN, SMOKE, released
+
+WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
+
+
+def test_a_service_is_not_recreated_unasked(tmp_path):
+    done = released(tmp_path, plan={"obstacles": WORK, "rejections": ["web must be recreated"]})
+    assert done.code == 2, done.output
+    assert done.order("_stack_obstacles", "stack_secrets", "docker_stack") == []
+
+
+def test_a_rejected_release_is_undone_and_no_value_is_printed(tmp_path):
+    """Its logs are on a node that SSH does not reach, which must not end the run unfinished."""
+    compose = {"services": {"web": {"image": "web:2", "environment": {"SALT": "s3cret-s3cret"}}}}
+    error = {"failed": True, "rc": 1, "stderr": 'cannot use "SALT=s3cret-s3cret"'}
+    bad = {**BAD, "ended": [{"service": "web", "container": "4c00", "node": "far"}]}
+    answers = {
+        f"{OURS}.stack_release": [
+            ({"state": "recorded"}, {"number": 2}),
+            ({"release": 1, "recreate": ["web"]}, {**LAST, "obstacles": WORK}),
+            ({"recreate": ["web"]}, {**PLAN, "compose": compose, "obstacles": WORK}),
+        ],
+        f"{OURS}._stack_obstacles": [({"obstacles": WORK}, {})],
+        f"{OURS}.stack_verdict": [({}, bad), ({}, GOOD)],
+        "community.docker.docker_stack": [({}, error), ({}, {})],
+    }
+    far = {"ansible_connection": "ssh", "ansible_ssh_extra_args": "-o ProxyCommand=false"}
+    done = released(
+        tmp_path,
+        answers,
+        stack_recreate=["web"],
+        stack_nodes={"far": "w1"},
+        hosts={"m1": {}, "w1": far},
+    )
+    assert done.code == 2, done.output
+    assert (
+        done.order("_stack_obstacles", "docker_stack") == ["_stack_obstacles", "docker_stack"] * 2
+    )
+    assert "cannot use" in done.output
+    assert "s3cret" not in done.output
+    assert "unreachable=0" in done.output
+
+
+def test_a_second_attempt_a_leftover_job_and_a_port_in_mode_host(tmp_path):
+    gone = {"failed": True, "rc": 1, "stderr": "The swarm does not have a leader."}
+    answers = {
+        "community.docker.docker_stack": [({}, gone), ({}, {})],
+        f"{OURS}.stack_verdict": [({}, {**GOOD, "ports": {"80": ["two"]}})],
+    }
+    done = released(
+        tmp_path,
+        answers,
+        plan={"unrecorded_jobs": ["old"]},
+        stack_smoke={**SMOKE, "addresses": ["192.0.2.1", "192.0.2.2"], "nodes": ["m1", "w1"]},
+        stack_nodes={"one": "m1", "two": "w1"},
+    )
+    assert done.code == 0, done.output
+    assert "changed: [m1]" in done.output.split("Hand it to Swarm]")[1].split("TASK")[0]
+    assert done.of("http_smoke")[0]["args"]["addresses"] == ["192.0.2.2"]
+    assert done.order("job_absent", "docker_swarm_service")[0] == "job_absent"
