@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -76,7 +77,10 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
     preflight_options,
     printing,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import listed_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    lines_with_undefined,
+    listed_stacks,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
     known_variables,
     role_variables,
@@ -165,7 +169,8 @@ class ActionModule(ActionBase):
             except AnsibleError as problem:
                 # A mistake in what it is made of has been said.
                 if not findings:
-                    findings.append(error(where, _mistake(problem), "Correct it."))
+                    text = _mistake(problem, self._template(task_vars or {}))
+                    findings.append(error(where, text, "Correct it."))
         document: compose.Compose | None = None
         if args["compose"] is not None:
             services = args["compose"].get("services") or {}
@@ -215,6 +220,12 @@ class ActionModule(ActionBase):
             "ansible.builtin.vars", loader=self._loader, templar=self._templar
         )
         return lookup.run([name], task_vars)[0]
+
+    def _template(self, task_vars: Mapping[str, Any]) -> str:
+        """The path of the stack's template, where the play has one."""
+        with suppress(AnsibleError):
+            return str(self._evaluated("__stack_template", task_vars))
+        return ""
 
     def _hosts(self, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> list[InventoryHost]:
         """The hosts as the inventory has them, managers first."""
@@ -281,7 +292,7 @@ class ActionModule(ActionBase):
         ]
 
 
-def _mistake(problem: BaseException) -> str:
+def _mistake(problem: BaseException, template: str) -> str:
     """What Ansible found in a template, with the line where it knows that."""
     text, line = "", None
     reason: BaseException | None = problem
@@ -290,6 +301,7 @@ def _mistake(problem: BaseException) -> str:
         line = getattr(reason, "lineno", line)
         reason = reason.__cause__
     text = " ".join(text.split()).rstrip(".")
+    line = line or " or ".join(map(str, lines_with_undefined(Path(template), text)))
     return f"line {line} of its template: {text}" if line else text
 
 

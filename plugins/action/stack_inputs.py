@@ -12,6 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
     MissingReleaseError,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, stack_inputs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import DefinitionError
 
 SPEC: dict[str, Any] = {
     "stacks": {
@@ -56,6 +57,8 @@ class ActionModule(ActionBase):
             stacks = stack_inputs.take(self._loader, self._templar, task_vars or {}, **args)
         except MissingReleaseError as problem:
             return printing.refuse(self, str(problem))
+        except DefinitionError as problem:
+            return printing.refuse(self, problem.message)
         for one in stacks.values():
             if recorded := one["recorded"]:
                 text = f"back to release {recorded['number']} ({one['tag']}, {recorded['when']})"

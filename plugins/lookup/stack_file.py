@@ -63,6 +63,9 @@ from ansible.utils.vars import load_extra_vars
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
     check_typed_words,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stack_folders import (
+    has_services,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import stack_names
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
     Word,
@@ -74,12 +77,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
     check_definition,
     is_stack_file,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import as_typed
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     asked_stack,
     content_of,
     has_definition,
     listed_stacks,
-    mistake_in,
+    nodes_of,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
 
@@ -127,7 +131,8 @@ class LookupModule(LookupBase):
         if str(file) in _judged and _judged[str(file)] == _state(file):
             return str(file)
         state = _state(file)
-        if findings := check_definition(str(file), self._read(file)):
+        findings = as_typed.check_definition(str(file), nodes_of(file))
+        if findings := check_definition(str(file), self._read(file)) + findings:
             raise AnsibleOptionsError("\n".join(str(finding) for finding in findings))
         if file.name == FORMER_FILE:
             text = f"{file} is called {FILE} from now on: rename it."
@@ -154,7 +159,7 @@ class LookupModule(LookupBase):
                 "the name, or name the folder that the stack's folder is in with stacks_dir."
             )
         try:
-            docker = is_stack_file(self._read(former))
+            docker = has_services(former) or is_stack_file(self._read(former))
         except AnsibleOptionsError:
             # Docker's files may have more than YAML that Ansible can read.
             if has_definition(former):
@@ -173,8 +178,7 @@ class LookupModule(LookupBase):
         try:
             return content_of(self._loader, str(file))
         except (OSError, UnicodeDecodeError, AnsibleError) as problem:
-            if mistake := mistake_in(file):
-                raise AnsibleOptionsError(f"{file}, {mistake}. Correct it.") from None
+            nodes_of(file)  # which says more, if it can
             raise AnsibleOptionsError(f"{file} cannot be read. Correct it.") from problem
 
     def _stacks(self, variables: Mapping[str, Any]) -> str:
@@ -207,7 +211,7 @@ def _state(file: Path) -> tuple[int, ...]:
     try:
         about = file.stat()
     except (FileNotFoundError, NotADirectoryError):
-        return ()
+        return (0,) if file.name == FILE and file.is_symlink() else ()
     except OSError:
         # It is there, and whoever reads it learns what is wrong.
         return (0,)

@@ -125,7 +125,7 @@ class _Variables:
             self.file = _beside(folder, definition) / VALUES
         self.text, self.findings, found = "", [], DotEnv()
         try:
-            self.text = text_of(self.file) if self.file.is_file() else ""
+            self.text = text_of(self.file) if os.path.isfile(self.file) else ""
             found = read_dotenv(self.text, given, {PWD: os.path.abspath(folder)})
         except UnicodeDecodeError:
             self.findings = [error(str(self.file), "it is not saved as UTF-8", "Save it as UTF-8.")]

@@ -7,14 +7,17 @@ from __future__ import annotations
 import codecs
 import contextlib
 import errno
+import re
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
+import jinja2
 import yaml
-from ansible.errors import AnsibleError, AnsibleOptionsError
+from ansible.errors import AnsibleError, AnsibleOptionsError, AnsibleUndefinedVariable
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
+from jinja2 import nodes
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
     check_typed_words,
@@ -35,6 +38,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
 )
 
 WORD = {"stack": Word("name")}
+
+
+class DefinitionError(AnsibleUndefinedVariable):
+    """A definition.yml cannot be evaluated; the message says where, and what to do."""
 
 
 def listed_stacks(variables: Mapping[str, Any], templar: Templar) -> list[Listed]:
@@ -118,26 +125,53 @@ def text_of(file: Path) -> str:
     return content.decode("utf-16" if wide and file.suffix in (".yml", ".yaml") else "utf-8")
 
 
-def mistake_in(file: Path) -> str:
-    """Where a file stops being YAML within the limits, and why: `line 3: …`; else empty."""
+def nodes_of(file: Path) -> stack_yaml.Node | None:
+    """A definition.yml within the limits and without a key twice. Raises AnsibleOptionsError."""
     try:
-        stack_yaml.parse(text_of(file))
+        return stack_yaml.parse(text_of(file))
     except stack_yaml.YamlError as problem:
-        return str(problem)
+        text = f"{file}, {problem}"
     except OSError as problem:
-        return str(problem.strerror)
+        broken = file.is_symlink() and isinstance(problem, FileNotFoundError)
+        text = f"{file} cannot be read: {'it is a broken link' if broken else problem.strerror}"
     except UnicodeDecodeError:
-        return "it is not saved as UTF-8"
-    return ""
+        text = f"{file} cannot be read: it is not saved as UTF-8"
+    raise AnsibleOptionsError(f"{text}. Correct it.")
 
 
 def defined(
     loader: DataLoader, templar: Templar, file: str, keys: Collection[str]
 ) -> dict[str, Any]:
-    """What a definition.yml says under these of its keys, evaluated; nothing else of it is."""
-    content = content_of(loader, file)[VARIABLE]
-    found: dict[str, Any] = templar.template({k: v for k, v in content.items() if k in keys})
+    """What a definition.yml says under these of its keys, evaluated; nothing else of it is.
+
+    Raises DefinitionError for a variable that is not defined.
+    """
+    found: dict[str, Any] = {}
+    for key, value in content_of(loader, file)[VARIABLE].items():
+        try:
+            found |= templar.template({key: value}) if key in keys else {}
+        except AnsibleUndefinedVariable as problem:
+            text = f"{file}: {VARIABLE}.{key}: it cannot be evaluated: {problem.message}"
+            remedy = "Correct it, or define what it needs."
+            raise DefinitionError(f"{text.rstrip('.')}. {remedy}") from None
     return found
+
+
+def lines_with_undefined(template: Path, message: str) -> list[int]:
+    """The lines of a template that have the variable or key which Jinja's `message` misses."""
+    missed = re.search(r"'([^']+)' is undefined|has no attribute '([^']+)'", message)
+    if not missed:
+        return []
+    try:
+        tree = jinja2.Environment(autoescape=True).parse(text_of(template))
+    except (OSError, UnicodeDecodeError, jinja2.TemplateSyntaxError):
+        return []
+    lines = [one.lineno for one in tree.find_all(nodes.Name) if one.name == missed[1]]
+    lines += [one.lineno for one in tree.find_all(nodes.Getattr) if one.attr == missed[2]]
+    lines += [
+        one.lineno for one in tree.find_all(nodes.Const) if missed[2] and one.value == missed[2]
+    ]
+    return sorted(set(lines))
 
 
 def read_all(folder: str) -> tuple[dict[str, str], list[str]]:

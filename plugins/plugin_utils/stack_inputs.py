@@ -13,6 +13,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import definition_names
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.edge import (
     check_edge_values,
 )
@@ -47,7 +48,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
     stack_inputs,
     variable_tag,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import as_typed, plain_stacks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     content_of,
     defined,
@@ -76,6 +77,7 @@ class Described:
     passed_over: list[str] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
     remarks: list[Finding] = field(default_factory=list)
+    document: dict[str, Any] = field(default_factory=dict)
 
 
 def take(
@@ -152,7 +154,6 @@ def describe(
         values[tag_variable] = str(tag_from["value"])
     plain = plain_stacks.read(folder, definition, values)
     findings += plain.read.findings
-    remarks = plain.read.remarks
     derived: dict[str, Any] = {}
     if not findings:
         try:
@@ -190,7 +191,16 @@ def describe(
             for one in (plain.read, other)
         )
         tagged = [name for name, image in typed_now.items() if image != otherwise.get(name)]
-    return Described(described, tag_from, tagged, plain.files, plain.passed_over, findings, remarks)
+    return Described(
+        described,
+        tag_from,
+        tagged,
+        plain.files,
+        plain.passed_over,
+        findings,
+        plain.read.remarks,
+        plain.read.document,
+    )
 
 
 def _take_one(
@@ -207,6 +217,7 @@ def _take_one(
     templar = templar.copy_with_new_env(
         available_variables={**templar.available_variables, VARIABLE: content}
     )
+    env = {}
     if plain_stacks.is_plain(stack["folder"]):
         # describe() reports what is wrong with these values.
         env = of_inventory(templar, name, ("env",))[0].get("env", {})
@@ -244,12 +255,25 @@ def _take_one(
     for part, given in inventory.items():
         known = described.definition.get(part) or {}
         findings += check_overrides(inventory_variable(name, part), given, known)
+    variables = templar.available_variables
+    if isinstance(env, Mapping):
+        # Those with a decimal point have their error already.
+        env = {key: value for key, value in env.items() if not isinstance(value, float)}
+    for part, given in (("env", env), ("build_args", inventory.get("build_args"))):
+        findings += as_typed.check_inventory(loader, variables, name, part, given)
+    remarks = described.remarks
+    if not findings:
+        hosts = (variables.get("groups") or {}).get("all") or ()
+        remarks += definition_names.unknown_names(definition, inputs.secrets, hosts)
+    if not findings and described.document:
+        remarks += definition_names.unknown_settings(definition)
+        remarks += definition_names.unknown_volumes(name, described.document, inputs.backup)
     return {
         **{one.name: getattr(inputs, one.name) for one in fields(inputs)},
         "files": described.files,
         "passed_over": described.passed_over,
         "errors": _as_data(findings),
-        "remarks": _as_data(described.remarks, "level", "rule"),
+        "remarks": _as_data(remarks, "level", "rule"),
     }
 
 

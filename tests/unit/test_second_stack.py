@@ -79,7 +79,10 @@ def test_a_stacks_file_sets_no_variable_but_its_own(
     ("image", "said"),
     [
         ("{{ image.cache }", "line 3 of its template: unexpected '}'"),
-        ("{{ settings.nix }}", "object of type 'dict' has no attribute 'nix'"),
+        (
+            "{{ settings.nix }}",
+            "line 3 of its template: object of type 'dict' has no attribute 'nix'",
+        ),
     ],
     ids=["a brace", "a setting"],
 )

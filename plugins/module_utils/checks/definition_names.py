@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Names in a definition.yml that nothing in the stack or the inventory has."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    FILE,
+    VARIABLE,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    warning,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
+    as_mapping,
+)
+
+
+def unknown_names(
+    definition: Mapping[str, Any], secrets: Collection[str], hosts: Collection[str]
+) -> Iterator[Finding]:
+    """Under `renewable` and `pins`. `hosts` are the inventory's."""
+    yield from _unknown("renewable", definition.get("renewable") or (), secrets, "the secret")
+    for label, names in as_mapping(definition.get("pins")).items():
+        yield from _unknown(f"pins.{label}", names, hosts, "the host")
+
+
+def unknown_settings(definition: Mapping[str, Any]) -> Iterator[Finding]:
+    """Of a plain stack, which has no template that could read others."""
+    for name, value in as_mapping(definition.get("settings")).items():
+        if isinstance(value, Mapping):
+            yield from _unknown(f"settings.{name}", value, ["replicas"], "the setting")
+        else:
+            yield from _unknown("settings", [name], ["port"], "the setting")
+
+
+def unknown_volumes(
+    stack: str, document: Mapping[str, Any], backup: Iterable[Mapping[str, Any]]
+) -> Iterator[Finding]:
+    """Under `backup`, whose names are Docker's here. Raises ComposeError."""
+    parsed = compose.parse(document)
+    for entry in backup:
+        if service := parsed.services.get(str(entry["service"]).removeprefix(f"{stack}_")):
+            mounted = [
+                mounts.volume_name(stack, one.source, parsed.volumes.get(one.source, {}))
+                for one in service.volumes
+                if one.kind == "volume" and one.source
+            ]
+            if str(entry["name"]).removesuffix(mounts.SHARED) not in mounted:
+                text = f"{entry['service']} mounts no volume {entry['name']}, so no backup has it"
+                remedy = (
+                    f"It mounts {', '.join(mounted) or 'none'}. Write the volume and the service "
+                    "both as Docker names them, or both without the stack's prefix."
+                )
+                yield warning(f"{FILE}: {VARIABLE}.backup", text, remedy, "volume-unknown")
+
+
+def _unknown(
+    place: str, names: Iterable[Any], known: Collection[str], kind: str
+) -> Iterator[Finding]:
+    for name in (str(one) for one in names if one not in known):
+        close = difflib.get_close_matches(name, known, 1)
+        remedy = f"Did you mean {close[0]}?" if close else "Correct it, or take it out."
+        where = f"{FILE}: {VARIABLE}.{place}"
+        yield warning(where, f"{kind} {name} is not known", remedy, "definition-unknown")
