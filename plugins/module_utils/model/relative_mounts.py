@@ -144,26 +144,27 @@ class _Carrier:
         if not kind and (not writers or _FILE.fullmatch(writers[0].target)):
             text = f"it mounts {first.shown}, which is not beside the stack file"
             raise _RejectedError(text, "Put it there, or correct the path.")
-        filled = kind == "folder" and any(
-            posixpath.basename(one) not in PLACEHOLDERS for one in self._files(first, writers)
-        )
-        is_data = not filled or any(DATA.fullmatch(one.target) for one in writers)
-        if kind != "file" and writers and is_data:
-            self._as_volume(binds, filled)
-            return
+        if kind != "file" and writers:
+            known = any(DATA.fullmatch(one.target) for one in writers)
+            try:
+                filled = bool(kind) and self._is_filled(first.source)
+            except OSError:
+                if not known:
+                    raise
+                filled = True  # a database that ran on this computer keeps its folder to itself
+            if known or not filled:
+                self._as_volume(binds, filled)
+                return
         for bind in binds:
             if kind == "file":
                 self._file(bind)
             else:
                 self._folder(bind)
 
-    def _files(self, bind: _Bind, writers: Sequence[_Bind]) -> Iterator[str]:
-        try:
-            yield from self.disk.files(bind.source)
-        except OSError:
-            if not any(DATA.fullmatch(one.target) for one in writers):
-                raise
-            yield "unknown"  # a database that ran on this computer keeps its folder to itself
+    def _is_filled(self, folder: str) -> bool:
+        files = self.disk.files(folder)
+        proper = (one for one in files if posixpath.basename(one) not in PLACEHOLDERS)
+        return any(self.disk.read(f"{folder}/{one}", 1)[0] for one in proper)
 
     def _as_volume(self, binds: Sequence[_Bind], filled: bool) -> None:
         first = binds[0]

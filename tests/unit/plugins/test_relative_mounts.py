@@ -30,7 +30,8 @@ FILES = {
     "html/img/a $b.png": b"\x89PNG\xff",
     "html/.git/HEAD": b"x",
     "db/init.sql": b"select 1",
-    "kept/.gitkeep": b"",
+    "kept/.gitignore": b"*",
+    "kept/acme.json": b"",
 }
 
 
