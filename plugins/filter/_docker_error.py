@@ -45,7 +45,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import re
 
 def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
     """See DOCUMENTATION."""
-    text = str(result.get("stderr") or "").strip() or str(result.get("msg") or "no reason given")
+    text = str(result.get("stderr") or "").strip() or "\n".join(result.get("findings") or ())
+    text = text or str(result.get("msg") or "no reason given")
     files = [plan.get("compose"), (plan.get("release") or {}).get("compose")]
     files.append({"services": plan.get("jobs")})
     variables = [one for file in files for one in redaction.variables_of(file or {})]

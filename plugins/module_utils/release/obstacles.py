@@ -93,10 +93,10 @@ def find(
         mine = sorted(name for name, one in own.items() if one in users)
         # Otherwise it stays, and the lint rule network-changed reports it.
         if len(mine) == len(users) and not guarded.intersection(mine):
-            why = f"Swarm cannot change {', '.join(keys)} of the network {full}"
             found.networks.append(full)
+            why = f"Swarm cannot change a network ({', '.join(keys)})"
             found.lines.append(f"network {full}: recreated, because {why}")
-            going = {**dict.fromkeys(mine, why), **going}
+            going = {**dict.fromkeys(mine, f"the network {full} is recreated"), **going}
 
     for name, service in sorted(own.items()):
         taken = _taken_over(name, service, parsed)
