@@ -41,6 +41,7 @@ nav:
       - storage.md
       - secrets.md
       - lint.md
+      - compose-files.md
       - templates.md
   - Releases:
       - rollouts.md

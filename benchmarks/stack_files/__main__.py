@@ -1,9 +1,10 @@
 """What becomes of 345 public stack files here, beside what Docker's own client makes of them.
 
 `python -m benchmarks.stack_files FOLDER` reads each file of files.csv as a release does, and holds
-what would be deployed against `docker stack config` of the file itself. It prints a table and every
-file that neither comes up nor is refused rightly (with `-v` the others too), and ends with 1 if
-there are more than 3 % of them. It needs Docker's client, no engine. FOLDER has the repositories as
+what would be deployed against `docker stack config` of the file itself. A file comes up if both
+agree and the offline lint has no error. Each other file that Docker accepts is a miss, unless it
+could not have run. The program prints a table and the misses (with `-v` all files), and ends with 1
+if less than 98 % come up. It needs Docker's client, no engine. FOLDER has the repositories as
 OWNER/NAME:
 
     tail -n +2 benchmarks/stack_files/files.csv | cut -d, -f1,2 | uniq | tr , ' ' |
@@ -35,32 +36,33 @@ import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 
 LIST = Path(__file__).with_name("files.csv")
-# Why a file may be refused, by the name of the lint's rule. Decided before the first file was read.
+# Why a file that Docker's client accepts could not have run, by the name of the lint's rule.
 # A variable without value or default is refused too; here it gets a value that its name suggests,
-# and a file that the repository does not have is a comment, so that the rest is judged.
-RIGHTLY = {
-    "client": "Docker's own client refuses the file",
-    "bind-relative": "it mounts a folder that only the author's computer has",
-    "database-shared": "several servers write to one volume",
-    "database-start-first": "an update starts a second server on the data of the first",
+# and an env_file, secret or config that the repository lacks is a comment, so the rest is judged.
+CANNOT_RUN = {
+    "absent": "it needs a file that only its author's computer has",
     "image-name": "a service has no image, or one with an impossible name",
+    "network-rejected": "Swarm rejects a network",
     "object-undefined": "it uses a secret, config, volume or network that nothing defines",
     "place-constraint": "Swarm cannot read a constraint",
     "place-none": "its constraints exclude each other",
     "port-dnsrr": "Swarm refuses a port in mode ingress beside endpoint_mode: dnsrr",
     "port-host-full": "more tasks want one port of their node than there are nodes",
-    "port-reserved": "it publishes a port that SSH or Swarm itself has on every node",
-    "port-start-first": "an update waits for ever for the port that the old task holds",
     "port-taken": "two of its services publish one port",
+    "spec-rejected": "Swarm rejects a service",
+    "task-rejected": "no task of a service can start",
 }
+ABSENT = "which is not beside the stack file"
+GOAL = 0.98
 
 # Beside a stack file, the first that says anything counts.
 DOTENV = (".env", ".env.example", ".env.sample", ".env.dist", ".env.template", "env.example")
@@ -75,7 +77,7 @@ MADE_UP = (
     (r"MEM|MEMORY|SIZE", "128M"),
     (r"CPUS?", "0.5"),
     (r"INTERVAL|TIMEOUT|DELAY|PERIOD", "10s"),
-    (r"CONFIGS?|DATA|DIR|DIRECTORY|FOLDER|HOME|MOUNT|PATH|PWD|ROOT|VOLUMES?", "/srv/{name}"),
+    (r"CONFIGS?|DATA|DIR|DIRECTORY|FOLDER|HOME|MOUNT|PATH|ROOT|VOLUMES?", "/srv/{name}"),
     (r"UID|GID|PUID|PGID", "1000"),
     (r".*", "{name}"),
 )
@@ -86,7 +88,7 @@ SHAPE = (("managers", 3), ("workers", 2))
 
 @dataclass
 class Outcome:
-    """What became of a file: `kind` is "up", a rule of RIGHTLY or "fault"."""
+    """What became of a file: `kind` is "up", "client", a key of CANNOT_RUN or "miss"."""
 
     kind: str
     said: list[str]
@@ -105,7 +107,7 @@ def variables(file: Path) -> dict[str, str]:
             values = {key: value for key, value in given.items() if value or name == DOTENV[0]}
             break
     names = {found[1] or found[2] for found in VARIABLE.finditer(file.read_text("utf-8"))}
-    for number, name in enumerate(sorted(names - set(values))):
+    for number, name in enumerate(sorted(names - {*values, "PWD"})):
         made_up = next(
             text for part, text in MADE_UP if re.search(f"(?:^|_)(?:{part})(?:_|$)", name)
         )
@@ -114,17 +116,17 @@ def variables(file: Path) -> dict[str, str]:
     return values
 
 
-def reader(folder: Path, root: Path) -> Callable[[str], str]:
+def reader(folder: Path, root: Path) -> Callable[[str], bytes]:
     """Reads what a stack file names; what its repository lacks is made there."""
 
-    def read(name: str) -> str:
+    def read(name: str) -> bytes:
         path = (folder / name).resolve()
         if not path.is_relative_to(root.resolve()):
-            return MISSING
+            return MISSING.encode()
         if not path.exists():
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(MISSING)
-        return path.read_bytes().decode("utf-8")
+        return path.read_bytes()
 
     return read
 
@@ -160,13 +162,27 @@ def comparable(document: Mapping[str, Any], carried: stack_file.StackFile) -> di
         # Names without a value: Docker's client asks its shell for it.
         given = (body.get("environment") or {}).items()
         body["environment"] = {key: value for key, value in given if value is not None}
+    # Relative mounts become configs and volumes, and a bridge network becomes an overlay.
+    adapted = {one.rule.partition("-")[0] for one in carried.remarks}
+    for body in services.values() if "bind" in adapted else ():
+        body.pop("configs", None)
+        body["volumes"] = [one for one in body.get("volumes") or () if is_kept(one)]
     sections = {key: body for key, body in document.items() if key != "version" and key[:2] != "x-"}
     result = {**sections, "services": services}
+    result["volumes"] = {k: v for k, v in (result.get("volumes") or {}).items() if k[:4] != "dir-"}
+    for body in (result.get("networks") or {}).values():
+        if body and body.get("driver") in ("bridge", "overlay"):
+            del body["driver"]
     for section, names in (("secrets", carried.secrets), ("configs", carried.configs)):
         result[section] = {
             name: body for name, body in (document.get(section) or {}).items() if name not in names
         }
     return result
+
+
+def is_kept(mount: Mapping[str, Any]) -> bool:
+    """Whether a mount is a named volume of the author's own."""
+    return bool(mount["type"] == "volume" and not mount.get("source", "").startswith("dir-"))
 
 
 def differences(theirs: Any, ours: Any, where: str = "") -> list[str]:
@@ -187,14 +203,21 @@ def replay(root: Path, path: str) -> Outcome:
     """One file, as a release reads and judges it."""
     file = root / path
     values = variables(file)
-    text = file.read_text("utf-8")
-    stack = stack_file.read({file.name: text}, values, reader(file.parent, root))
-    theirs = None
+    shell = {"PWD": str(file.parent.resolve()), **values}
+    fill, named = reader(file.parent, root), []
+
+    def note(name: str) -> bytes:
+        named.append((file.parent / Path(name).expanduser()).resolve())
+        return fill(name)
+
+    stack_file.read({file.name: file.read_text("utf-8")}, shell, note)
     try:
-        theirs = client([file.name], file.parent, values)
+        theirs = client([file.name], file.parent, shell)
     except subprocess.CalledProcessError as refusal:
-        if stack.findings:
-            return Outcome("client", [refusal.stderr.strip(), *lines(stack.findings)])
+        return Outcome("client", [refusal.stderr.strip()])
+    if outside := [str(one) for one in named if not one.is_relative_to(root.resolve())]:
+        return Outcome("absent", outside)
+    stack = plain_stacks.read(file.parent, {"files": [file.name]}, values).read
     if stack.findings:
         return refused(stack.findings)
     images = {name: f"registry.example/{name.lower()}:1.0" for name in stack.builds}
@@ -205,15 +228,17 @@ def replay(root: Path, path: str) -> Outcome:
     try:
         ours = client(["-"], root, {}, compose.dump(compose.escaped(document)))
     except subprocess.CalledProcessError as refusal:
-        return Outcome("fault", [f"Docker refuses what was made of it: {refusal.stderr.strip()}"])
-    if theirs and (found := differences(comparable(theirs, stack), comparable(ours, stack))):
-        return Outcome("fault", found)
+        return Outcome("miss", [f"Docker refuses what was made of it: {refusal.stderr.strip()}"])
+    if found := differences(comparable(theirs, stack), comparable(ours, stack)):
+        return Outcome("miss", found)
     hosts = [
         InventoryHost(name=f"{group[0]}{number}", group=group, address=None)
         for group, count in SHAPE
         for number in range(1, count + 1)
     ]
-    findings = lint.lint(compose.parse(document), "shop", lint.planned(hosts, {}))
+    swarm = lint.planned(hosts, {})
+    findings = lint.planned_findings("shop", document, swarm, {}, ())
+    findings += [*swarmkit.check("shop", document, swarm.free), *stack.remarks]
     result = refused([one for one in findings if one.level == "error"])
     said = lint.outcome(findings)
     result.findings = [line for level in LEVELS for line in said[f"{level}s"]]
@@ -221,9 +246,9 @@ def replay(root: Path, path: str) -> Outcome:
 
 
 def refused(errors: list[Finding]) -> Outcome:
-    """By the first error of which the table says nothing, or by the first one."""
-    rules = sorted((one.rule for one in errors), key=lambda rule: rule in RIGHTLY)
-    kind = (rules[0] if rules[0] in RIGHTLY else "fault") if rules else "up"
+    """One reason why it could not have run is enough."""
+    rules = ["absent" if ABSENT in one.problem else one.rule for one in errors]
+    kind = next((rule for rule in rules if rule in CANNOT_RUN), "miss" if errors else "up")
     return Outcome(kind, lines(errors))
 
 
@@ -236,22 +261,24 @@ def main() -> int:
             try:
                 outcome = replay(folder / entry["repository"], entry["path"])
             except Exception:
-                outcome = Outcome("fault", [traceback.format_exc()])
+                outcome = Outcome("miss", [traceback.format_exc()])
             outcome.name = f"{entry['repository']}/{entry['path']}"
             outcomes.append(outcome)
     for one in outcomes:
-        if one.kind == "fault" or "-v" in sys.argv:
+        if one.kind == "miss" or "-v" in sys.argv:
             print(f"{one.name}: {one.kind}", *(one.findings or one.said), sep="\n    ")
     counts = Counter(one.kind for one in outcomes)
     print(f"\n| {len(outcomes)} files | |\n|---|---|\n| come up | {counts['up']} |")
-    for kind, why in RIGHTLY.items():
-        print(f"| refused: {why} | {counts[kind]} |")
-    print(f"| neither | {counts['fault']} |")
+    print(f"| Docker's client refuses them | {counts['client']} |")
+    for kind, why in CANNOT_RUN.items():
+        print(f"| could not have run: {why} | {counts[kind]} |")
+    share = counts["up"] / (counts["up"] + counts["miss"])
+    print(f"| missed | {counts['miss']} |\n\n{share:.1%} of those that could have run come up.")
     judged = [len(one.findings) for one in outcomes if one.findings is not None]
     print(
         f"\nFindings of a file: {statistics.median(judged)} in the median, {max(judged)} at most."
     )
-    return int(counts["fault"] > 0.03 * len(outcomes))
+    return int(share < GOAL)
 
 
 if __name__ == "__main__":

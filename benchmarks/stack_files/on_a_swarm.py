@@ -90,12 +90,12 @@ def run(root: Path, path: str, stacks: Path, name: str) -> str:
     folder.mkdir()
     values, original = variables(file), reader(file.parent, root)
 
-    def read(wanted: str) -> str:
-        text = original(wanted)
+    def read(wanted: str) -> bytes:
+        content = original(wanted)
         copy = folder / wanted
         copy.parent.mkdir(parents=True, exist_ok=True)
-        copy.write_text(text or "empty\n")
-        return text
+        copy.write_bytes(content or b"empty\n")
+        return content
 
     text = compose.dump(replaced(file.read_text("utf-8"), STAND_IN))
     prepare(stack_file.read({"docker-stack.yml": text}, values, read).document)
@@ -121,8 +121,10 @@ def main() -> int:
         if taken == SAMPLE:
             break
         root = folder / entry["repository"]
-        if replay(root, entry["path"]).kind != "up":
+        if (outcome := replay(root, entry["path"])).kind != "up":
             continue
+        if any("[bind-" in line for line in outcome.findings or () if "[bind-moves]" not in line):
+            continue  # the files beside it are not copied here
         taken += 1
         wrong = run(root, entry["path"], stacks, f"sample{taken}")
         failed += bool(wrong)

@@ -8,6 +8,8 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import MAX_DEPTH
+
 _NAME = re.compile(r"[_a-zA-Z][_a-zA-Z0-9]*")
 _OPERATOR = re.compile(r":?[-?+]")
 # Docker's client takes these for operators even behind a name without braces: `$TAG-alpine` is the
@@ -29,7 +31,7 @@ class Values:
     known: Mapping[str, str]
     missing: dict[str, str] = field(default_factory=dict)
 
-    def fill(self, text: str) -> str:
+    def fill(self, text: str, depth: int = 0) -> str:
         """The text with values for its variables. Raises FormatError.
 
         As Docker's client does it: `$$` is a dollar, `${A}` and `$A` are values, `${A-B}` and
@@ -39,14 +41,16 @@ class Values:
         without a value becomes an empty text, and is noted. A dollar that begins none (`$?`) is an
         error here always; Docker's client drops it where a variable follows.
         """
+        if depth > MAX_DEPTH:
+            raise FormatError(f"a dollar inside more than {MAX_DEPTH} defaults")
         result, place = "", 0
         while (dollar := text.find("$", place)) >= 0:
             result += text[place:dollar]
-            value, place = self._variable(text, dollar + 1)
+            value, place = self._variable(text, dollar + 1, depth)
             result += value
         return result + text[place:]
 
-    def _variable(self, text: str, start: int) -> tuple[str, int]:
+    def _variable(self, text: str, start: int, depth: int) -> tuple[str, int]:
         """(value, where it ends) of what follows a dollar."""
         if text.startswith("$", start):
             return "$", start + 1
@@ -66,17 +70,17 @@ class Values:
             if not text.startswith("}", place):
                 raise FormatError(_excerpt(text, start))
             place += 1
-        return self._value(name[0], operator[0] if operator else "", argument), place
+        return self._value(name[0], operator[0] if operator else "", argument, depth), place
 
-    def _value(self, name: str, operator: str, argument: str) -> str:
+    def _value(self, name: str, operator: str, argument: str, depth: int) -> str:
         value = self.known.get(name)
         there = bool(value) if operator.startswith(":") else value is not None
         if operator.endswith("+"):
-            return self.fill(argument) if there else ""
+            return self.fill(argument, depth + 1) if there else ""
         if there:
             return value or ""
         if operator.endswith("-"):
-            return self.fill(argument) if "${" in argument else argument
+            return self.fill(argument, depth + 1) if "${" in argument else argument
         self.missing.setdefault(name, argument)
         return ""
 

@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images 
     kept_images,
     path_in_registry,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import is_beyond
 
 # The tag of a first release where nobody says one.
 FIRST_TAG = "1.0"
@@ -389,7 +390,7 @@ def _tag(typed: Any, current: Mapping[str, Any], definition: Mapping[str, Any]) 
 def _recorded(name: str, running: Mapping[str, Any], release: Any) -> dict[str, Any]:
     """The recorded release that is asked for: {number, tag, when, …}."""
     if release is None:
-        found = running.get("current" if _is_beyond(running) else "previous")
+        found = running.get("current" if is_beyond(running) else "previous")
         text = (
             f"The stack {name} has no good release behind the one that runs, and a rollback never "
             "leads to one that was rolled back from. Name another one with -e release=N if that is "
@@ -403,17 +404,6 @@ def _recorded(name: str, running: Mapping[str, Any], release: Any) -> dict[str, 
         history = "; ".join(running.get("history") or ()) or "none"
         raise MissingReleaseError(f"{text} Recorded are: {history}.")
     return dict(found)
-
-
-def _is_beyond(running: Mapping[str, Any]) -> bool:
-    """Whether images run that came after the last good release: with an update that no run saw to
-    its end, or by hand. A rollback that was interrupted is none: its images are the release's that
-    it leads to."""
-    good = [(running.get(key) or {}).get("images") or {} for key in ("current", "previous")]
-    return any(
-        "image" in one["drift"] and one["image"] not in [images.get(name) for images in good]
-        for name, one in (running.get("running") or {}).items()
-    )
 
 
 def _dictionary(value: Any) -> Mapping[str, Any]:

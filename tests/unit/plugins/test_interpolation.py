@@ -110,6 +110,14 @@ def test_a_dollar_that_begins_no_variable(text: str) -> None:
         Values(KNOWN).fill(text)
 
 
+@pytest.mark.parametrize(
+    "text", ["${U:-" * 3000 + "}" * 3000, "$U-" * 3000 + "${"], ids=["braces", "bare"]
+)
+def test_defaults_without_end(text: str) -> None:
+    with pytest.raises(FormatError):
+        Values(KNOWN).fill(text)
+
+
 @pytest.mark.parametrize(("text", "value", "missing"), MISSING.values(), ids=MISSING)
 def test_without_a_value(text: str, value: str, missing: dict[str, str]) -> None:
     values = Values(KNOWN)
