@@ -3,8 +3,8 @@
     python -m benchmarks.late_answers
 
 The service answers one request at a time and has time to spare: visitors use 40 % of it. It stalls
-for two seconds. It sleeps instead of working, so the figures hardly depend on the computer. Run it
-in the environment of `bin/test services`.
+for two or eight seconds. It sleeps instead of working, so the figures hardly depend on the
+computer. Run it in the environment of `bin/test services`.
 """
 
 from __future__ import annotations
@@ -28,10 +28,10 @@ from tests.edge.loopback import HOST, SECURE, written
 
 SERVICE = 15190  # port
 RATE = 8  # requests a second
-WORK, STALL, STALL_AT, WHOLE = 0.05, 2.0, 3.0, 30.0  # seconds
+WORK, STALL_AT, WHOLE = 0.05, 3.0, 30.0  # seconds
 
 
-def measure(limit: str | None) -> str:
+def measure(limit: str | None, stall: float) -> str:
     """One row of the table."""
     worker = ThreadPoolExecutor(1)
     asked: list[str] = []
@@ -58,25 +58,28 @@ def measure(limit: str | None) -> str:
         stack.callback(Process(programs.proxy).stop)
         edge = f"https://127.0.0.1:{SECURE}"
         ways = Ways(0, {"addresses": [], "host": HOST, "ca": programs.ca})
-        visitors = probe.Visitors(ways, {}, timeout=5)
+        visitors = probe.Visitors(ways, {}, timeout=15)
         stack.callback(visitors.close)
         wait_until(lambda: visitors.shoot(probe.Shot(0, edge, False)).kind == "ok", "an answer")
         asked.clear()
-        threading.Timer(STALL_AT, worker.submit, (time.sleep, STALL)).start()
+        threading.Timer(STALL_AT, worker.submit, (time.sleep, stall)).start()
         samples: list[probe.Sample] = []
         probe.run(
             probe.schedule(RATE, WHOLE, [edge]), visitors.shoot, samples.append, lambda: False
         )
     report = probe.summarise(samples)
     cells = (report["requests"], report["failed"], report["longest_gap"], len(asked))
-    return f"| {limit or 'none'} | {' | '.join(map(str, cells))} |"
+    return f"| {stall:g} | {limit or 'none'} | {' | '.join(map(str, cells))} |"
 
 
 def main() -> None:
-    print("| `answer_within` | requests | lost | longest gap, s | the service was asked |")
-    print("|---|---|---|---|---|")
-    for limit in ("1s", "2s", "5s", None):
-        print(measure(limit), flush=True)
+    print(
+        "| stall, s | `answer_within` | requests | lost | longest gap, s | the service was asked |"
+    )
+    print("|---|---|---|---|---|---|")
+    for stall in (2.0, 8.0):
+        for limit in ("1s", "2s", "5s", None):
+            print(measure(limit, stall), flush=True)
 
 
 if __name__ == "__main__":

@@ -72,7 +72,7 @@ stack_definition:
     - service: frontend
       host: "{{ lookup('ansible.builtin.vars', stack | replace('-', '_') ~ '_settings', default={}).hostname | default('monsterstack.local') }}"
       port: 5000
-      answer_within: 1s  # for a node that dies; not for a busy stack: docs/known-faults.md
+      answer_within: "{{ lookup('ansible.builtin.vars', stack | replace('-', '_') ~ '_settings', default={}).answer_within | default('5s') }}"
 
   # What a visitor must get from every node after a deploy.
   smoke:
@@ -97,6 +97,7 @@ stack_definition:
   settings:
     port: 5000                     # published through the routing mesh on every node
     hostname: monsterstack.local   # what Traefik routes to the page, where one runs
+    answer_within: 5s              # until the edge asks another task; less can overload a busy stack: docs/edge.md
     spread_by: zone                # node label over which tasks are spread
     drain_seconds: 3               # a task that is to stop serves on for so long, 15 at most: busy nodes hear late of it
     pids: 200                      # processes and threads of one container
