@@ -4,10 +4,13 @@
   ansible.builtin.import_playbook: command_line.yml
 
 - name: Check every node
-  hosts: managers:workers
+  hosts: managers:workers:localhost
   become: true
   gather_facts: false
   tasks:
+    - name: Go on even if no node responds
+      ansible.builtin.import_tasks: tasks/nodes_only.yml
+
     - name: Look at the engine, its files and the running containers
       monsterstack.swarm.cis_checks:
       register: __cis_checks

@@ -7,11 +7,14 @@
     survey_operation: exec
 
 - name: Look for the service's tasks
-  hosts: managers:workers
+  hosts: managers:workers:localhost
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
+    - name: Go on even if no node responds
+      ansible.builtin.import_tasks: tasks/nodes_only.yml
+
     - name: Ask every node for its containers
       community.docker.docker_host_info:
         containers: true

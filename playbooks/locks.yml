@@ -5,10 +5,13 @@
   ansible.builtin.import_playbook: command_line.yml
 
 - name: Ask the managers
-  hosts: managers
+  hosts: managers:localhost
   become: true
   gather_facts: false
   tasks:
+    - name: Go on even if no node responds
+      ansible.builtin.import_tasks: tasks/nodes_only.yml
+
     - name: Read the locks
       monsterstack.swarm.stack_lock:
         state: read
@@ -27,7 +30,8 @@
   tasks:
     - name: Show them
       monsterstack.swarm.say:
-        lines: "{{ __locks.lines or ['Nobody has a lock.'] }}"
+        refuse: "{{ __locks.locks is not defined }}"
+        lines: "{{ __locks.lines | default(['No manager responds. playbooks/doctor.yml says why.']) or ['Nobody has a lock.'] }}"
 
     - name: Free the lock
       monsterstack.swarm.stack_lock:

@@ -7,11 +7,14 @@
     survey_operation: logs
 
 - name: Read the logs on every node
-  hosts: managers:workers
+  hosts: managers:workers:localhost
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
+    - name: Go on even if no node responds
+      ansible.builtin.import_tasks: tasks/nodes_only.yml
+
     - name: What the stack's containers wrote
       monsterstack.swarm.stack_logs_info:
         stack: "{{ __stack }}"

@@ -4,10 +4,13 @@
   ansible.builtin.import_playbook: command_line.yml
 
 - name: Ask every manager
-  hosts: managers
+  hosts: managers:localhost
   become: true
   gather_facts: false
   tasks:
+    - name: Go on even if no node responds
+      ansible.builtin.import_tasks: tasks/nodes_only.yml
+
     - name: Ask for services and releases
       monsterstack.swarm.swarm_info:
       register: __swarm_status

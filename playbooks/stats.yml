@@ -5,11 +5,14 @@
   ansible.builtin.import_playbook: command_line.yml
 
 - name: Measure on every node
-  hosts: managers:workers
+  hosts: managers:workers:localhost
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
+    - name: Go on even if no node responds
+      ansible.builtin.import_tasks: tasks/nodes_only.yml
+
     - name: Sample the containers
       monsterstack.swarm._task_stats_info:
         stack: "{{ stack | default('') }}"

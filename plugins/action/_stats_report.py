@@ -5,13 +5,12 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import stats
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, reports
 
 SPEC: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},
@@ -35,11 +34,7 @@ class ActionModule(ActionBase):
             {node: hostvars[node].get(stats.REGISTERED, {}).get("tasks") for node in args["nodes"]}
         )
         said = printing.say(self._display, stats.lines(found, args["wanted"]))
-        if args["report"]:
-            path = Path(args["report"])
-            try:
-                path.parent.mkdir(parents=True, exist_ok=True)
-                path.write_text(json.dumps(found, indent=2) + "\n", encoding="utf-8")
-            except OSError as problem:
-                return printing.refuse(self, f"{path} cannot be written: {problem.strerror}.")
+        text = json.dumps(found, indent=2) + "\n"
+        if args["report"] and (problem := reports.write(args["report"], text)):
+            return printing.refuse(self, problem)
         return {**said, **found}

@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, reports
 
 # The variable in which the nodes' tasks have registered cis_checks.
 REGISTERED = "__cis_checks"
@@ -41,13 +40,14 @@ class ActionModule(ActionBase):
             table = cis.table(found, args["exceptions"])
         except ValueError as error:
             raise AnsibleActionFail(f"audit_exceptions: {error}") from error
-        if args["file"] and not self._task.check_mode:
-            path = Path(args["file"])
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(table["markdown"], encoding="utf-8")
+        if not table["nodes"]:
+            return printing.refuse(self, "No node could be audited. playbooks/doctor.yml says why.")
         counts = ", ".join(f"{count} {result}" for result, count in table["counts"].items())
         summary = f"{counts} on {', '.join(table['nodes'])}"
         said = printing.say(self._display, [table["markdown"], summary])
+        writes = args["file"] and not self._task.check_mode
+        if writes and (problem := reports.write(args["file"], table["markdown"])):
+            return printing.refuse(self, problem)
         if table["failed"]:
             return printing.refuse(self, table["failed"])
         # A table for people is no part of any host's state, so this is never a change.

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import time
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 from ansible.plugins.action import ActionBase
@@ -20,7 +19,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts imp
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis, status
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    deprecated,
+    printing,
+    reports,
+)
 
 # What the nodes' tasks have registered: its kind, the variable, and a key that a failed one lacks.
 # What a node saw in the background comes with a task of its own.
@@ -103,11 +106,10 @@ class ActionModule(ActionBase):
             case = replace(case, joined=diagnosis.Joined(paths["encrypted"], mtu))
         findings = diagnosis.diagnose(case)
         report = diagnosis.report(case, findings)
-        if args["report"]:
-            path = Path(args["report"])
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
         lines = diagnosis.lines(case, findings)
+        text = json.dumps(report, indent=1) + "\n"
+        if args["report"] and (problem := reports.write(args["report"], text)):
+            return printing.refuse(self, [*lines, problem])
         # Callers of the deprecated form expect the findings in the result, and no failure.
         fails = paths["fail"] if paths else not (hostvars.used or args["data_port"] is None)
         if (errors := report["counts"]["error"]) and fails:

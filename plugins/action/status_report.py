@@ -15,7 +15,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
     status,
     status_page,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    deprecated,
+    printing,
+    reports,
+)
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},
@@ -70,10 +74,9 @@ class ActionModule(ActionBase):
         lines = table.splitlines()
         if args["page"]:
             page = status_page.render(view, Path(args["template"]).read_text(encoding="utf-8"))
-            path = Path(args["page"])
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(page, encoding="utf-8")
-            lines += ["", f"The same for a browser: {path}"]
+            if problem := reports.write(args["page"], page):
+                return printing.refuse(self, [*lines, problem])
+            lines += ["", f"The same for a browser: {args['page']}"]
         # A page for people is no part of any host's state, so this is never a change.
         printed = printing.say(self._display, lines)
         return {**printed, "view": view, "table": deprecated.value(table, "table of status_report")}

@@ -1,0 +1,6 @@
+---
+# For a play on `…:localhost` that a report follows. Ansible ends the run when every host of a play has failed, so the
+# controller is one of them, with nothing to do.
+- name: Leave the rest to the nodes
+  ansible.builtin.meta: end_host
+  when: group_names | intersect(['managers', 'workers']) | length == 0
