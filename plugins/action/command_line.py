@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 from ansible.utils.vars import load_extra_vars
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import command_line
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import backups, command_line
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
     check_nobody,
 )
@@ -158,9 +158,19 @@ class ActionModule(ActionBase):
             own = role_variables(operations=True)[0]
             findings = [*check_own(unknown, own), *check_typed(set(unknown) - own, known)]
             unknown = [name for name in unknown if name not in known]
+            named = {finding.where for finding in findings}
+            findings += command_line.check_synonyms(
+                {name: typed[name] for name in unknown if name not in named},
+                {n for n, word in words.items() if set(word.playbooks) & set(run or ())} - {*typed},
+                str(typed.get("do")).endswith((".yml", ".yaml")),
+                [*nodes, *groups],
+            )
         findings += self._check_settings(typed, words, task_vars, nodes)
         if task_vars.get("survey_release") or task_vars.get("survey_lint"):
             findings += self._prepare_release(task_vars, others)
+        if {"backup.yml", "restore.yml"} & set(run or ()):
+            given, wrong = self._of_manager(task_vars, backups.VARIABLES)
+            findings += wrong or backups.check_backup(given, writing="backup.yml" in (run or ()))
         about = Asked(typed, stack, nodes, groups, unknown, playbooks)
         if said := [*map(str, findings), *refusals(operation, about)]:
             return printing.refuse(self, said)
@@ -199,17 +209,10 @@ class ActionModule(ActionBase):
         self, task_vars: Mapping[str, Any], others: Sequence[str]
     ) -> list[Finding]:
         """Validates the registry's variables and the receivers, which it keeps for the callback."""
-        managers = task_vars["groups"].get("managers") or ["localhost"]
-        of_manager = task_vars["hostvars"][managers[0]]
-        given: dict[str, Any] = {}
-        findings: list[Finding] = []
-        for name in (*REGISTRY_VARIABLES, *notifications.VARIABLES):
-            try:
-                if name in of_manager and name not in others:
-                    given[name] = self._templar.template(of_manager[name])
-            except AnsibleError as problem:
-                text = f"it cannot be evaluated: {problem.message}"
-                findings.append(error(name, text, "Correct it, or define what it needs."))
+        names = [
+            one for one in (*REGISTRY_VARIABLES, *notifications.VARIABLES) if one not in others
+        ]
+        given, findings = self._of_manager(task_vars, names)
         findings = findings or check_own_registry(given)
         receivers: list[notifications.Receiver] = []
         for name in notifications.VARIABLES:
@@ -219,6 +222,23 @@ class ActionModule(ActionBase):
         if receivers:
             notifier.remember(receivers)
         return findings
+
+    def _of_manager(
+        self, task_vars: Mapping[str, Any], names: Sequence[str]
+    ) -> tuple[dict[str, Any], list[Finding]]:
+        """(those of these variables that the first manager has, those that cannot be evaluated)."""
+        managers = task_vars["groups"].get("managers") or ["localhost"]
+        of_manager = task_vars["hostvars"][managers[0]]
+        given: dict[str, Any] = {}
+        findings: list[Finding] = []
+        for name in names:
+            try:
+                if name in of_manager:
+                    given[name] = self._templar.template(of_manager[name])
+            except AnsibleError as problem:
+                text = f"it cannot be evaluated: {problem.message}"
+                findings.append(error(name, text, "Correct it, or define what it needs."))
+        return given, findings
 
     def _stack_file(self) -> Any:
         """The lookup of that name."""

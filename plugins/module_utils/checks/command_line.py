@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
@@ -20,6 +21,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
 BRACES = ("{{", "{%", "{#")
 # Tags that mean something to Ansible itself.
 GENERAL_TAGS = frozenset({"all", "always", "never", "tagged", "untagged"})
+SYNONYMS = {
+    "node": r"((target|only|limit|variable)_?)?"
+    r"(host|node|server|machine|vm|worker|manager|group|target|limit|pattern)s?(_?(name|list)s?)?",
+    "service": r"((target|only)_?)?(svc|service|container|task)s?(_?names?)?",
+}
 
 
 def has_braces(value: Any) -> bool:
@@ -135,6 +141,28 @@ def check_readers(
         )
         for name in sorted(set(typed) & set(words))
         if words[name].playbooks and not set(words[name].playbooks) & set(run)
+    ]
+
+
+def check_synonyms(
+    unknown: Mapping[str, Any], unused: Collection[str], own_tasks: bool, nodes: Collection[str]
+) -> list[Finding]:
+    """Typed variables that nothing here knows, with another tool's name for one that limits a run.
+
+    `unused` are the words that the playbook reads and that were not typed. With `own_tasks` the
+    user's task file may read any variable, so the value must name nodes too.
+    """
+    return [
+        error(
+            name,
+            f"nothing here reads this variable, so the run would not be limited to one {word}",
+            f"Write -e {word}=… instead. If it is your own, name it in other_variables.",
+        )
+        for name, value in sorted(unknown.items())
+        for word, pattern in SYNONYMS.items()
+        if word in unused
+        and re.fullmatch(pattern, name, re.IGNORECASE)
+        and (not own_tasks or {one.strip() for one in str(value).split(",")} <= set(nodes))
     ]
 
 

@@ -168,7 +168,10 @@ def secret_of(path: Path, what: str) -> str:
             f"the {what} is not in {path}: without it no archive can be opened. If it is kept "
             f"elsewhere, name its place in backup_{what}_file"
         )
-    text = path.read_text(encoding="utf-8").strip()
+    try:
+        text = path.read_text(encoding="utf-8").strip()
+    except UnicodeDecodeError:
+        raise ArchiveError(f"the file {path} is not text: it has to hold the {what}") from None
     if not text:
         raise ArchiveError(f"the file {path} is empty: it has to hold the {what}")
     return text
@@ -307,6 +310,8 @@ def unseal(
             read(path, opener, folder, only)
     except age.SealedError as error:
         raise ArchiveError(f"{path} does not open: {error}") from None
+    except (tarfile.TarError, json.JSONDecodeError, UnicodeDecodeError, KeyError, TypeError):
+        raise ArchiveError(f"{path} opens, but it is no backup of monsterstack.swarm") from None
     return result
 
 

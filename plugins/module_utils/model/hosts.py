@@ -190,7 +190,9 @@ def swarm_data_port(
         info = hostvars[name].get(HOST_INFO) or {}
         if made_with := (info.get("swarm") or {}).get("data_path_port"):
             return int(made_with)
-        wished = wished or int(hostvars[name].get("swarm_data_path_port") or 0)
+        # Preflight rejects what is no number.
+        given = str(hostvars[name].get("swarm_data_path_port") or "")
+        wished = wished or (int(given) if given.isdecimal() else 0)
     return wished or DATA_PORT
 
 
