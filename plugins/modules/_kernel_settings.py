@@ -66,16 +66,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
 
 
-def place(name: str) -> Path:
-    """Where a setting is. With a slash before any dot, dots are part of a name (sysctl.d(5))."""
-    slashed = "/" in name.partition(".")[0]
-    return Path("/proc/sys", name if slashed else name.translate(str.maketrans("./", "/.")))
-
-
 def unavailable(name: str, value: object, dry: bool) -> str | None:
     """Sets one; why the host does not allow that, or None. Raises OSError for a bad value."""
     try:
-        descriptor = os.open(place(name), os.O_WRONLY)
+        descriptor = os.open(sysctl.place(name), os.O_WRONLY)
         try:
             if not dry:
                 os.write(descriptor, str(value).encode())
@@ -99,7 +93,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     wanted, path = module.params["settings"], Path(module.params["path"])
-    now = {name: " ".join((read(place(name)) or "").split()) for name in wanted}
+    now = {name: " ".join((read(sysctl.place(name)) or "").split()) for name in wanted}
     before = read(path) or ""
     kept = sysctl.higher(wanted, now, before)
     differing = {

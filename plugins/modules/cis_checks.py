@@ -98,7 +98,9 @@ def engine_ports() -> list[int]:
     """TCP ports of an engine's interface that anything listens on, on any address."""
     tables = (read(f"/proc/net/tcp{suffix}") or "" for suffix in ("", "6"))
     ports = {port for table in tables for port, _a, _i in host.parse_sockets(table, "tcp")}
-    return sorted(ports & set(cis.API_PORTS))
+    command_line = read(f"/proc/{(read('/run/docker.pid') or '').strip()}/cmdline") or ""
+    told = cis.plain_api_ports(command_line, cis.settings_of(read("/etc/docker/daemon.json")))
+    return sorted(ports & {*cis.API_PORTS, *told})
 
 
 def containers(engine: Engine) -> list[dict[str, Any]]:

@@ -98,7 +98,7 @@ docker_rules_lost:
   returned: always
   type: bool
 sysctl_sha256:
-  description: SHA-256 of the kernel settings that the host was last given.
+  description: SHA-256 of the kernel settings that the host was last given; empty if one differs.
   returned: always
   type: str
 python:
@@ -154,6 +154,7 @@ engine:
   description:
     - C(installed), C(running), C(version), C(api_version), C(live_restore), C(data_root), C(error).
     - C(firewall_backend) is iptables or nftables, as far as it is known.
+    - C(proxy) says whether it uses one for C(https), and has the exceptions in C(no_proxy).
     - C(min_api_version) is the oldest interface of an engine that is newer than this collection.
     - C(containerd_root) is where containerd keeps its data.
     - C(settings_unread) says that daemon.json changed after the engine was started. C(next_root)
@@ -663,6 +664,7 @@ def main() -> None:
     os_facts = host.parse_os_release(read("/etc/os-release") or "")
     listening_tcp, connection = listening("tcp", owners), ssh_connection()
     manager = system.package_manager()
+    settings = read(host.SYSCTL_FILE) or ""
     template = HOSTS_TEMPLATES.get(manager, "")
     module.exit_json(
         changed=False,
@@ -673,7 +675,7 @@ def main() -> None:
         busy={"cloud_init": system.cloud_init_runs(), "packages": system.package_lock()},
         other_firewall=peer_rules.look(),
         docker_rules_lost=docker_rules.are_lost(engine["engine"]),
-        sysctl_sha256=sysctl.made_for(read(host.SYSCTL_FILE) or ""),
+        sysctl_sha256=sysctl.made_for(settings) if sysctl.in_force(settings, read) else "",
         kernel=platform.release(),
         python=platform.python_version(),
         python_path=sys.executable,

@@ -397,6 +397,8 @@ def summarise_engine(
         "containerd_root": containerd_root(containerd),
         "firewall_backend": (asked.get("FirewallBackend") or {}).get("Driver")
         or (settings or {}).get("firewall-backend"),
+        # Without the proxy's address, which may have a password.
+        "proxy": {"https": bool(asked.get("HttpsProxy")), "no_proxy": asked.get("NoProxy") or ""},
         "live_restore": bool(asked.get("LiveRestoreEnabled", (settings or {}).get("live-restore"))),
         "data_root": asked.get("DockerRootDir") or data_root,
         "next_root": os.path.realpath((settings or {}).get("data-root") or DATA_ROOT),

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
+from pathlib import Path
 
 # Upper limits, of which more does no harm: a host that has a higher one keeps it.
 LIMITS = re.compile(
@@ -33,6 +34,24 @@ def made_for(text: str) -> str:
     """SHA-256 of the wanted values that a file was written for."""
     noted = re.search(rf"^{_WANTED}(\w+)$", text, re.MULTILINE)
     return noted[1] if noted else hashlib.sha256(text.encode()).hexdigest()
+
+
+def place(name: str) -> Path:
+    """Where a setting is. With a slash before any dot, dots are part of a name (sysctl.d(5))."""
+    slashed = "/" in name.partition(".")[0]
+    return Path("/proc/sys", name if slashed else name.translate(str.maketrans("./", "/.")))
+
+
+def in_force(text: str, read: Callable[[Path], str | None]) -> bool:
+    """Whether the kernel has the numbers of our file, or higher limits.
+
+    Other values are not compared: the kernel may print them in another form.
+    """
+    for name, value in re.findall(r"^([^#\s]+) = (0|[1-9]\d*)$", text, re.MULTILINE):
+        now = (read(place(name)) or "").strip()
+        if now.isdecimal() and now != value and not higher({name: value}, {name: now}, ""):
+            return False
+    return True
 
 
 def higher(wanted: Mapping[str, object], now: Mapping[str, str], earlier: str) -> dict[str, str]:

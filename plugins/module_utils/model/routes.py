@@ -445,6 +445,12 @@ def _full_name(name: str, body: Any) -> str:
     return str(body.get("name") or (name if external else ""))
 
 
+def wildcards_of(rules: Iterable[str]) -> list[str]:
+    """The hosts `*.NAME` of routes, from the rules that labels_of has made for them."""
+    found = (re.search(r"HostRegexp\(`\^\[\^\.\]\+\\\.((?:\w|\\[.-])+)\$`\)", one) for one in rules)
+    return list(dict.fromkeys(ANY + one[1].replace("\\", "") for one in found if one))
+
+
 def hosts_of(rules: Iterable[str]) -> list[str]:
     """The names in `Host(...)` of rules, in their order, each once."""
     return list(

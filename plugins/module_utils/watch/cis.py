@@ -82,7 +82,7 @@ EXCEPTIONS = {
             "what the edge runs beside its proxies ends by itself where it cannot work",
         ),
     ],
-    "5.2": [(".*", "no AppArmor in this kernel: switch it on where the distribution has it")],
+    "5.2": [("[^:]*", "no AppArmor in this kernel: switch it on where the distribution has it")],
     "5.4": [("edge_files: .*: CAP_CHOWN", "the proxy, which is not root, gets its files so")],
     "5.8": [("edge_proxy: (80|443)(, (80|443))*", "HTTP and HTTPS are what the edge is for")],
     "5.14": [(".*", MESH)],
@@ -245,7 +245,28 @@ def _settings(facts: Facts, key: str, default: Any) -> Any:
 
 
 def _api(facts: Facts) -> Verdict:
-    return [f"dockerd listens on {port}/tcp" for port in facts["engine_ports"] if port in API_PORTS]
+    return [f"dockerd listens on {port}/tcp" for port in facts["engine_ports"]]
+
+
+def plain_api_ports(command_line: str, settings: Facts | None) -> set[int]:
+    """TCP ports on which an engine is told to serve its API to clients without a certificate.
+
+    `command_line` is its /proc/PID/cmdline, `settings` its daemon.json.
+    """
+    words, settings = command_line.split("\0"), settings or {}
+    if settings.get("tlsverify") or {"--tlsverify", "--tlsverify=true"} & set(words):
+        return set()
+    found = (re.search(r"tcp://.*:(\d+)", one) for one in [*words, *(settings.get("hosts") or ())])
+    return {int(one[1]) for one in found if one}
+
+
+def _apparmor(facts: Facts) -> Verdict:
+    """Only a container on a host without AppArmor has no problem of its own, and is excused."""
+    offered = "name=apparmor" in facts["info"].get("SecurityOptions", [])
+    problem = "runs unconfined" if offered else ""
+    return _each(
+        lambda c: problem if c.get("AppArmorProfile") in ("", None, "unconfined") else None
+    )(facts)
 
 
 def _insecure(facts: Facts) -> Verdict:
@@ -320,8 +341,7 @@ CHECKS = (
     Check("4.1", "Containers do not run as root", _each(_root)),
     Check("4.5", "Content trust", lambda _facts: ["tags are not signed"]),
     Check("4.6, 5.27", "Containers have a health check", _each(_unhealthy)),
-    Check("5.2", "AppArmor", _wrong(
-        lambda c: c.get("AppArmorProfile") in ("", None, "unconfined"))),
+    Check("5.2", "AppArmor", _apparmor),
     Check("5.4", "Capabilities are restricted", _each(_capabilities)),
     Check("5.5", "No privileged containers", _wrong(lambda c: c["HostConfig"].get("Privileged"))),
     Check("5.6", "No sensitive folders of the host are mounted", _each(_mounts(_sensitive))),

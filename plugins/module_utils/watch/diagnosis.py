@@ -879,7 +879,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         if service["full_name"] in away
     }
     for (name, not_after, problem), nodes in registries.items():
-        if problem and name.rpartition(":")[2] in silent:
+        if (problem and name.rpartition(":")[2] in silent) or not _is_used(case, name):
             continue
         where = f"registry {name}"
         if problem:
@@ -893,6 +893,18 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
             text = f"its certificate ends in {_span(left)}"
             findings.append(warning(where, text, "Run site.yml: it makes a new one in time."))
     return findings
+
+
+def _is_used(case: Case, registry: str) -> bool:
+    """Whether a registry of /etc/docker/certs.d is the cluster's own, or has a service's image."""
+    return not case.status or any(
+        service["image"].partition("/")[0].removesuffix(":443") == registry.removesuffix(":443")
+        or (
+            service["full_name"] == "registry"
+            and any(registry.endswith(f":{port['published']}") for port in service["ports"])
+        )
+        for service in case.status["services"]
+    )
 
 
 def check_edge(case: Case, explained: Explained) -> list[Finding]:

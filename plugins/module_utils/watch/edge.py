@@ -45,6 +45,7 @@ def shown(address: str, host: str, port: int = PORT) -> dict[str, str | None]:
     browser would refuse it, whoever signed it.
     """
     found: dict[str, str | None] = {"not_before": None, "not_after": None, "error": None}
+    host = host.replace("*", "any-name", 1)  # a wildcard stands for names, and is none itself
     blind = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     blind.check_hostname, blind.verify_mode = False, ssl.CERT_NONE
     try:

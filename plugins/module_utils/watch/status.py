@@ -135,6 +135,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
     mode, status = spec.get("Mode") or {"Replicated": {}}, service.get("ServiceStatus") or {}
     update = service.get("UpdateStatus") or {}
     running, desired = _tasks(mode, status)
+    rules = routes.rules_of(labels).values()
     return {
         "id": service["ID"],
         "stack": stack,
@@ -144,7 +145,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
         "tag": reference.tag,
         "digest": reference.digest,
         "release": labels.get(history.RELEASE_LABEL, ""),
-        "hosts": routes.hosts_of(routes.rules_of(labels).values()),
+        "hosts": routes.hosts_of(rules) + routes.wildcards_of(rules),
         "mode": next(iter(mode)).lower(),
         "stopped": is_stopped(spec),
         "running": running,

@@ -13,6 +13,17 @@
   # In a dry run neither the folder nor, before the first run, the CA is there.
   when: not ansible_check_mode
 
+# The next task would correct our line where it is, also below somebody else's.
+- name: Trust | Remove our line if the name leads elsewhere
+  ansible.builtin.lineinfile:
+    path: "{{ item.key }}"
+    regexp: ^\s*[^#\s]+\s+{{ registry_host | regex_escape }}\s*(#|$)
+    state: absent
+  loop: "{{ {'/etc/hosts': registry_host_info.hosts} | combine(registry_host_info.hosts_templates) | dict2items }}"
+  loop_control:
+    label: "{{ item.key }}"
+  when: item.value[registry_host] | default(registry_node_address) != registry_node_address
+
 - name: Trust | The name leads to this node, the routing mesh leads on
   ansible.builtin.lineinfile:
     path: "{{ item }}"

@@ -40,6 +40,7 @@ class Cluster:
             "services": [
                 {
                     "full_name": "shop_page",
+                    "image": "registry:5443/shop/page",
                     "mode": "replicated",
                     "running": 2,
                     "desired": 2,
