@@ -4,6 +4,7 @@
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
+    survey_from_record: true
     survey_operation: node_remove
     survey_remove: true
     survey_lock: cluster

@@ -3,6 +3,7 @@
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
+    survey_from_record: true
     survey_cluster: true
     survey_lock: cluster
 

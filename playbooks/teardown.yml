@@ -3,6 +3,7 @@
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
+    survey_from_record: true
     survey_operation: teardown
     survey_ending: true  # what only the swarm knows does not go with it
     # The swarm goes with all stacks that are in it.

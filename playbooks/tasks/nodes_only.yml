@@ -3,4 +3,4 @@
 # controller is one of them, with nothing to do.
 - name: Leave the rest to the nodes
   ansible.builtin.meta: end_host
-  when: group_names | intersect(['managers', 'workers']) | length == 0
+  when: "'managers' not in group_names and 'workers' not in group_names"

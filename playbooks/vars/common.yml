@@ -119,7 +119,7 @@ __stack_derived: "{{ lookup('monsterstack.swarm.stack_definition', 'derived_secr
 # Without those that stay in Swarm as they are: their values are not here.
 __stack_secrets: "{{ __plain_stack.secrets | default({}) | combine(secret, __stack_derived) | dict2items
   | rejectattr('key', 'in', __stack_kept) | items2dict }}"
-__stack_kept: "{{ (survey_credentials_plan | default({})).kept | default({}) }}"
+__stack_kept: "{{ (survey_credentials_plan | default({})).kept | default({}) | combine(__inputs.recorded_secrets | default({})) }}"
 __secret_key: "{{ secret_key if secret_key is defined
   else lookup('monsterstack.swarm.credential', 'secret_key', folder=credentials_folder, length=64, chars=['hexdigits']) }}"
 # What is compared with the names that services use, by credentials_plan, which knows the defaults of the role registry.
@@ -134,8 +134,8 @@ __registry_key_here: "{{ (registry_key | default(lookup('ansible.builtin.file', 
   if (credentials_folder ~ '/registry.key') is file else '')) | trim }}"
 
 # A plain stack file with its variables filled in, and the secrets and configs that lie beside it; empty for a
-# stack with a template.
-__plain_stack: "{{ lookup('monsterstack.swarm.plain_stack', __stack_folder, name=__stack, file=__stack_file,
+# stack with a template, and for a rollback while the files have errors.
+__plain_stack: "{{ {} if __inputs.recorded_secrets is defined else lookup('monsterstack.swarm.plain_stack', __stack_folder, name=__stack, file=__stack_file,
   tag=__inputs.tag_from.value | default(none)) }}"
 
 # The compose file as it will be, but for digests and names of secrets: for checks before anything

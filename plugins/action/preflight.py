@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import proxies, servers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
     check_capacity,
     check_pins,
@@ -90,6 +90,16 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
 
 MEMORY_MIN = 400 * 2**20  # bytes: the engine and its system, without any service
 
+ERRORS: dict[str, Any] = {
+    "type": "list",
+    "elements": "dict",
+    "default": [],
+    "options": {
+        "where": {"type": "str", "required": True},
+        "problem": {"type": "str", "required": True},
+        "remedy": {"type": "str", "required": True},
+    },
+}
 SPEC: dict[str, Any] = {
     "stage": {"type": "str", "choices": ["inventory", "hosts", "together"], "required": True},
     "managers": {"type": "list", "elements": "str"},
@@ -114,16 +124,9 @@ SPEC: dict[str, Any] = {
             "names": {"type": "list", "elements": "str", "default": []},
         },
     },
-    "errors": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "where": {"type": "str", "required": True},
-            "problem": {"type": "str", "required": True},
-            "remedy": {"type": "str", "required": True},
-        },
-    },
+    "errors": ERRORS,
+    "stack_errors": ERRORS,
+    "from_record": {"type": "bool", "default": False},
     "conditions": {
         "type": "list",
         "elements": "dict",
@@ -162,6 +165,8 @@ class ActionModule(ActionBase):
             if not one["holds"]
         ]
         findings += [error(**one) for one in args["errors"]]
+        of_stack = len(findings)  # where the findings about the stack's files begin
+        findings += [error(**one) for one in args["stack_errors"]]
         where = f"compose file of {args['stack']}" if args["stack"] else "compose file"
         if name := args["compose_variable"]:
             try:
@@ -182,9 +187,12 @@ class ActionModule(ActionBase):
                 findings += check_service_names(document, args["stack"]) if args["stack"] else []
             except compose.ComposeError:
                 # What its files lack has been said.
-                if not args["errors"]:
+                if not (args["errors"] or args["stack_errors"]):
                     texts = compose.problems(args["compose"])
                     findings += [error(where, text, "Correct it.") for text in texts]
+        if args["from_record"]:
+            document = None
+            findings[of_stack:] = [_passed_over(one) for one in findings[of_stack:]]
         if args["stage"] == "inventory":
             findings += self._check_inventory(args, hosts, document, task_vars or {})
         elif args["stage"] == "together":
@@ -199,6 +207,9 @@ class ActionModule(ActionBase):
             memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
             findings += check_hosts(hosts, document, stack, ports, memory)
             findings += servers.check_rules(hosts)
+            if ports:
+                given = _inputs(hosts, proxies.VARIABLES, (task_vars or {})["hostvars"])
+                findings += proxies.check_proxies(hosts, given, ports[0])
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars or {}, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)
@@ -290,6 +301,15 @@ class ActionModule(ActionBase):
             *check_variables(hosts, known, prefixes),
             *check_values(_inputs(hosts, typed, task_vars["hostvars"]), typed),
         ]
+
+
+def _passed_over(finding: Finding) -> Finding:
+    """An error in a stack's files, for a run that does not deploy them."""
+    if finding.level != "error":
+        return finding
+    remedy = f"{finding.remedy} This run goes on from what the cluster has recorded, and may have "
+    remedy += "no probe and no smoke test."
+    return dataclasses.replace(finding, level="warning", remedy=remedy)
 
 
 def _mistake(problem: BaseException, template: str) -> str:

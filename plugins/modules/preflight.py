@@ -87,7 +87,7 @@ options:
     type: list
     elements: dict
     default: []
-    suboptions:
+    suboptions: &finding
       where:
         description: Name of the variable or host.
         type: str
@@ -100,6 +100,16 @@ options:
         description: What to do.
         type: str
         required: true
+  stack_errors:
+    description: The same about the stack's files.
+    type: list
+    elements: dict
+    default: []
+    suboptions: *finding
+  from_record:
+    description: The run does not deploy the stack's files, so errors in them are only warnings.
+    type: bool
+    default: false
   conditions:
     description: What else must hold, with what to say where it does not.
     type: list

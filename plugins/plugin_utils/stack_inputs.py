@@ -39,6 +39,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     error,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
+    from_record,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     definition_of,
@@ -274,6 +277,7 @@ def _take_one(
         "passed_over": described.passed_over,
         "errors": _as_data(findings),
         "remarks": _as_data(remarks, "level", "rule"),
+        **(from_record(name, running) if asked.recorded and findings else {}),
     }
 
 

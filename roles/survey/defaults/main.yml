@@ -28,6 +28,9 @@ survey_restore: false
 # Work for all stacks of the inventory's list, unless one is named.
 survey_stacks: false
 
+# The run works on what the cluster has recorded: errors in the stack's files are only warnings.
+survey_from_record: false
+
 # Refuse where there is no cluster yet.
 survey_cluster: false
 

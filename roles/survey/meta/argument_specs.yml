@@ -56,6 +56,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether there has to be a cluster already.
+      survey_from_record:
+        type: bool
+        default: false
+        description: Whether errors in the stack's files are only warnings, because the run does not deploy them.
       survey_started:
         type: bool
         default: false

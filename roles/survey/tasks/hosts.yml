@@ -6,8 +6,8 @@
     workers: "{{ __workers }}"
     stack: "{{ __stack }}"
     # Only a release has to find room: nobody is kept from stopping a stack because nodes are gone. Who takes work
-    # off a node asks for the others' room then (node_drain).
-    compose: "{{ __compose_draft if survey_release or survey_lint else omit }}"
+    # off a node asks for the others' room then (node_drain). A recorded release is linted with its plan.
+    compose: "{{ __compose_draft if (survey_release and not survey_from_record) or survey_lint else omit }}"
     published_ports: "{{ __node_ports }}"
     edge: {names: "{{ __inputs.hosts if survey_release else [] }}"}
     pins: "{{ __pins }}"

@@ -9,8 +9,9 @@
     services_named: "{{ __survey_services_named }}"
     published_ports: "{{ __node_ports }}"
     data_port: "{{ __data_port }}"
-    errors: "{{ __inputs_all.values() | map(attribute='errors') | flatten + __registries.errors
-      + ((__registries_tried | monsterstack.swarm.registry_logins).ending if survey_release else []) }}"
+    stack_errors: "{{ __inputs_all.values() | map(attribute='errors') | flatten }}"
+    from_record: "{{ survey_from_record }}"
+    errors: "{{ __registries.errors + ((__registries_tried | monsterstack.swarm.registry_logins).ending if survey_release else []) }}"
     conditions: "{{ __survey_conditions }}"
     edge:
       addresses: "{{ [virtual_address | default([], true)] | flatten }}"

@@ -93,6 +93,10 @@ __survey_conditions:
     problem: "{{ 'with probe=false nobody counts lost requests' if __inputs.probe is not none
       else __stack_folder ~ '/definition.yml names nothing under `probe`, so nobody counts lost requests' }}."
     remedy: "Leave fail_on_loss=true out, or let the probe run."
+  - where: fail_on_loss
+    holds: "{{ not (__fail_on_loss and survey_from_record) or __inputs.errors | length == 0 or __stack_port | int > 0 }}"
+    problem: the probe's port is unknown while the stack's files have errors.
+    remedy: Correct the files, or leave fail_on_loss=true out.
   - where: "{{ __survey_scale_typed | join(', ') }}"
     holds: "{{ release_scaled | default(false) or __survey_scale_typed | reject('in', other_variables | default([])) | list | length == 0 }}"
     problem: only scale.yml takes numbers of replicas by the names of services.

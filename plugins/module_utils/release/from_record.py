@@ -1,0 +1,26 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A rollback of a stack whose files cannot be read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+
+def from_record(stack: str, running: Mapping[str, Any]) -> dict[str, Any]:
+    """What the last good release has in place of the files: `scale`, and `recorded_secrets`, the
+    secrets' names in Swarm by their short ones. `running` is history.summary's."""
+    current = running.get("current") or {}
+    # An adopted secret has the name that its first deployer gave it.
+    ours = {name: made for made, name in (running.get("adopted") or {}).items()}
+    pattern = re.compile(rf"{re.escape(stack)}_(.+)_[0-9a-f]{{12}}")
+    return {
+        "scale": current.get("scale") or {},
+        "recorded_secrets": {
+            found[1]: name
+            for name in current.get("secrets") or ()
+            if name in running["secrets"] and (found := pattern.fullmatch(ours.get(name, name)))
+        },
+    }

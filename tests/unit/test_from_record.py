@@ -1,0 +1,84 @@
+"""An error in a stack's files keeps nobody from rolling the stack back or stopping it."""
+
+from __future__ import annotations
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
+    from_record,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from tests.unit.stand_ins import OURS, Stage
+from tests.unit.test_release_role import GOOD, LAST, PLAN
+
+TOKEN = "shop_api_token_0123456789ab"
+SCALE = {"web": {"replicas": 5, "instead_of": 2}}
+FIRST = {"number": 1, "tag": "1.0", "when": "on Monday"}
+RUNNING = {
+    "current": {"number": 2, "tag": "2.0", "secrets": [TOKEN], "scale": SCALE},
+    "previous": FIRST,
+    "releases": [FIRST],
+    "secrets": [TOKEN],
+    "versions": {},
+    "running": {},
+}
+
+
+def play(tmp_path, playbook, files):
+    shop = tmp_path / "stacks/shop"
+    shop.mkdir(parents=True)
+    for name, text in files.items():
+        (shop / name).write_text(text)
+    plan = {**PLAN, "plan": {"web": {"action": "changed"}}, "registries": []}
+    answers = {
+        f"{OURS}.host_info": [({}, info("m1", exposed=[], files={}))],
+        f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}.stack_lock": [({}, RUNNING)],
+        f"{OURS}.stack_state": [({}, {})],
+        f"{OURS}.stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
+        f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {}})],
+        f"{OURS}.stack_secrets": [({}, {})],
+        f"{OURS}.private_file": [({}, {})],
+        f"{OURS}.stack_release": [
+            ({"state": "recorded"}, {"number": 3, "retired": []}),
+            ({"release": 1}, LAST),
+            ({}, plan),
+        ],
+        **{
+            f"community.docker.docker_{name}": [({}, {})]
+            for name in ("login", "stack", "network", "network_info", "swarm_service")
+        },
+    }
+    words = ["-e", f"stacks_dir={shop.parent} stack=shop"]
+    hosts = {"m1": {"ansible_host": "127.0.0.1"}}
+    return Stage(tmp_path / "stage", answers).play(playbook, *words, hosts=hosts)
+
+
+def test_a_rollback_keeps_the_recorded_secrets_and_scale(tmp_path):
+    files = {
+        "stack.yml": "services: {web: [",
+        "definition.yml": "stack_definition: {probe: {path: /}, smoke: [{name: page, path: /}]}",
+    }
+    done = play(tmp_path, "rollback.yml", files)
+    assert done.code == 0, done.output
+    assert done.output.count("goes on from what") == 1, done.output
+    read, *_others, recorded = (call["args"] for call in done.of("stack_release"))
+    assert (read["release"], read["secret_names"]) == (1, {"api_token": TOKEN})
+    assert (recorded["secrets"], recorded["scale"]) == ([TOKEN], SCALE)
+    assert len(done.of("docker_stack")) == 1
+
+
+def test_a_stack_with_a_broken_template_can_be_stopped(tmp_path):
+    files = {"compose.yml.j2": "services: {% if %}", "definition.yml": "stack_definition: {tag: a}"}
+    done = play(tmp_path, "stop.yml", files)
+    assert done.code == 0, done.output
+    assert done.output.count("goes on from what") == 1, done.output
+    assert [call["args"]["state"] for call in done.of("stack_state")] == ["stopped"]
+
+
+def test_an_adopted_secret_keeps_its_name_and_a_removed_one_is_left_out():
+    running = {
+        "current": {"secrets": ["token", "shop_gone_0123456789ab"]},
+        "adopted": {TOKEN: "token"},
+        "secrets": ["token"],
+    }
+    assert from_record("shop", running)["recorded_secrets"] == {"api_token": "token"}
