@@ -55,6 +55,7 @@ CANNOT_RUN = {
     "object-undefined": "it uses a secret, config, volume or network that nothing defines",
     "place-constraint": "Swarm cannot read a constraint",
     "place-none": "its constraints exclude each other",
+    "place-room": "its tasks find no room on three managers and two workers",
     "port-dnsrr": "Swarm refuses a port in mode ingress beside endpoint_mode: dnsrr",
     "port-host-full": "more tasks want one port of their node than there are nodes",
     "port-taken": "two of its services publish one port",
@@ -218,6 +219,8 @@ def replay(root: Path, path: str) -> Outcome:
     if outside := [str(one) for one in named if not one.is_relative_to(root.resolve())]:
         return Outcome("absent", outside)
     stack = plain_stacks.read(file.parent, {"files": [file.name]}, values).read
+    if stack.findings and not all(one.get("image") for one in theirs["services"].values()):
+        return Outcome("image-name", lines(stack.findings))  # Docker builds nothing
     if stack.findings:
         return refused(stack.findings)
     images = {name: f"registry.example/{name.lower()}:1.0" for name in stack.builds}
