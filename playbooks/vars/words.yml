@@ -174,6 +174,10 @@ words:
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        registry_prune.yml, volume_restore.yml]
+  recreate:
+    kind: names
+    help: services that may be removed and created again where Swarm cannot update them in place
+    playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
   new_credentials:
     kind: bool
     default: false

@@ -106,6 +106,11 @@ options:
     type: list
     elements: str
     default: []
+  replaced:
+    description: Networks that the release removes and creates again.
+    type: list
+    elements: str
+    default: []
   ssh_ports:
     description: TCP ports by which SSH comes in. A service that published one would lock it out.
     type: list
@@ -289,12 +294,10 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
     taken: dict[str, dict[tuple[int, str], str]] = {"ingress": {}, "host": {}}
     for other, body in host.summarise_services(services).items():
         for name, service in body["services"].items():
-            if other == stack and name in document.services:
-                continue
+            if other == stack:
+                continue  # a release frees the ports of its own stack first
             for port in service["ports"]:
                 owner = f"the service {name} of the stack {other}"
-                if other == stack:
-                    owner = f"the service {name}, which goes only after this release,"
                 taken[port["mode"]][port["published"], port["protocol"]] = owner
     foreign = [
         service
@@ -339,6 +342,7 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
         if image.get("platforms")
         for reference in references_of(image)
     }
+    networks = engine.get("/networks", filters={"scope": ["swarm"]})
     coming = frozenset(module.params["to_come"])
     return lint.Swarm(
         free=free,
@@ -350,7 +354,7 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
         secrets=coming | {item["Spec"]["Name"] for item in engine.get("/secrets")},
         configs=coming | {item["Spec"]["Name"] for item in engine.get("/configs")},
         networks={name: {} for name in coming}
-        | {item["Name"]: item for item in engine.get("/networks", filters={"scope": ["swarm"]})},
+        | {one["Name"]: one for one in networks if one["Name"] not in module.params["replaced"]},
         images={
             reference: image.get("error")
             for image in module.params["images"]

@@ -58,7 +58,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules imp
     excused,
     ignored_rule,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import obstacles, volumes
 
 ROUTE_TWICE = (
     "Give each a host or path of its own; a router's name is made from those of stack and service."
@@ -74,6 +74,7 @@ SPEC: dict[str, Any] = {
     "client_warnings": {"type": "list", "elements": "str", "default": []},
     "remarks": {"type": "list", "elements": "dict", "default": []},
     "to_come": {"type": "list", "elements": "str", "default": [], **old_name("secrets_to_come")},
+    "replaced": {"type": "list", "elements": "str", "default": []},
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},
     "jobs": {"type": "list", "elements": "str", "default": []},
@@ -886,25 +887,13 @@ def _networks(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Finding]:
             yield Finding("error", f"network {full}", text, remedy, "network-missing")
         if there is None or external:
             continue
-        # Swarm writes what it chose itself into the options too: only what the file says counts.
-        wanted = {str(k): str(v) for k, v in (body.get("driver_opts") or {}).items()}
-        options = there.get("Options") or {}
-        differs = [key for key, value in wanted.items() if str(options.get(key)) != value]
-        subnets, present = (
-            {one.get(name) for one in (given or {}).get(section) or []}
-            for given, section, name in (
-                (body.get("ipam"), "config", "subnet"),
-                (there.get("IPAM"), "Config", "Subnet"),
-            )
+        users = sorted(
+            one.name for one in compose.services.values() if name in (one.networks or ("default",))
         )
-        differs += ["ipam"] if subnets and subnets != present else []
-        differs += ["encrypted"] if "encrypted" in options and "encrypted" not in wanted else []
-        differs += [
-            key
-            for key, field_name in (("attachable", "Attachable"), ("internal", "Internal"))
-            if bool(body.get(key)) != bool(there.get(field_name))
-        ]
-        for key in differs:
+        for key in obstacles.differences(body, there) if users else ():
             text = f"exists with another value of {key}, and Swarm never changes a network"
-            remedy = "Give it another name, or remove the stack and its network first."
+            remedy = (
+                "Give it another name, or recreate it with its services, which are down "
+                f"meanwhile: -e recreate={','.join(users)}"
+            )
             yield Finding("error", f"network {full}", text, remedy, "network-changed")

@@ -27,6 +27,7 @@
     # A dry run has not made the network that the edge shares with the stacks.
     to_come: "{{ __stack_secrets_wanted + __stack_config_names.values() | list + stack_cluster.shared_networks | default([])
       + (['edge'] if stack_cluster.routes | default(none) is not none else []) }}"
+    replaced: "{{ stack_plan.obstacles.networks | default([]) }}"
     ssh_ports: "{{ stack_host_info.ssh.ports | default([]) }}"
     images: "{{ __stack_images.images | default([]) }}"
     updating: "{{ stack_plan.plan | dict2items | selectattr('value.action', 'equalto', 'changed') | map(attribute='key') }}"

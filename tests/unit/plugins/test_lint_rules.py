@@ -756,6 +756,7 @@ def test_what_a_manager_knows() -> None:
     params = {
         "stack": "shop",
         "images": [given],
+        "replaced": [],
         "to_come": ["pin"],
         "ssh_ports": [22],
         "client_warnings": ["a"],
@@ -777,7 +778,14 @@ def test_what_a_manager_knows() -> None:
 def test_routes_count_where_a_traefik_reads_them() -> None:
     """Seen: the tutorial's stack was refused for labels that it shares with MonsterStack."""
     document = compose.parse({"services": {"proxy": {"image": "reg:5000/traefik:v3.7@sha256:a"}}})
-    params = {"stack": "edge", "images": [], "to_come": [], "ssh_ports": [], "client_warnings": []}
+    params = {
+        "stack": "edge",
+        "images": [],
+        "replaced": [],
+        "to_come": [],
+        "ssh_ports": [],
+        "client_warnings": [],
+    }
     found = stack_lint.look(Manager(), SimpleNamespace(params=params), document)
     assert found.taken_routes == {"router a": "y_b", "rule Host(`a`)": "y_b"}
 
