@@ -40,6 +40,7 @@ nav:
       - edge.md
       - storage.md
       - secrets.md
+      - builds.md
       - lint.md
       - compose-files.md
       - templates.md

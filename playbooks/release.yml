@@ -20,6 +20,8 @@
     images_build: "{{ __inputs.build }}"
     images_sources_dir: "{{ __stack_folder }}/../.."
     images_build_args: "{{ __inputs.build_args }}"
+    images_build_secrets: "{{ __plain_stack.build_secrets | default({}) }}"
+    images_architectures: "{{ __present | map('extract', hostvars, ['survey_host', 'os', 'arch']) | select('defined') | unique }}"
     images_upstream: "{{ __inputs.upstream }}"
     images_tag: "{{ __inputs.tag }}"
     images_known: "{{ __inputs.known }}"
@@ -49,6 +51,8 @@
     stack_keep_images: "{{ release_keeps_images }}"
     stack_recreate: "{{ recreate | default('') | string | split(',') | map('trim') | select | list }}"
     stack_force: "{{ __force }}"
+    stack_lint_remarks: "{{ [] if release_recorded else __inputs.remarks | default([]) }}"
+    stack_image_info: "{{ images_found | default([]) }}"
     stack_lint_rules: "{{ __inputs.lint }}"
     # With the addresses that earlier releases have, from before a change to a hosted registry.
     stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own, __registry_own ~ ':443', 'registry.swarm.internal:5443'])

@@ -40,8 +40,8 @@ class ActionModule(ActionBase):
         try:
             with tempfile.NamedTemporaryFile(dir=constants.DEFAULT_LOCAL_TMP) as local:
                 try:
-                    pack(args["builds"], local.name)
-                except OSError as problem:
+                    pack(args["builds"], local.name, args["secrets"])
+                except (OSError, ValueError) as problem:
                     return printing.refuse(self, f"The sources cannot be packed: {problem}.")
                 self._transfer_file(local.name, remote)
             self._fixup_perms2((shell.tmpdir, remote), execute=False)

@@ -19,9 +19,16 @@ options:
     elements: dict
     required: true
   build_args:
-    description: Build arguments of all of them; C(VERSION), the tag, is added.
+    description:
+      Build arguments of all of them; C(VERSION), the tag, is added unless the
+      Dockerfile means another version by it.
     type: dict
     required: true
+  architectures:
+    description: Those of the nodes, such as C(x86_64). Other C(platforms) of a build are left out.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -39,7 +46,7 @@ _value:
   elements: dict
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -50,10 +57,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images 
 
 
 def _planned_builds(
-    missing: Iterable[Mapping[str, Any]], build_args: Mapping[str, Any]
+    missing: Iterable[Mapping[str, Any]],
+    build_args: Mapping[str, Any],
+    architectures: Collection[str] = (),
 ) -> list[dict[str, Any]]:
     try:
-        return planned_builds(missing, build_args)
+        return planned_builds(missing, build_args, architectures)
     except (ValueError, OSError) as error:
         raise AnsibleFilterError(str(error)) from error
 

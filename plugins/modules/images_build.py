@@ -37,6 +37,10 @@ options:
     description: For each name to push, an existing image. With it nothing is built.
     type: dict
     default: {}
+  secrets:
+    description: The values of the secrets that the builds name. They travel in the archive too.
+    type: dict
+    default: {}
   login:
     description:
       - The login to push with, instead of the one that the host has for this registry.

@@ -35,6 +35,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_sch
     as_list,
     as_mapping,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import build_options
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import carried
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     bytes_of,
@@ -265,7 +266,11 @@ def _check_build(
     where: str, build: dict[str, Any], beside: Path, folder: Path, remarks: list[Finding]
 ) -> list[Finding]:
     """Whether its Dockerfile is there. Corrects a context that begins in the stack's folder."""
-    if "://" in build["context"] or build.get("dockerfile_inline"):
+    # No errors: with images_mode: pull nothing is built.
+    texts = [f"build.{key} has no effect" for key in build_options.NO_EFFECT if build.get(key)]
+    texts += build_options.unsupported(build)
+    remarks += [warning(where, text, build_options.ELSEWHERE, "build-ignored") for text in texts]
+    if build_options.URL.search(build["context"]) or build.get("dockerfile_inline"):
         return []
     path = os.path.join(build["context"], build["dockerfile"])
     file = _found(path, beside, folder, remarks)
@@ -273,9 +278,6 @@ def _check_build(
         return [error(where, f"{file} cannot be found", "Correct `context` or `dockerfile`.")]
     if file != beside / path:
         build["context"] = os.path.join(folder, build["context"])
-    if not Path(os.path.normpath(file)).is_relative_to(os.path.normpath(beside / build["context"])):
-        text = f"{build['dockerfile']} lies outside its context, and only that is sent"
-        return [error(where, text, "Move it there.")]
     return []
 
 

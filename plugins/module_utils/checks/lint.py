@@ -39,6 +39,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement
     read_constraints,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
+    ARCHITECTURES,
     REFERENCE,
     image_name,
 )
@@ -134,8 +135,6 @@ FOR_ALL = (
     "published ports, docker_engine_published_from says."
 )
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
-# A registry's name of an architecture for the kernel's.
-ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm"}
 # What a processor runs beside its own kind.
 RUNS = {"linux/amd64": "linux/386", "linux/arm64": "linux/arm"}
 

@@ -25,6 +25,8 @@ REFERENCE = re.compile(
 HUB = "docker.io"
 # Under this key `docker login` stores the login of the registry that needs no name.
 HUB_KEY = "https://index.docker.io/v1/"
+# A registry's name of an architecture for the kernel's.
+ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm"}
 # The label of a built image that has the hash of its sources.
 SOURCES = "monsterstack.swarm.sources"
 

@@ -11,6 +11,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.build_options import (
+    private_files,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import sent_paths
 
 FILE = "bake.json"
@@ -20,6 +23,7 @@ SPEC: dict[str, Any] = {
     "folder": {"type": "path", "required": True},
     "archive": {"type": "path"},
     "tags": {"type": "dict", "default": {}},
+    "secrets": {"type": "dict", "default": {}, "no_log": True},
     "login": {
         "type": "dict",
         "options": {
@@ -44,11 +48,14 @@ def release_tags(builds: Sequence[Mapping[str, Any]]) -> dict[str, str]:
     }
 
 
-def pack(builds: Sequence[Mapping[str, Any]], path: str) -> None:
+def pack(
+    builds: Sequence[Mapping[str, Any]], path: str, secrets: Mapping[str, Any] | None = None
+) -> None:
     """Write a .tar.gz with FILE and a folder for each of [{context, bake{name, target}}].
 
     What .dockerignore leaves out is not in it: people keep keys and .env files out that way. Links
-    stay links, and everything belongs to root. Raises OSError.
+    stay links, and everything belongs to root. The values of `secrets` that a build uses lie beside
+    its folder. Raises OSError and ValueError.
     """
 
     def of_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -58,11 +65,15 @@ def pack(builds: Sequence[Mapping[str, Any]], path: str) -> None:
 
     targets = {one["bake"]["name"]: one["bake"]["target"] for one in builds}
     text = json.dumps({"group": {"default": {"targets": list(targets)}}, "target": targets})
-    file = tarfile.TarInfo(FILE)
-    file.size, file.mode = len(text), 0o600
+    private = {FILE: text.encode("ascii")}
+    for one in builds:
+        private |= private_files(one, secrets or {})
     # The level of gzip itself: Python's own, 9, is several times slower.
     with tarfile.open(path, "w:gz", compresslevel=6) as archive:
-        archive.addfile(file, io.BytesIO(text.encode("ascii")))
+        for place, content in private.items():
+            file = tarfile.TarInfo(place)
+            file.size, file.mode = len(content), 0o600
+            archive.addfile(file, io.BytesIO(content))
         for one in builds:
             folder, name = Path(one["context"]).resolve(), Path(one["bake"]["name"])
             for inside in ("", *sent_paths(folder, one.get("dockerfile") or "Dockerfile")):

@@ -77,9 +77,37 @@ def read(text: str, given: Mapping[str, str]) -> Dockerfile:
     return Dockerfile(tuple(sorted(bases)), tuple(sorted(declared)))
 
 
+def takes_tag(text: str, own_default: bool) -> bool:
+    """Whether the argument VERSION is the release's tag in a Dockerfile.
+
+    Many Dockerfiles use that name for the version of something else. So a default counts where it
+    chooses a base image, and with `own_default` everywhere. The default `dev` is a placeholder.
+    """
+    lines = list(_instructions(text))
+    defaults = {
+        _unquoted(default)
+        for word, rest in lines
+        for name, _equals, default in (_ARGUMENT.findall(rest) if word == "ARG" else ())
+        if name == "VERSION"
+    }
+    defaults |= {
+        found[4]
+        for _word, rest in lines
+        for found in _VARIABLE.finditer(rest)
+        if found[2] == "VERSION" and found[3] == ":-"
+    }
+    if not defaults - {"", "dev"}:
+        return True
+    return not own_default and not any(
+        "VERSION" in (found[1], found[2])
+        for word, rest in lines
+        for found in (_VARIABLE.finditer(rest) if word == "FROM" else ())
+    )
+
+
 def _instructions(text: str) -> Iterator[tuple[str, str]]:
     """(instruction in capitals, the rest of its line with continuations joined)."""
-    lines = iter(text.splitlines())
+    lines = iter(re.split(r"\r?\n", text))
     escape, at_top, joined = "\\", True, ""
     for line in lines:
         stripped = line.strip()

@@ -4,28 +4,38 @@
 
 from __future__ import annotations
 
-import functools
 import hashlib
 import json
 import posixpath
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import label_text
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
+    SOURCES,
     familiar,
     parse_reference,
     registry_of,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import image_in
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import dockerfile
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    build_options,
+    dockerfile,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.dockerignore import (
+    ignore_patterns,
+    is_ignored,
+)
 
 # What a stack file says of a build beside its context.
-BUILD_OPTIONS = ("dockerfile", "target", "args")
-# Never part of an image, whatever a .dockerignore says.
+BUILD_OPTIONS = (
+    *("dockerfile", "dockerfile_inline", "target", "args", "labels", "no_cache", "platforms"),
+    *("secrets", "ssh", "folder", "additional_contexts"),
+)
+# No part of an image, unless an exception in the .dockerignore names them.
 ALWAYS_IGNORED = ("__pycache__", ".git")
 
 
@@ -36,84 +46,36 @@ def path_in_registry(reference: str) -> str:
     return rest if slash and ("." in first or ":" in first or first == "localhost") else name
 
 
-def ignore_patterns(dockerignore: str) -> tuple[str, ...]:
-    """The patterns of a .dockerignore, comments and blank lines dropped, in their order."""
-    lines = (line.strip() for line in dockerignore.splitlines())
-    return tuple(line for line in lines if line and not line.startswith("#"))
-
-
-def is_ignored(path: str, patterns: Iterable[str]) -> bool:
-    """Whether a path (relative, with `/`) is left out of a build context.
-
-    The last pattern that matches the path or a folder above it decides; `!` takes it back in, as
-    Docker's own documentation of .dockerignore says.
-    """
-    parts = path.split("/")
-    above = ["/".join(parts[: depth + 1]) for depth in range(len(parts))]
-    ignored = False
-    for pattern in patterns:
-        exception = pattern.startswith("!")
-        expression = _expression(pattern.lstrip("!").strip().strip("/"))
-        if any(expression.fullmatch(candidate) for candidate in above):
-            ignored = not exception
-    return ignored
-
-
-@functools.cache
-def _expression(pattern: str) -> re.Pattern[str]:
-    """A pattern of a .dockerignore as a regular expression, as moby's patternmatcher makes it: a
-    star stays within one name, two go through folders."""
-    expression = ""
-    rest = posixpath.normpath(pattern)
-    while rest:
-        if rest.startswith("**"):
-            rest = rest[2:]
-            expression += "(?:.*/)?" if rest.startswith("/") else ".*"
-            rest = rest.removeprefix("/")
-            continue
-        first, rest = rest[0], rest[1:]
-        if first == "*":
-            expression += "[^/]*"
-        elif first == "?":
-            expression += "[^/]"
-        elif first == "[" and "]" in rest:
-            inside, _bracket, rest = rest.partition("]")
-            negated = "^" if inside[:1] in ("^", "!") else ""
-            inside = inside[len(negated) :].replace("\\", "\\\\").replace("[", "\\[")
-            expression += f"[{negated}{inside}]"
-        elif first == "\\" and rest:
-            expression += re.escape(rest[0])
-            rest = rest[1:]
-        else:
-            expression += re.escape(first)
-    return re.compile(expression, re.DOTALL)
-
-
 def _patterns_of(folder: Path, file: str) -> tuple[str, ...]:
     """A Dockerfile's own list, Dockerfile.dockerignore, comes before .dockerignore."""
     own = folder / f"{file}.dockerignore"
     dockerignore = own if own.is_file() else folder / ".dockerignore"
-    return ignore_patterns(
-        dockerignore.read_text("utf-8", "replace") if dockerignore.is_file() else ""
-    )
+    data = dockerignore.read_bytes() if dockerignore.is_file() else b""
+    return ignore_patterns(data.decode("utf-8", "surrogateescape"))
+
+
+def _never_sent(patterns: Iterable[str]) -> set[str]:
+    named = {part for one in patterns if one.startswith("!") for part in one[1:].split("/")}
+    return set(ALWAYS_IGNORED) - named
 
 
 def sent_paths(folder: Path, file: str = "Dockerfile") -> list[str]:
     """The paths of a build context that a builder needs: relative, each after its folder.
 
     The Dockerfile and the lists of what is ignored are among them even where they ignore
-    themselves: Docker reads them all the same. Raises OSError.
+    themselves: Docker reads them all the same. Raises OSError and ValueError.
     """
     folder = folder.resolve()
     patterns = _patterns_of(folder, file)
     read = {folder / name for name in (file, f"{file}.dockerignore", ".dockerignore")}
     read = {one for path in read if path.exists() for one in (path, path.resolve())}
     sent: set[str] = set()
+    never = _never_sent(patterns)
 
     def visit(above: Path) -> None:
         for path in above.iterdir():
             relative = path.relative_to(folder)
-            if path.name in ALWAYS_IGNORED:
+            if path.name in never:
                 continue
             ignored = is_ignored(relative.as_posix(), patterns)
             needed = any(one.is_relative_to(path) for one in read)
@@ -138,14 +100,16 @@ def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
     Raises ValueError when there is none in the folder.
     """
     dockerfile_of(folder, file)
+    return _tree_hash(folder, file)
+
+
+def _tree_hash(folder: Path, file: str) -> str:
     file = posixpath.normpath(file)  # as the paths below are written
     patterns = _patterns_of(folder, file)
     # Without the usual name, so that images of earlier versions are found again.
     digest = hashlib.sha256(b"" if file == "Dockerfile" else f"{file}\0\n".encode())
-    for path in sorted(folder.rglob("*")):
+    for path in sorted(folder / one for one in sent_paths(folder, file)):
         relative = path.relative_to(folder).as_posix()
-        if any(part in ALWAYS_IGNORED for part in relative.split("/")):
-            continue
         if relative != file and is_ignored(relative, patterns):
             continue
         if path.is_symlink():
@@ -169,37 +133,80 @@ def dockerfile_of(folder: Path, file: str = "Dockerfile") -> Path:
 
 
 def planned_builds(
-    missing: Iterable[Mapping[str, Any]], build_args: Mapping[str, Any]
+    missing: Iterable[Mapping[str, Any]],
+    build_args: Mapping[str, Any],
+    architectures: Collection[str] = (),
 ) -> list[dict[str, Any]]:
     """What building images needs, for each of wanted_images' entries: {…, args, bases, seed}.
 
     `build_args` are for all of them; an entry's own `args` lie over them. In the result `args` are
-    the build arguments, VERSION (the tag) among them; `bases` the images that the Dockerfile reads;
-    `seed` a hash of the sources and of the arguments that the Dockerfile declares. Raises
-    ValueError for a context that cannot be built.
+    the build arguments; `bases` the images that the Dockerfile reads; `seed` a hash of the sources,
+    the options and the arguments that the Dockerfile declares. Of `platforms` those are left that
+    nodes with these `architectures` have. Raises ValueError for what cannot be built.
     """
     plans: list[dict[str, Any]] = []
     for one in missing:
-        folder = Path(one["context"])
-        file = one.get("dockerfile") or "Dockerfile"
-        tag = {"VERSION": one["image"]["tag"]}
-        given = {**build_args, **tag, **(one.get("args") or {})}
-        args = {name: label_text(value) for name, value in given.items()}
         try:
-            found = dockerfile.read(dockerfile_of(folder, file).read_text(encoding="utf-8"), args)
+            plans.append(_planned(one, build_args, architectures))
         except ValueError as error:
-            raise ValueError(f"{one['key']} ({folder}): {error}") from error
-        used = {name: args[name] for name in found.arguments if name in args}
-        target = [one["target"]] if one.get("target") else []
-        plans.append(
-            {
-                **one,
-                "args": args,
-                "bases": list(found.bases),
-                "seed": _short_hash([tree_hash(folder, file), used, *target]),
-            }
-        )
+            raise ValueError(f"{one['key']} ({one['context']}): {error}") from error
     return plans
+
+
+def _planned(
+    one: Mapping[str, Any], build_args: Mapping[str, Any], architectures: Collection[str]
+) -> dict[str, Any]:
+    folder, file = Path(one["context"]), one.get("dockerfile") or "Dockerfile"
+    for problem in build_options.unsupported(one):
+        raise ValueError(f"{problem}. {build_options.ELSEWHERE}")
+    inline = one.get("dockerfile_inline")
+    text = inline or dockerfile_of(folder, file).read_text("utf-8-sig", "replace")
+    if not (folder / file).resolve().is_relative_to(folder.resolve()):
+        inline = text  # only the context is sent
+    tag = one["image"]["tag"]
+    # Only the builds of a stack file name their Dockerfile, and those mean what Compose means.
+    stamp = {"VERSION": tag} if dockerfile.takes_tag(text, "dockerfile" in one) else {}
+    given = {**build_args, **stamp, **(one.get("args") or {})}
+    args = {name: label_text(value) for name, value in given.items()}
+    found = dockerfile.read(text, args)
+    used = {name: args[name] for name in found.arguments if name in args}
+    target = [one["target"]] if one.get("target") else []
+    options = {key: one[key] for key in ("labels", "platforms", "secrets") if one.get(key)}
+    options |= {"inline": inline} if inline else {}
+    options |= {"no_cache": tag} if one.get("no_cache") else {}  # each tag is built anew
+    sources = _tree_hash(folder, file) if inline else tree_hash(folder, file)
+    return {
+        **one,
+        **({"dockerfile_inline": inline} if inline else {}),
+        **build_options.chosen(one, text, architectures),
+        "args": args,
+        "bases": list(found.bases),
+        "seed": _short_hash([sources, used, *target, *([options] if options else [])]),
+    }
+
+
+def changed_sources(
+    build: Mapping[str, Mapping[str, Any]],
+    references: Mapping[str, str],
+    seeds: Iterable[Mapping[str, str]],
+    sources: str,
+    build_args: Mapping[str, Any],
+) -> list[str]:
+    """The keys of `build` whose `references` were built from other sources than today's.
+
+    `seeds` are the `sources` of host_info, one for each host. An image that no host knows, and
+    sources that cannot be read, are not judged.
+    """
+    known = {name: seed for of_host in seeds for name, seed in of_host.items()}
+    changed = []
+    for key in [key for key in build if key in references]:
+        name, tag, digest = parse_reference(references[key])
+        if built_from := known.get(f"{familiar(name)}@{digest}"):
+            with suppress(ValueError, OSError):
+                wanted = wanted_images({key: build[key]}, {}, {}, "", tag, sources)
+                if planned_builds(wanted, build_args)[0]["seed"] != built_from:
+                    changed.append(key)
+    return changed
 
 
 def identified_builds(
@@ -226,7 +233,11 @@ def identified_builds(
             base: digests[base] if pull else copies.get(_named(base)) or digests.get(base, "")
             for base in bases
         }
-        identity = _short_hash([plan["seed"], found]) if all(found.values()) else ""
+        identity = (
+            _short_hash([plan["seed"], found, *plan.get("platforms", ())])
+            if all(found.values())
+            else ""
+        )
         image = {**plan["image"], **({"source_hash": identity} if identity else {})}
         # BuildKit's log names it. Any word may name a service, but not a target.
         name = f"{re.sub('[^A-Za-z0-9]', '_', plan['key'])}-{len(builds) + 1}"
@@ -236,22 +247,28 @@ def identified_builds(
 
 
 def _bake_target(build: Mapping[str, Any], context: str, pull: bool) -> dict[str, Any]:
-    """`${` and `%{` begin a template there (https://docs.docker.com/build/bake/reference/)."""
     image = build["image"]
     source = f"src-{image['source_hash']}" if "source_hash" in image else ""
     labels = {"version": image["tag"], "revision": source}
+    labels = {f"org.opencontainers.image.{key}": value for key, value in labels.items() if value}
+    labels |= {**build.get("labels", {}), SOURCES: build["seed"]}
+    inline = build.get("dockerfile_inline")
     return {
         "context": context,
-        "args": {
-            name: re.sub(r"([$%])\{", r"\1\1{", value) for name, value in build["args"].items()
-        },
-        "labels": {
-            f"org.opencontainers.image.{key}": value for key, value in labels.items() if value
-        },
+        "args": {name: _literal(value) for name, value in build["args"].items()},
+        "labels": {name: _literal(value) for name, value in labels.items()},
         "tags": [f"{image['name']}:{source or image['tag']}"],  # see bake.release_tags
         "pull": pull,  # an older copy on the builder must not take the base image's place
-        **{key: build[key] for key in ("dockerfile", "target") if build.get(key)},
+        **{key: build[key] for key in ("dockerfile", "target", "platforms") if build.get(key)},
+        **({"dockerfile": "Dockerfile", "dockerfile-inline": _literal(inline)} if inline else {}),
+        **({"no-cache": True} if build.get("no_cache") else {}),
+        **build_options.mounts(build, context),
     }
+
+
+def _literal(text: str) -> str:
+    """`${` and `%{` begin a template for bake (https://docs.docker.com/build/bake/reference/)."""
+    return re.sub(r"([$%])\{", r"\1\1{", text)
 
 
 def _named(reference: str) -> str:
@@ -351,7 +368,9 @@ def refusals(
         name, tag, kind = answer["name"], answer["tag"], answer.get("error")
         # Docker Hub and GHCR deny access to a repository that the first push has yet to create.
         denied = kind == "unauthorized" and "denied" in (answer.get("message") or "").lower()
-        if answer["exists"] or ((kind == "not_found" or denied) and name in may_build):
+        # Artifactory says "forbidden" of a missing image.
+        hidden = denied or "forbidden" in (answer.get("message") or "").lower()
+        if answer["exists"] or ((kind == "not_found" or hidden) and name in may_build):
             continue
         if kind == "not_found" and answer.get("by_digest"):
             others[name] = (

@@ -16,6 +16,12 @@ images_build: {}
 images_sources_dir: "{{ playbook_dir }}"
 images_build_args: {}
 
+# Values of the secrets that builds name under `secrets: [{id, source}]`, by source.
+images_build_secrets: {}
+
+# Architectures of the nodes, such as x86_64. Of a build's `platforms` only theirs are built; empty: all.
+images_architectures: []
+
 # Tag of what is built, a word of letters, digits, `.`, `_` and `-`.
 images_tag: latest
 

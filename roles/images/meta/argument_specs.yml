@@ -4,7 +4,7 @@ argument_specs:
     short_description: Images built, pulled or loaded, pushed, and named by digest
     description:
       - Runs on one host, the builder, and sets the fact C(images_resolved), which holds for each
-        name a reference with tag and digest.
+        name a reference with tag and digest. C(images_found) has what the registries said of them.
     options:
       images_mode:
         type: str
@@ -25,7 +25,16 @@ argument_specs:
       images_build_args:
         type: dict
         default: {}
-        description: Build arguments of all builds; C(VERSION) is added.
+        description: Build arguments of all builds; C(VERSION) is added, unless the Dockerfile means another version by it.
+      images_build_secrets:
+        type: dict
+        default: {}
+        description: Values of the secrets that builds name, by source.
+      images_architectures:
+        type: list
+        elements: str
+        default: []
+        description: Architectures of the nodes. Of a build's C(platforms) only theirs are built; without any, all.
       images_tag:
         type: str
         default: latest

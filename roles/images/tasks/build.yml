@@ -30,6 +30,7 @@
 - name: Build | Build and push
   monsterstack.swarm.images_build:
     builds: "{{ __images_fresh }}"
+    secrets: "{{ images_build_secrets }}"
     folder: "{{ images_build_dir }}"
     login: "{{ images_push_login or omit }}"
   when: __images_fresh | length > 0 and not ansible_check_mode

@@ -11,7 +11,7 @@ __images_missing: "{{ __images_wanted | selectattr('built')
 __images_sources: "{{ __images_wanted | selectattr('built') | map(attribute='image.name') if images_mode == 'build' else [] }}"
 __images_may_build: "{{ __images_sources if images_build_missing else [] }}"
 # What building them needs, and what they are built on.
-__images_plans: "{{ __images_missing | monsterstack.swarm.planned_builds(images_build_args) }}"
+__images_plans: "{{ __images_missing | monsterstack.swarm.planned_builds(images_build_args, images_architectures) }}"
 __images_bases: "{{ __images_plans | map(attribute='bases') | flatten | unique }}"
 __images_builds: "{{ __images_plans | monsterstack.swarm.identified_builds(__images_based.images | default([]),
   __images_local.images | default([])) }}"

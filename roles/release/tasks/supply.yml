@@ -25,3 +25,6 @@
     name: monsterstack.swarm.images
   when: not release_recorded
   tags: [images, stack]
+
+- name: Compare the sources with the images
+  ansible.builtin.import_tasks: sources.yml

@@ -110,6 +110,10 @@ stack_force: false
 stack_lint: false
 # A file on the controller for what the lint finds, as JSON; empty: none.
 stack_lint_report: ""
+# Further findings for the lint, from reading the stack's files: [{level, where, problem, remedy, rule}].
+stack_lint_remarks: []
+# What image_info said of the release's images, so that the lint can compare their platforms with the nodes.
+stack_image_info: []
 
 # How the lint judges: `strict` takes warnings for errors, `ignore` names rules that this stack may
 # break, each with the reason.

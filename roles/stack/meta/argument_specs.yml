@@ -174,6 +174,16 @@ argument_specs:
         type: str
         default: ""
         description: A file on the controller for what the lint finds, as JSON.
+      stack_lint_remarks:
+        type: list
+        elements: dict
+        default: []
+        description: Further findings for the lint, from reading the stack's files.
+      stack_image_info:
+        type: list
+        elements: dict
+        default: []
+        description: What M(monsterstack.swarm.image_info) said of the release's images, for their platforms.
       stack_lint_rules:
         type: dict
         default: {}

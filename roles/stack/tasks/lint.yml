@@ -23,13 +23,14 @@
     compose: "{{ stack_plan.compose | combine({'services': stack_plan.jobs | default({})}, stack_plan.pace or {}, recursive=true) }}"
     strict: "{{ stack_lint_rules.strict | default(false) }}"
     ignore: "{{ stack_lint_rules.ignore | default({}) }}"
+    remarks: "{{ stack_lint_remarks }}"
     client_warnings: "{{ stack_plan.client_warnings | default([]) }}"
     # A dry run has not made the network that the edge shares with the stacks.
     to_come: "{{ __stack_secrets_wanted + __stack_config_names.values() | list + stack_cluster.shared_networks | default([])
       + (['edge'] if stack_cluster.routes | default(none) is not none else []) }}"
     replaced: "{{ stack_plan.obstacles.networks | default([]) }}"
     ssh_ports: "{{ stack_host_info.ssh.ports | default([]) }}"
-    images: "{{ __stack_images.images | default([]) }}"
+    images: "{{ __stack_images.images | default(stack_image_info) }}"
     updating: "{{ stack_plan.plan | dict2items | selectattr('value.action', 'equalto', 'changed') | map(attribute='key') }}"
     volumes: "{{ stack_volumes }}"
     touched: "{{ stack_plan.touched | default([]) }}"

@@ -7,11 +7,13 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.dockerignore import (
+    ignore_patterns,
+    is_ignored,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
     identified_builds,
-    ignore_patterns,
     image_references,
-    is_ignored,
     kept_images,
     path_in_registry,
     planned_builds,
@@ -187,7 +189,7 @@ def test_another_dockerfile_of_the_context_is_another_image(context: Path) -> No
 
 
 def test_patterns_are_cleaned_as_docker_cleans_them() -> None:
-    assert not is_ignored("src/a.py", ["*", "!src/."])
+    assert not is_ignored("src/a.py", ignore_patterns("*\n!src/."))
 
 
 def test_tree_hash_without_a_dockerfile(tmp_path: Path) -> None:
@@ -308,6 +310,7 @@ def test_a_build_as_bake_reads_it(python: Path) -> None:
         "labels": {
             "org.opencontainers.image.version": "2.0",
             "org.opencontainers.image.revision": source,
+            "monsterstack.swarm.sources": build["seed"],
         },
         "tags": [f"reg:5443/shop/page:{source}"],
         "pull": True,
