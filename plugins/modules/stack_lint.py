@@ -37,7 +37,9 @@ options:
     elements: dict
     default: []
   updating:
-    description: Names of the services that are about to be updated, for RV(room).
+    description:
+      Names of the services that are about to be updated, for RV(room) and the rule
+      C(port-start-first).
     type: list
     elements: str
     default: []
@@ -393,7 +395,8 @@ def main() -> None:
     try:
         document = compose.parse(module.params["compose"])
         engine, said = Engine(module.params["docker_host"]), module.params["volumes"]
-        swarm = look(engine, module, document)
+        updating = frozenset(module.params["updating"])
+        swarm = dataclasses.replace(look(engine, module, document), updating=updating)
         if said is None:
             found, prepared = lint.lint(document, stack, swarm), data.Outcome(swarm.free)
         else:

@@ -163,7 +163,8 @@ class Swarm:
     image_info said of each reference (its `error`, or None) where it was asked, `facts` what else
     is known of it. `ssh_ports` are those by which SSH comes in. `containerd` is the version of the
     manager's, and `said` is what Docker's client warned of when it read the file. `caches` are the
-    volumes of the file that definition.yml calls so.
+    volumes of the file that definition.yml calls so. `updating` are the services that run and
+    that this release changes.
     """
 
     free: Sequence[Node] = ()
@@ -181,12 +182,13 @@ class Swarm:
     containerd: str = ""
     said: Sequence[str] = ()
     caches: frozenset[str] = frozenset()
+    updating: frozenset[str] | None = None
 
 
 def planned(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -> Swarm:
     """The swarm that an inventory describes, before there is one."""
     ports = frozenset(host.ssh_port for host in hosts)
-    return Swarm(free=inventory_nodes(hosts, pins), ssh_ports=ports)
+    return Swarm(free=inventory_nodes(hosts, pins), ssh_ports=ports, updating=frozenset())
 
 
 def of_inventory(variables: Mapping[str, Any], pins: Mapping[str, Sequence[str]]) -> Swarm:
@@ -771,7 +773,10 @@ def _host_ports(service: Service, swarm: Swarm) -> Iterator[Finding]:
     if service.update.order == "start-first" and (everywhere or 0 < nodes <= service.replicas):
         text = "start-first cannot start beside the old task, which holds the port of the host"
         remedy = "Use the order stop-first, or publish in mode ingress."
-        yield _found("port-start-first", service, text, remedy)
+        found = _found("port-start-first", service, text, remedy)
+        # A first release has no old task, and a later one is rejected before it can hang.
+        now = swarm.updating is None or service.name in swarm.updating
+        yield found if now else replace(found, level="warning")
     if not everywhere and 0 < nodes < service.replicas:
         text = (
             f"{service.replicas} tasks take port {min(ports.values())} of their node, and "

@@ -111,7 +111,10 @@ RULES: dict[str, Rule] = {
     "port-address": _warning("a port for one address, which Swarm opens on every one"),
     "port-host-full": _error("more tasks with a port in mode `host` than nodes for them"),
     "port-dnsrr": _error("a port in mode `ingress` beside `endpoint_mode: dnsrr`"),
-    "port-start-first": _error("`start-first` where the old task holds the port of the host"),
+    "port-start-first": _error(
+        "`start-first` where the old task holds the port of the host; a warning until the "
+        "service is updated"
+    ),
     # Routes
     "route-twice": _error("a router, or a name with a path, that two services have for Traefik"),
     "route-open": _warning(

@@ -3,8 +3,8 @@
 - name: Sources | Warn of changes that the release's images do not have
   monsterstack.swarm.say:
     lines: >-
-      Warning: the sources or build arguments of {{ __release_changed | join(', ') }} differ from those of the image that runs as
-      the tag {{ __inputs.tag }}, and a tag is built only once. Release them under a new tag:
+      Warning: the sources or build arguments of {{ __release_changed | join(', ') }} differ from what runs as {{ __inputs.tag }}.
+      A tag is built only once, so release them under a new one:
       ansible-playbook playbooks/rolling_update.yml -e stack={{ __stack }} -e tag=NEW_TAG
   vars:
     __release_changed: "{{ __inputs.build | monsterstack.swarm._changed_sources(images_resolved | default(__inputs.known),

@@ -554,6 +554,14 @@ def test_the_end_of_work_that_ends_puts_no_release_back() -> None:
         assert remedy.endswith(f"failure_action to {action}.")
 
 
+@pytest.mark.parametrize(("updating", "level"), [({"web"}, "error"), (set(), "warning")])
+def test_a_held_port_stops_only_an_update(updating: set[str], level: str) -> None:
+    deploy = {"mode": "global", "update_config": {"order": "start-first"}}
+    document = web(ports=[{"target": 80, "published": 80, "mode": "host"}], deploy=deploy)
+    found = broken(document, known(updating=frozenset(updating)))
+    assert [one.level for one in found if one.rule == "port-start-first"] == [level]
+
+
 def test_every_rule_has_a_case() -> None:
     # Judged before the lint: nodes that did not answer, routes of several stacks. Said after it:
     # entries without a use.
