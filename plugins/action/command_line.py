@@ -169,8 +169,9 @@ class ActionModule(ActionBase):
         if task_vars.get("survey_release") or task_vars.get("survey_lint"):
             findings += self._prepare_release(task_vars, others)
         if {"backup.yml", "restore.yml"} & set(run or ()):
-            given, wrong = self._of_manager(task_vars, backups.VARIABLES)
-            findings += wrong or backups.check_backup(given, writing="backup.yml" in (run or ()))
+            # What needs the plays' own variables cannot be evaluated yet, and is checked later.
+            given, _later = self._of_manager(task_vars, backups.VARIABLES)
+            findings += backups.check_backup(given, writing="backup.yml" in (run or ()))
         about = Asked(typed, stack, nodes, groups, unknown, playbooks)
         if said := [*map(str, findings), *refusals(operation, about)]:
             return printing.refuse(self, said)

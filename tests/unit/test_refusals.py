@@ -404,6 +404,7 @@ UNNAMED: dict[str, tuple[str, list[str], str]] = {
     "a tag for nobody": ("site.yml", ["tag=2.0", "services=wbe"], ", not to wbe"),
     "a misspelt service": ("scale.yml", ["frontned=6"], "frontend, imagebackend, not frontned"),
     "a folder for a report": ("doctor.yml", ["report=/"], "report: / is a folder. Name a file in"),
+    "another name for node": ("maintenance.yml", ["do=reboot", "host=n1"], "Write -e node="),
     "no work": ("maintenance.yml", ["do=rebot"], "do=rebot: there is no such work"),
     "nobody is dead": ("site.yml", ["dead=true"], "dead: this word is not read by site.yml"),
 }
