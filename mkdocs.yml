@@ -40,7 +40,9 @@ nav:
       - edge.md
       - storage.md
       - secrets.md
+      - builds.md
       - lint.md
+      - compose-files.md
       - templates.md
   - Releases:
       - rollouts.md

@@ -174,6 +174,10 @@ words:
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        registry_prune.yml, volume_restore.yml]
+  recreate:
+    kind: names
+    help: services that may be removed and created again where Swarm cannot update them in place
+    playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
   new_credentials:
     kind: bool
     default: false
@@ -264,7 +268,7 @@ words:
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
   do:
     kind: text
-    help: the work on each node, which is reboot, upgrade, engine, nothing, or a file of tasks; for volume_backup.yml backup, list, drill or prune
+    help: the work on each node, which is reboot, restart, upgrade, engine, nothing, or a file of tasks; for volume_backup.yml backup, list, drill or prune
     playbooks: [maintenance.yml, volume_backup.yml]
   dead:
     kind: bool
@@ -351,6 +355,10 @@ words:
     kind: file
     help: the file for the JSON report; without it artifacts/doctor.json, lint.json or stats.json
     playbooks: [doctor.yml, lint.yml, stats.yml]
+  render:
+    kind: file
+    help: the file for the stack file that would be deployed, without the contents of secrets
+    playbooks: [lint.yml]
   offline:
     kind: bool
     help: asks no host and compares with the inventory alone; on where this computer has no cluster's credentials

@@ -7,13 +7,14 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import proxies, servers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
     check_capacity,
     check_pins,
@@ -67,6 +68,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts imp
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE, in_edge
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import excused
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import (
     mistakes,
 )
@@ -75,7 +77,10 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
     preflight_options,
     printing,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import listed_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    lines_with_undefined,
+    listed_stacks,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
     known_variables,
     role_variables,
@@ -85,6 +90,16 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
 
 MEMORY_MIN = 400 * 2**20  # bytes: the engine and its system, without any service
 
+ERRORS: dict[str, Any] = {
+    "type": "list",
+    "elements": "dict",
+    "default": [],
+    "options": {
+        "where": {"type": "str", "required": True},
+        "problem": {"type": "str", "required": True},
+        "remedy": {"type": "str", "required": True},
+    },
+}
 SPEC: dict[str, Any] = {
     "stage": {"type": "str", "choices": ["inventory", "hosts", "together"], "required": True},
     "managers": {"type": "list", "elements": "str"},
@@ -109,16 +124,9 @@ SPEC: dict[str, Any] = {
             "names": {"type": "list", "elements": "str", "default": []},
         },
     },
-    "errors": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "where": {"type": "str", "required": True},
-            "problem": {"type": "str", "required": True},
-            "remedy": {"type": "str", "required": True},
-        },
-    },
+    "errors": ERRORS,
+    "stack_errors": ERRORS,
+    "from_record": {"type": "bool", "default": False},
     "conditions": {
         "type": "list",
         "elements": "dict",
@@ -132,6 +140,8 @@ SPEC: dict[str, Any] = {
     },
     "stack_folders": {"type": "list", "elements": "str", "default": []},
     "known_variables": {"type": "list", "elements": "str", "default": []},
+    "ignore": {"type": "list", "elements": "str", "default": []},
+    "force": {"type": "bool", "default": False},
     "fail": {"type": "bool", "default": True},
     **preflight_options.SPEC,
 }
@@ -155,6 +165,8 @@ class ActionModule(ActionBase):
             if not one["holds"]
         ]
         findings += [error(**one) for one in args["errors"]]
+        of_stack = len(findings)  # where the findings about the stack's files begin
+        findings += [error(**one) for one in args["stack_errors"]]
         where = f"compose file of {args['stack']}" if args["stack"] else "compose file"
         if name := args["compose_variable"]:
             try:
@@ -162,7 +174,8 @@ class ActionModule(ActionBase):
             except AnsibleError as problem:
                 # A mistake in what it is made of has been said.
                 if not findings:
-                    findings.append(error(where, _mistake(problem), "Correct it."))
+                    text = _mistake(problem, self._template(task_vars or {}))
+                    findings.append(error(where, text, "Correct it."))
         document: compose.Compose | None = None
         if args["compose"] is not None:
             services = args["compose"].get("services") or {}
@@ -174,9 +187,12 @@ class ActionModule(ActionBase):
                 findings += check_service_names(document, args["stack"]) if args["stack"] else []
             except compose.ComposeError:
                 # What its files lack has been said.
-                if not args["errors"]:
+                if not (args["errors"] or args["stack_errors"]):
                     texts = compose.problems(args["compose"])
                     findings += [error(where, text, "Correct it.") for text in texts]
+        if args["from_record"]:
+            document = None
+            findings[of_stack:] = [_passed_over(one) for one in findings[of_stack:]]
         if args["stage"] == "inventory":
             findings += self._check_inventory(args, hosts, document, task_vars or {})
         elif args["stage"] == "together":
@@ -190,6 +206,10 @@ class ActionModule(ActionBase):
             ports, stack = args["published_ports"], args["stack"]
             memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
             findings += check_hosts(hosts, document, stack, ports, memory)
+            findings += servers.check_rules(hosts)
+            if ports:
+                given = _inputs(hosts, proxies.VARIABLES, (task_vars or {})["hostvars"])
+                findings += proxies.check_proxies(hosts, given, ports[0])
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars or {}, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)
@@ -198,7 +218,7 @@ class ActionModule(ActionBase):
             if document:
                 findings += check_capacity(document, hosts, [stack], args["pins"])
                 findings += servers.check_release(hosts, document, stack, registry=bool(ports))
-        result = _result(self, findings, args["fail"])
+        result = _result(self, excused(findings, args["ignore"], args["force"]), args["fail"])
         # People read what a refusal has.
         if result.get("failed"):
             return result
@@ -211,6 +231,12 @@ class ActionModule(ActionBase):
             "ansible.builtin.vars", loader=self._loader, templar=self._templar
         )
         return lookup.run([name], task_vars)[0]
+
+    def _template(self, task_vars: Mapping[str, Any]) -> str:
+        """The path of the stack's template, where the play has one."""
+        with suppress(AnsibleError):
+            return str(self._evaluated("__stack_template", task_vars))
+        return ""
 
     def _hosts(self, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> list[InventoryHost]:
         """The hosts as the inventory has them, managers first."""
@@ -277,7 +303,16 @@ class ActionModule(ActionBase):
         ]
 
 
-def _mistake(problem: BaseException) -> str:
+def _passed_over(finding: Finding) -> Finding:
+    """An error in a stack's files, for a run that does not deploy them."""
+    if finding.level != "error":
+        return finding
+    remedy = f"{finding.remedy} This run goes on from what the cluster has recorded, and may have "
+    remedy += "no probe and no smoke test."
+    return dataclasses.replace(finding, level="warning", remedy=remedy)
+
+
+def _mistake(problem: BaseException, template: str) -> str:
     """What Ansible found in a template, with the line where it knows that."""
     text, line = "", None
     reason: BaseException | None = problem
@@ -286,6 +321,7 @@ def _mistake(problem: BaseException) -> str:
         line = getattr(reason, "lineno", line)
         reason = reason.__cause__
     text = " ".join(text.split()).rstrip(".")
+    line = line or " or ".join(map(str, lines_with_undefined(Path(template), text)))
     return f"line {line} of its template: {text}" if line else text
 
 

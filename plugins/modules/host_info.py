@@ -91,8 +91,14 @@ other_firewall:
       and C(vrrp) and C(ipv6) say whether it takes rules for these.
   returned: always
   type: dict
+docker_rules_lost:
+  description:
+    - Whether the running engine's iptables rules are gone, as after a firewall reload.
+    - False also where the engine makes none, or where they cannot be read.
+  returned: always
+  type: bool
 sysctl_sha256:
-  description: SHA-256 of the kernel settings that the host was last given.
+  description: SHA-256 of the kernel settings that the host was last given; empty if one differs.
   returned: always
   type: str
 python:
@@ -148,6 +154,7 @@ engine:
   description:
     - C(installed), C(running), C(version), C(api_version), C(live_restore), C(data_root), C(error).
     - C(firewall_backend) is iptables or nftables, as far as it is known.
+    - C(proxy) says whether it uses one for C(https), and has the exceptions in C(no_proxy).
     - C(min_api_version) is the oldest interface of an engine that is newer than this collection.
     - C(containerd_root) is where containerd keeps its data.
     - C(settings_unread) says that daemon.json changed after the engine was started. C(next_root)
@@ -185,6 +192,13 @@ tags:
   returned: always
   type: list
   elements: str
+sources:
+  description:
+    - The hash of the sources of images that this collection built, by C(name:tag) and
+      C(name@digest).
+    - Empty unless O(services=true).
+  returned: always
+  type: dict
 images:
   description:
     - Images, as C(name@digest), that services or builds of this collection brought to the host.
@@ -321,6 +335,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     backups,
     commands,
+    docker_rules,
     host,
     lock,
     peer_rules,
@@ -334,6 +349,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import TABLE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 # By package manager: cloud-init ships the templates of all families, and uses one.
@@ -530,6 +546,7 @@ def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
     installed = module.get_bin_path("dockerd", opt_dirs=["/usr/sbin"]) is not None
     result: dict[str, Any] = {"stacks": {}, "reserved": {}, "secrets": [], "bound_labels": {}}
     result["locks"], result["images"], result["tags"], result["releases"] = [], [], [], {}
+    result["sources"] = {}
     # A manager whose leader has just gone answers /info when its own questions to that leader have
     # run out: seen after more than 20 s. One that hangs is found out by its first request.
     client = Engine(module.params["docker_host"], timeout=45)
@@ -580,6 +597,7 @@ def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
         with suppress(EngineError):  # one that is busy pulling: its images can go another time
             images = client.get("/images/json")
             result["images"] = sorted(host.put_there(images))
+            result["sources"] = references.sources_of(images)
             result["tags"] = sorted({tag for one in images for tag in one.get("RepoTags") or []})
     if not swarm["control_available"]:
         return result
@@ -646,6 +664,7 @@ def main() -> None:
     os_facts = host.parse_os_release(read("/etc/os-release") or "")
     listening_tcp, connection = listening("tcp", owners), ssh_connection()
     manager = system.package_manager()
+    settings = read(host.SYSCTL_FILE) or ""
     template = HOSTS_TEMPLATES.get(manager, "")
     module.exit_json(
         changed=False,
@@ -655,7 +674,8 @@ def main() -> None:
         docker_sources=system.docker_sources(),
         busy={"cloud_init": system.cloud_init_runs(), "packages": system.package_lock()},
         other_firewall=peer_rules.look(),
-        sysctl_sha256=sysctl.made_for(read(host.SYSCTL_FILE) or ""),
+        docker_rules_lost=docker_rules.are_lost(engine["engine"]),
+        sysctl_sha256=sysctl.made_for(settings) if sysctl.in_force(settings, read) else "",
         kernel=platform.release(),
         python=platform.python_version(),
         python_path=sys.executable,

@@ -37,7 +37,9 @@ options:
     elements: dict
     default: []
   updating:
-    description: Names of the services that are about to be updated, for RV(room).
+    description:
+      Names of the services that are about to be updated, for RV(room) and the rule
+      C(port-start-first).
     type: list
     elements: str
     default: []
@@ -56,6 +58,13 @@ options:
     type: list
     elements: str
     default: []
+  remarks:
+    description:
+      - Findings from reading the stack's files. O(strict) and O(ignore) apply to them too.
+      - Each has C(level), C(where), C(problem), C(remedy) and C(rule).
+    type: list
+    elements: dict
+    default: []
   inventory:
     description:
       - Lint before there is a swarm, on the controller, against the groups C(managers) and
@@ -63,6 +72,11 @@ options:
       - Memory, processors, images, secrets, configs and networks are not considered then.
     type: bool
     default: false
+  jobs:
+    description: With O(inventory), services that run as jobs before a release.
+    type: list
+    elements: str
+    default: []
   pins:
     description: With O(inventory), labels that one node each will get, with the hosts for it.
     type: dict
@@ -91,6 +105,11 @@ options:
       - Full names of secrets, configs and networks that are made before the deployment.
       - The alias is deprecated.
     aliases: [secrets_to_come]
+    type: list
+    elements: str
+    default: []
+  replaced:
+    description: Networks that the release removes and creates again.
     type: list
     elements: str
     default: []
@@ -198,7 +217,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import room_lines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
@@ -249,6 +268,14 @@ def containerd_version(engine: Engine) -> str:
     return next((part["Version"] for part in parts if part.get("Name") == "containerd"), "")
 
 
+def subnet_size(engine: Engine) -> int | None:
+    """The prefix length of networks that name no subnet; None where the engine does not say."""
+    try:
+        return int(engine.get("/swarm").get("SubnetSize") or 0) or None
+    except EngineError:
+        return None
+
+
 def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> lint.Swarm:
     """The swarm as the lint wants it."""
     stack = module.params["stack"]
@@ -269,12 +296,10 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
     taken: dict[str, dict[tuple[int, str], str]] = {"ingress": {}, "host": {}}
     for other, body in host.summarise_services(services).items():
         for name, service in body["services"].items():
-            if other == stack and name in document.services:
-                continue
+            if other == stack:
+                continue  # a release frees the ports of its own stack first
             for port in service["ports"]:
                 owner = f"the service {name} of the stack {other}"
-                if other == stack:
-                    owner = f"the service {name}, which goes only after this release,"
                 taken[port["mode"]][port["published"], port["protocol"]] = owner
     foreign = [
         service
@@ -319,6 +344,7 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
         if image.get("platforms")
         for reference in references_of(image)
     }
+    networks = engine.get("/networks", filters={"scope": ["swarm"]})
     coming = frozenset(module.params["to_come"])
     return lint.Swarm(
         free=free,
@@ -330,7 +356,7 @@ def look(engine: Engine, module: AnsibleModule, document: compose.Compose) -> li
         secrets=coming | {item["Spec"]["Name"] for item in engine.get("/secrets")},
         configs=coming | {item["Spec"]["Name"] for item in engine.get("/configs")},
         networks={name: {} for name in coming}
-        | {item["Name"]: item for item in engine.get("/networks", filters={"scope": ["swarm"]})},
+        | {one["Name"]: one for one in networks if one["Name"] not in module.params["replaced"]},
         images={
             reference: image.get("error")
             for image in module.params["images"]
@@ -369,16 +395,20 @@ def main() -> None:
     try:
         document = compose.parse(module.params["compose"])
         engine, said = Engine(module.params["docker_host"]), module.params["volumes"]
-        swarm = look(engine, module, document)
+        updating = frozenset(module.params["updating"])
+        swarm = dataclasses.replace(look(engine, module, document), updating=updating)
         if said is None:
             found, prepared = lint.lint(document, stack, swarm), data.Outcome(swarm.free)
         else:
             release = release_of(engine, module, document)
             found, prepared = lint.with_data(release, swarm, said, module.params["hooked"])
+        given, hooked = module.params["compose"], module.params["hooked"]
+        size = subnet_size(engine)
+        found += swarmkit.check(stack, given, swarm.free, swarm.networks, hooked, size)
     except (compose.ComposeError, EngineError) as problem:
         module.fail_json(msg=f"the stack {stack} cannot be checked: {problem}")
     has_workers = any(node.role == "worker" for node in swarm.free)
-    result = lint.outcome(lint.judge(found, wishes))
+    result = lint.outcome(lint.judge(found, wishes, module.params["remarks"]))
     result["room"] = room_lines(document, prepared.nodes, has_workers, module.params["updating"])
     result["room"] += prepared.lines
     if said is not None:

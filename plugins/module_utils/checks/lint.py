@@ -28,7 +28,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
+    InventoryHost,
+    inventory_host,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
     Node,
     eligible,
@@ -36,6 +39,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement
     read_constraints,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
+    ARCHITECTURES,
     REFERENCE,
     image_name,
 )
@@ -52,9 +56,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes im
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
     LEVELS,
     RULES,
+    excused,
     ignored_rule,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import obstacles, volumes
 
 ROUTE_TWICE = (
     "Give each a host or path of its own; a router's name is made from those of stack and service."
@@ -68,9 +73,12 @@ SPEC: dict[str, Any] = {
     "strict": {"type": "bool", "default": False},
     "ignore": {"type": "dict", "default": {}},
     "client_warnings": {"type": "list", "elements": "str", "default": []},
+    "remarks": {"type": "list", "elements": "dict", "default": []},
     "to_come": {"type": "list", "elements": "str", "default": [], **old_name("secrets_to_come")},
+    "replaced": {"type": "list", "elements": "str", "default": []},
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},
+    "jobs": {"type": "list", "elements": "str", "default": []},
     "pins": {"type": "dict", "default": {}},
     "volumes": {"type": "dict"},
     "touched": {"type": "list", "elements": "str"},
@@ -127,8 +135,8 @@ FOR_ALL = (
     "published ports, docker_engine_published_from says."
 )
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
-# A registry's name of an architecture for the kernel's.
-ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm"}
+# What a processor runs beside its own kind.
+RUNS = {"linux/amd64": "linux/386", "linux/arm64": "linux/arm"}
 
 
 @dataclass(frozen=True)
@@ -155,7 +163,8 @@ class Swarm:
     image_info said of each reference (its `error`, or None) where it was asked, `facts` what else
     is known of it. `ssh_ports` are those by which SSH comes in. `containerd` is the version of the
     manager's, and `said` is what Docker's client warned of when it read the file. `caches` are the
-    volumes of the file that definition.yml calls so.
+    volumes of the file that definition.yml calls so. `updating` are the services that run and
+    that this release changes.
     """
 
     free: Sequence[Node] = ()
@@ -173,12 +182,23 @@ class Swarm:
     containerd: str = ""
     said: Sequence[str] = ()
     caches: frozenset[str] = frozenset()
+    updating: frozenset[str] | None = None
 
 
 def planned(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -> Swarm:
     """The swarm that an inventory describes, before there is one."""
     ports = frozenset(host.ssh_port for host in hosts)
-    return Swarm(free=inventory_nodes(hosts, pins), ssh_ports=ports)
+    return Swarm(free=inventory_nodes(hosts, pins), ssh_ports=ports, updating=frozenset())
+
+
+def of_inventory(variables: Mapping[str, Any], pins: Mapping[str, Sequence[str]]) -> Swarm:
+    """`planned`, from a task's variables."""
+    hosts = [
+        inventory_host(name, group, variables["hostvars"][name])
+        for group in ("managers", "workers")
+        for name in variables["groups"].get(group, [])
+    ]
+    return planned(hosts, pins)
 
 
 def with_data(
@@ -209,13 +229,27 @@ def planned_findings(
     ignored: Iterable[str],
 ) -> list[Finding]:
     """The findings of a first release on the swarm of an inventory. Raises ComposeError."""
-    nodes = [replace(node, node_id=node.name) for node in swarm.free]
-    cluster = volumes.Cluster(nodes)
-    parse(document)  # first: it names a file that has no services
-    whole = volumes.pinned(stack, volumes.prepared(stack, document, wishes, set(ignored)), cluster)
-    parsed = _judgeable(parse(whole), swarm)
+    cluster = _planned_cluster(swarm)
+    parsed = _judgeable(parse(planned_document(stack, document, swarm, wishes, ignored)), swarm)
     release = data.Release(stack, parsed, set(parsed.services), cluster)
-    return with_data(release, replace(swarm, free=nodes), wishes)[0]
+    return with_data(release, replace(swarm, free=cluster.nodes), wishes)[0]
+
+
+def planned_document(
+    stack: str,
+    document: Mapping[str, Any],
+    swarm: Swarm,
+    wishes: Mapping[str, Any],
+    ignored: Iterable[str],
+) -> dict[str, Any]:
+    """A stack file with the shared volumes and pins of a first release. Raises ComposeError."""
+    parse(document)  # first: it names a file that has no services
+    prepared = volumes.prepared(stack, document, wishes, set(ignored))
+    return volumes.pinned(stack, prepared, _planned_cluster(swarm))
+
+
+def _planned_cluster(swarm: Swarm) -> volumes.Cluster:
+    return volumes.Cluster([replace(node, node_id=node.name) for node in swarm.free])
 
 
 def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
@@ -226,6 +260,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         findings += _image(service, swarm)
         findings += _addresses(service)
         findings += _ignored(service)
+        findings += _empty_check(service)
         findings += _taken(service, swarm)
         findings += _routes(service, compose)
         if service.mode == "replicated" and not service.replicas:
@@ -255,14 +290,21 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
     return _sorted(findings)
 
 
-def judge(findings: Sequence[Finding], wishes: Mapping[str, Any]) -> list[Finding]:
+def judge(
+    findings: Sequence[Finding],
+    wishes: Mapping[str, Any],
+    remarks: Iterable[Mapping[str, str]] = (),
+) -> list[Finding]:
     """What is left of them by `lint` of a definition.yml: {strict: bool, ignore: {rule: reason}}.
 
-    An entry of `ignore` that no finding needs becomes a notice.
+    `remarks` are further findings, as data. An entry of `ignore` that no finding needs becomes a
+    notice.
     """
     ignore = wishes.get("ignore") or {}
-    broken = {finding.rule for finding in findings}
-    left = [finding for finding in findings if finding.rule not in ignore]
+    findings = [*findings, *(Finding(**one) for one in remarks)]
+    # Preflight alone sees several stacks, and nodes that do not answer.
+    broken = {finding.rule for finding in findings} | {"route-neighbour", "place-away"}
+    left = list(findings)
     if wishes.get("strict"):
         left = [replace(one, level="error") if one.level == "warning" else one for one in left]
     remedy = "Take the entry out, unless the stack needs it on another cluster."
@@ -272,7 +314,7 @@ def judge(findings: Sequence[Finding], wishes: Mapping[str, Any]) -> list[Findin
         for rule in ignore
         if rule not in broken
     ]
-    return _sorted(left)
+    return _sorted(excused(left, ignore))
 
 
 def outcome(findings: Sequence[Finding]) -> dict[str, Any]:
@@ -401,7 +443,9 @@ def _platform(service: Service, swarm: Swarm) -> Iterator[Finding]:
         for node in _places(service, swarm)
         if node.os and node.arch
     }
-    wrong = {name: own for name, own in nodes.items() if made_for and own not in made_for}
+    wrong = {
+        name: own for name, own in nodes.items() if made_for and not {own, RUNS.get(own)} & made_for
+    }
     if not wrong or not made_for:
         return
     text = f"{service.image} is made for {', '.join(sorted(made_for))}, not for "
@@ -412,6 +456,13 @@ def _platform(service: Service, swarm: Swarm) -> Iterator[Finding]:
     else:
         remedy = "Constrain the service to the right nodes with node.platform.arch."
         yield _found("image-platform-some", service, text, remedy)
+
+
+def _empty_check(service: Service) -> Iterator[Finding]:
+    """Seen: Docker 26.1 ends with a panic when it runs this check, also that of a job."""
+    if service.healthcheck and service.healthcheck.test == ("CMD",):
+        text = "its health check has no command, which can crash the engine of its node"
+        yield _found("health-command", service, text, "Write the command after CMD.")
 
 
 def _ignored(service: Service) -> Iterator[Finding]:
@@ -722,7 +773,10 @@ def _host_ports(service: Service, swarm: Swarm) -> Iterator[Finding]:
     if service.update.order == "start-first" and (everywhere or 0 < nodes <= service.replicas):
         text = "start-first cannot start beside the old task, which holds the port of the host"
         remedy = "Use the order stop-first, or publish in mode ingress."
-        yield _found("port-start-first", service, text, remedy)
+        found = _found("port-start-first", service, text, remedy)
+        # A first release has no old task, and a later one is rejected before it can hang.
+        now = swarm.updating is None or service.name in swarm.updating
+        yield found if now else replace(found, level="warning")
     if not everywhere and 0 < nodes < service.replicas:
         text = (
             f"{service.replicas} tasks take port {min(ports.values())} of their node, and "
@@ -837,25 +891,13 @@ def _networks(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Finding]:
             yield Finding("error", f"network {full}", text, remedy, "network-missing")
         if there is None or external:
             continue
-        # Swarm writes what it chose itself into the options too: only what the file says counts.
-        wanted = {str(k): str(v) for k, v in (body.get("driver_opts") or {}).items()}
-        options = there.get("Options") or {}
-        differs = [key for key, value in wanted.items() if str(options.get(key)) != value]
-        subnets, present = (
-            {one.get(name) for one in (given or {}).get(section) or []}
-            for given, section, name in (
-                (body.get("ipam"), "config", "subnet"),
-                (there.get("IPAM"), "Config", "Subnet"),
-            )
+        users = sorted(
+            one.name for one in compose.services.values() if name in (one.networks or ("default",))
         )
-        differs += ["ipam"] if subnets and subnets != present else []
-        differs += ["encrypted"] if "encrypted" in options and "encrypted" not in wanted else []
-        differs += [
-            key
-            for key, field_name in (("attachable", "Attachable"), ("internal", "Internal"))
-            if bool(body.get(key)) != bool(there.get(field_name))
-        ]
-        for key in differs:
+        for key in obstacles.differences(body, there) if users else ():
             text = f"exists with another value of {key}, and Swarm never changes a network"
-            remedy = "Give it another name, or remove the stack and its network first."
+            remedy = (
+                "Give it another name, or recreate it with its services, which are down "
+                f"meanwhile: -e recreate={','.join(users)}"
+            )
             yield Finding("error", f"network {full}", text, remedy, "network-changed")
