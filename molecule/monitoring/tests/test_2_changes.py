@@ -1,4 +1,4 @@
-"""Wrong files and receivers change nothing, and the stacks work without the edge."""
+"""The stacks work without the edge, and a wrong file changes no service."""
 
 from __future__ import annotations
 
@@ -8,33 +8,6 @@ from tests.machines.cluster import cluster, until
 from tests.machines.monitoring import play
 
 pytestmark = pytest.mark.usefixtures("without_edge")
-
-RULE = "groups: [{name: a, rules: [{alert: A, expr: 'up ==== 0'}]}]"
-WRONG = {
-    "rule": ("own_rules", "broken.yml", RULE),
-    "dashboard": ("own_dashboards", "broken.json", '{"title": "Mine", "uid": "swarm-node"}'),
-}
-
-
-@pytest.mark.parametrize(("variable", "file", "text"), WRONG.values(), ids=WRONG)
-def test_a_wrong_file_is_rejected_by_name(tmp_path, variable, file, text):
-    (tmp_path / file).write_text(text)
-    before = cluster().stack_tasks("monitoring")
-    run = play("site.yml", stack="monitoring", **{variable: str(tmp_path)})
-    assert run.code != 0
-    assert f"ustom/{file}" in run.output
-    assert cluster().stack_tasks("monitoring") == before
-
-
-def test_a_wrong_receiver_is_rejected_without_its_token():
-    before = cluster().stack_tasks("monitoring")
-    run = play(
-        "site.yml", stack="monitoring", monitoring_receivers={"webhook_configs": [{"url": "t0ken"}]}
-    )
-    assert run.code != 0
-    assert "monitoring_receivers" in run.output
-    assert "t0ken" not in run.output
-    assert cluster().stack_tasks("monitoring") == before
 
 
 def test_without_the_edge_the_summary_leads_through_a_tunnel(without_edge):
@@ -50,3 +23,14 @@ def test_check_mode_predicts_a_new_retention_and_changes_nothing():
     other = play("site.yml", "--check", stack="monitoring", own_retention="3d")
     assert (same.code, same.changed, other.code) == (0, 0, 0), same.output + other.output
     assert other.changed > 0
+
+
+def test_a_wrong_rule_is_rejected_by_its_file(tmp_path):
+    """Receivers and dashboards take the same path. tests/monitoring runs their validators."""
+    rule = "groups: [{name: a, rules: [{alert: A, expr: 'up ==== 0'}]}]"
+    (tmp_path / "broken.yml").write_text(rule)
+    before = cluster().stack_tasks("monitoring")
+    run = play("site.yml", stack="monitoring", own_rules=str(tmp_path))
+    assert run.code != 0
+    assert "custom/broken.yml" in run.output
+    assert cluster().stack_tasks("monitoring") == before

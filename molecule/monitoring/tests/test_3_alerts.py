@@ -27,28 +27,23 @@ def test_a_good_release_and_a_maintenance_raise_no_alert(inbox):
     assert inbox.alerts == []
 
 
-def test_a_full_disk_is_reported(inbox):
-    node = others()[0]
+def test_a_full_disk_and_a_crash_loop_are_reported(inbox):
+    node, manager = others()[0], cluster().managers[0]
     size, free = map(int, node.run("df --output=size,avail -B1 /").split()[-2:])
-    try:
-        since = time.monotonic()
-        node.run(f"fallocate -l {free - size // 20} /var/tmp/full")
-        seconds = inbox.wait(since, 240, alertname="DiskFull", node=node.name, mountpoint="/")
-    finally:
-        node.run("rm -f /var/tmp/full")
-    note("monitoring", "full disk", seconds=seconds)
-
-
-def test_a_crash_loop_is_reported(inbox):
-    manager = cluster().managers[0]
     image = cluster().service("monitoring_socket")["TaskTemplate"]["ContainerSpec"]["Image"]
     since = time.monotonic()
     manager.run(f"docker service create -qd --name crashing --entrypoint false {image}")
     try:
+        filled = time.monotonic()
+        node.run(f"fallocate -l {free - size // 20} /var/tmp/full")
+        seconds = inbox.wait(filled, 240, alertname="DiskFull", node=node.name, mountpoint="/")
+        note("monitoring", "full disk", seconds=seconds)
+        node.run("rm /var/tmp/full")
         seconds = inbox.wait(since, 300, alertname="ServiceCrashLooping", service="crashing")
+        note("monitoring", "crash loop", seconds=seconds)
     finally:
+        node.run("rm -f /var/tmp/full")
         manager.run("docker service rm crashing")
-    note("monitoring", "crash loop", seconds=seconds)
 
 
 def test_a_power_loss_and_then_a_lost_quorum_are_reported(inbox):
