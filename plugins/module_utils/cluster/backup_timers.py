@@ -78,7 +78,7 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
     """
     if refusals := problems(wanted):
         return {"work": False, "refusals": refusals}
-    place = [*wanted.nodes, host].index(host)
+    place, exclude = [*wanted.nodes, host].index(host), wanted.exclude or []
     config = _text(
         {
             "repository": wanted.repository,
@@ -87,7 +87,7 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
             "ssh_key": wanted.ssh_key,
             "known_hosts": wanted.known_hosts,
             "keep": wanted.keep,
-            "exclude": [wanted.exclude] if isinstance(wanted.exclude, str) else wanted.exclude,
+            "exclude": [exclude] if isinstance(exclude, str) else exclude,
             "max_age": int(float(wanted.max_age_hours) * 3600),
             "connect_timeout": int(float(wanted.connect_timeout)),
             "hook_timeout": int(float(wanted.hook_timeout)),

@@ -28,6 +28,7 @@ def installed():
 
 CHANGES = {
     "nothing": ({}, False, []),
+    "an empty key": ({"exclude": None}, False, []),
     "the order of the role's files": ({"sources": ["b", "a"]}, False, []),
     "a stack without commands": ({"stacks": {"shop": []}}, False, []),
     "a stack with commands": ({"stacks": {"shop": [{"name": "db"}]}}, False, ["shop"]),
