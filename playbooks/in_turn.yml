@@ -38,7 +38,9 @@
       # A host that stays on: where the only manager has its turn, any other node.
       node_turn_probe_through: "{{ ([__through] + __present) | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
       node_turn_fail_on_loss: "{{ __fail_on_loss }}"
-      node_turn_smoke: "{{ {'asked_from': __asked_from, 'port': __stack_port, 'checks': __checks,
+      # After a drain, a task with a port in mode host may run on another node.
+      node_turn_smoke: "{{ {'asked_from': __asked_from, 'checks': __checks,
+        'port': 0 if __stack_ports.get(__stack_port | string) else __stack_port,
         'addresses': __own_addresses,
         'inside': (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to='nodes')).values() | list,
         'edge': __edge | combine({'addresses': __own_addresses}) if __edge and inventory_hostname in __edge_addresses else none}

@@ -28,8 +28,13 @@
     - name: Find those that answer
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
-        tasks_from: answering.yml
+        tasks_from: look.yml
+      vars:
+        survey_services: "{{ inventory_hostname in __managers }}"  # for ports in mode host
       when: __asked_from == 'host' or hostvars.localhost.__scanned.closed | default([]) | length > 0
+
+    - name: Go on without the others
+      ansible.builtin.meta: clear_host_errors
 
 - name: Ask for the page through every node
   hosts: "{{ __asking }}"

@@ -250,8 +250,13 @@ __stack_smoke:
   checks: "{{ __inputs.smoke }}"
   edge: "{{ lookup('ansible.builtin.vars', '__edge_way') if __edge_open and (__edge_runs or 'several_stacks' in groups) else none }}"
 
+# The stack's published ports, as a manager saw them. One in mode host has the nodes that ran a task.
+__stack_ports: "{{ (__managers | map('extract', hostvars) | selectattr('survey_host.ports', 'defined') | map(attribute='survey_host.ports')
+  | first | default({})).get(__stack, {}) }}"
+
 # The probe of a rollout, as far as it is the same in each of its tasks.
-__probe:
+__probe: "{{ __probe_everywhere | monsterstack.swarm._on_serving_nodes(__present, __nodes_by_hostname, __stack_ports) }}"
+__probe_everywhere:
   asked_from: "{{ __asked_from }}"
   # Each run has a folder of its own there, unless somebody names one.
   runs: "{{ probe_dir is not defined }}"
@@ -264,7 +269,7 @@ __probe:
   rate: "{{ probe_rate | default(20) | float }}"
   title: "{{ __stack }}"
 __probe_possible: "{{ __inputs.probe is not none and not ansible_check_mode and not __stack_stopped
-  and (__stack_port | int > 0 and __probe.addresses or (__edge or {}).addresses | default([])) | length > 0 }}"
+  and (__stack_port | int > 0 and __probe_everywhere.addresses or (__edge or {}).addresses | default([])) | length > 0 }}"
 # Whether stop.yml has stopped the stack, so that nobody has a page to miss. The survey saw it.
 __stack_stopped: "{{ groups['swarm_primary'] is defined and ((hostvars[groups['swarm_primary'][0]].survey_host.stacks | default({}))[__stack]
   | default({'services': {}})).services.values() | selectattr('stopped', 'defined') | selectattr('stopped') | length > 0 }}"

@@ -246,6 +246,10 @@ releases:
       C(standing) for its option of that name.
   returned: always
   type: dict
+ports:
+  description: RV(monsterstack.swarm.stack_verdict#module:ports) by stack.
+  returned: with O(services=true) on a manager
+  type: dict
 reserved:
   description:
     - CPU cores and bytes reserved by running tasks, by node ID and stack.
@@ -501,16 +505,25 @@ def volumes_of_engine(data_root: str) -> list[str] | None:
         return None
 
 
-def look_at_services(client: Engine, stacks: list[str]) -> dict[str, Any]:
+def look_at_services(
+    client: Engine, stacks: list[str], nodes: list[dict[str, Any]]
+) -> dict[str, Any]:
     """What a manager knows, by the keys of the result; `releases` of these stacks.
 
     All tasks at once: asked for by a service that has just gone, the engine gives none at all.
     Raises EngineError.
     """
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import published
+
     services, tasks = client.get("/services"), client.get("/tasks")
     secrets = client.get("/secrets")
+    by_stack: dict[str, list[dict[str, Any]]] = {}
+    for one in services:
+        stack = (one["Spec"].get("Labels") or {}).get(host.STACK_LABEL, "")
+        by_stack.setdefault(stack, []).append(one)
     return {
         "stacks": host.summarise_services(services),
+        "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
         "reserved": host.summarise_reserved(tasks, services),
         "bound_labels": host.bound_labels(services, tasks),
         "locks": [one.name for one in lock.find_all(client)],
@@ -602,11 +615,11 @@ def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
     if not swarm["control_available"]:
         return result
     try:
-        nodes = [host.summarise_node(node) for node in client.get("/nodes")]
+        nodes = client.get("/nodes")
         if module.params["services"]:
-            result.update(look_at_services(client, module.params["releases"]))
+            result.update(look_at_services(client, module.params["releases"], nodes))
         # Last: a manager that answers only a part of this does not pass for one that was asked.
-        swarm["nodes"] = nodes
+        swarm["nodes"] = [host.summarise_node(node) for node in nodes]
     except EngineError as error:
         # A manager without quorum says so here: that is a finding, not a failure of this module.
         swarm["error"] = str(error)  # newer than what /info has said of the same
