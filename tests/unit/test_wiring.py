@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import parse_hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage, role
 
@@ -336,7 +337,8 @@ def test_the_registrys_name_is_in_what_cloud_init_writes_at_boot(tmp_path: Path)
 # Each row: the lines of a hosts file, and what the run has to make of them.
 RIGHT, OTHERS = f"192.0.2.11 {HOST}", f"192.0.2.9 files {HOST}"
 HOSTS_FILES = {
-    "a wrong line before ours": ([f"192.0.2.9 {HOST}", RIGHT], [RIGHT, RIGHT]),
+    "a wrong line before ours": ([f"192.0.2.9 {HOST}", RIGHT], [RIGHT]),
+    "a line with other names before ours": ([OTHERS, RIGHT], [RIGHT, OTHERS]),
     "a line with other names": ([OTHERS], [RIGHT, OTHERS]),
     "a comment": ([f"# 192.0.2.9 {HOST}"], [f"# 192.0.2.9 {HOST}", RIGHT]),
 }
@@ -350,10 +352,12 @@ def test_the_registrys_name_leads_to_this_node_first(
     """Seen: the name's last line was corrected, and the resolver takes the first."""
     file = tmp_path / "hosts"
     file.write_text("".join(f"{line}\n" for line in before))
-    task = yaml.safe_load((PROJECT / "roles/registry/tasks/trust.yml").read_text())[-1]
+    remove, task = yaml.safe_load((PROJECT / "roles/registry/tasks/trust.yml").read_text())[-2:]
     variables = {"registry_host": HOST, "registry_node_address": "192.0.2.11"}
     # Another file than this computer's own.
-    tasks = [{**task, "loop": [str(file)], "vars": variables}] * 2
+    seen = [{"key": str(file), "value": parse_hosts(file.read_text())}]
+    tasks = [{**remove, "loop": seen, "vars": variables}]
+    tasks += [{**task, "loop": [str(file)], "vars": variables}] * 2
     done = Stage(tmp_path / "stage", {}).play(
         [{"hosts": "managers", "gather_facts": False, "tasks": tasks}]
     )

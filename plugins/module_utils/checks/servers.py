@@ -94,14 +94,10 @@ def check_rules(hosts: Sequence[InventoryHost]) -> list[Finding]:
         "Docker's firewall rules are gone, as after a firewall reload, so published ports and "
         "containers' connections fail there"
     )
-    remedy = "Restarting the engine restores them: "
-    findings = [
-        warning(host.name, text, f"{remedy}systemctl restart docker on that host.")
-        for host in lost
-        if not _is_member(host)
-    ]
+    remedy = "The engine makes them again when it starts"
+    findings = [warning(host.name, text, f"{remedy}.") for host in lost if not _is_member(host)]
     if names := [host.name for host in lost if _is_member(host)]:
-        remedy += "ansible-playbook playbooks/maintenance.yml -e do=restart -e node="
+        remedy += ": ansible-playbook playbooks/maintenance.yml -e do=restart -e node="
         findings.append(warning(", ".join(names), text, remedy + ",".join(names)))
     return findings
 
