@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: _changed_sources
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: "[PRIVATE] The images that were built from other sources than today's"
+short_description: "[PRIVATE] A warning of images built from other sources than today's"
 description:
   - Private to the playbooks.
 options:
@@ -33,22 +33,26 @@ options:
     description: Build arguments of all builds.
     type: dict
     required: true
+  stack:
+    description: The stack's name.
+    type: str
+    required: true
 """
 
 EXAMPLES = r"""
 - name: Print what has changed
   monsterstack.swarm.say:
-    lines: "{{ my_builds | monsterstack.swarm._changed_sources(my_images, my_seeds, '.', {}) }}"
+    lines: "{{ builds | monsterstack.swarm._changed_sources(images, seeds, '.', {}, 'shop') }}"
 """
 
 RETURN = r"""
 _value:
-  description: Their keys.
+  description: One line, or none.
   type: list
   elements: str
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
@@ -56,8 +60,25 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images 
 )
 
 
+def _warning(
+    build: Mapping[str, Mapping[str, Any]],
+    references: Mapping[str, str],
+    seeds: Iterable[Mapping[str, str]],
+    sources: str,
+    build_args: Mapping[str, Any],
+    stack: str,
+) -> list[str]:
+    if not (changed := changed_sources(build, references, seeds, sources, build_args)):
+        return []
+    return [
+        f"Warning: the sources or build arguments of {', '.join(changed)} differ from what runs. "
+        "A tag is built only once, so release them under a new one: "
+        f"ansible-playbook playbooks/rolling_update.yml -e stack={stack} -e tag=NEW_TAG"
+    ]
+
+
 class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_changed_sources": changed_sources}
+        return {"_changed_sources": _warning}

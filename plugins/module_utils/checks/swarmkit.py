@@ -138,7 +138,7 @@ def _spec(service: Service, body: Body) -> Problems:
             yield "is a job, and a job cannot have an update_config", "Take it out."
     elif service.update.max_failure_ratio > 1:
         yield "its max_failure_ratio is above 1", "Write a share, such as 0.1 for 10 %."
-    health = body.get("healthcheck") if isinstance(body.get("healthcheck"), Mapping) else {}
+    health = body["healthcheck"] if service.healthcheck else {}
     for key in ("interval", "timeout", "start_period", "start_interval"):
         if not health.get("disable") and 0 < compose.seconds(health.get(key) or 0, key) < 0.001:
             yield f"the {key} of its health check is below 1ms", "Write a longer time."
