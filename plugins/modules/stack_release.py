@@ -520,13 +520,7 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         entries = plan.entries_of(document, running, good)
         found = in_the_way(module, engine, document, entries)
         result["obstacles"], result["rejections"] = found.work(), found.rejections
-        result["unrecorded_jobs"] = [
-            name
-            for name, one in running.items()
-            if one["mode"].endswith("job")
-            and entries[name]["action"] == "removed"
-            and name not in (good or {}).get("images", ())
-        ]
+        result["unrecorded_jobs"] = jobs.unrecorded(running, document, good)
         if text is not None and wishes is not None:
             result |= of_data(stack, given, entries, steps, cluster)
         snapshot = look_once(engine, stack)

@@ -46,7 +46,7 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
     """A run of the role; the plan is the first question of stack_release."""
     (tmp_path / "compose.yml.j2").write_text("services: {web: {image: 'web:2'}}\n")
     plan = {**PLAN, **given.pop("plan", {})}
-    options, hosts = given.pop("options", ()), given.pop("hosts", None)
+    hosts = given.pop("hosts", None)
     usual: Answers = {
         "monsterstack.swarm.stack_release": [
             ({"state": "recorded"}, {"number": 2}),
@@ -80,7 +80,7 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
         "__stack_pause": 0,  # no leader is waited for here
         **given,
     }
-    return stage.play(role("stack", **variables), *options, hosts=hosts)
+    return stage.play(role("stack", **variables), hosts=hosts)
 
 
 def recorded(done: Played) -> list[str]:

@@ -200,6 +200,15 @@ def needed(name: str, document: Document, given: Document, later: bool) -> list[
     return sorted(found)
 
 
+def unrecorded(
+    running: Mapping[str, Any], document: Document, good: history.Record | None
+) -> list[str]:
+    """Jobs that an interrupted release left: neither the file nor the last good release has them.
+    They must not be stopped half-way."""
+    known = {*document["services"], *(good or {}).get("images", ())}
+    return [n for n, one in running.items() if one["mode"].endswith("job") and n not in known]
+
+
 def lines(planned: Iterable[Mapping[str, Any]]) -> list[str]:
     """The steps for people, one line per job."""
     names = [step["services"][0] for step in planned if step["job"]]

@@ -174,6 +174,12 @@ def test_a_new_service_waits_for_the_port_that_it_takes_over():
     assert jobs.new_first("shop", document, entries, blocked=True) == []
 
 
+def test_only_a_job_that_no_release_has_is_waited_for():
+    there = {name: {"mode": "replicatedjob"} for name in ("migrate", "kept", "dropped")}
+    there["web"] = {"mode": "replicated"}
+    assert jobs.unrecorded(there, file(kept={}), {"images": {"dropped": "web"}}) == ["migrate"]
+
+
 def state(image="2", spec="b", drift=()):
     return {"image": image, "spec_hash": spec, "drift": list(drift)}
 
