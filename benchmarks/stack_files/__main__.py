@@ -55,7 +55,6 @@ CANNOT_RUN = {
     "object-undefined": "it uses a secret, config, volume or network that nothing defines",
     "place-constraint": "Swarm cannot read a constraint",
     "place-none": "its constraints exclude each other",
-    "place-room": "its tasks find no room on three managers and two workers",
     "port-dnsrr": "Swarm refuses a port in mode ingress beside endpoint_mode: dnsrr",
     "port-host-full": "more tasks want one port of their node than there are nodes",
     "port-taken": "two of its services publish one port",
