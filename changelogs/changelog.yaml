@@ -17,6 +17,6 @@ releases:
         - Pipelines - ``init`` writes your own project for GitLab CI and GitHub Actions; hosted registries; notifications.
         - Releases - rolling updates with a verdict for each service, canaries, automatic rollback and a count of lost requests.
         - Servers - Debian, Ubuntu, Rocky Linux and AlmaLinux, Docker's repository with a pinned version, MTU detection, ufw and firewalld.
-        - Stacks - plain stack files with the files beside them, ``include`` and ``extends``, lint, secrets, migration jobs, hooks, preview instances, and adoption of running stacks.
+        - Stacks - plain stack files with the files beside them, lint, secrets, migration jobs, hooks, preview instances, and adoption of running stacks.
         - Volumes - services stay with their data; ``volume_move.yml``; shared volumes on NFS or GlusterFS.
     release_date: "2026-12-29"
