@@ -65,6 +65,7 @@ writes:
   type: dict
 """
 
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from typing import Any
@@ -93,6 +94,26 @@ def look_at_volume(engine: Engine, name: str) -> dict[str, Any]:
     return {"driver": mount.driver, "options": masked(mount.options), "empty": empty}
 
 
+def try_writes(wanted: list[dict[str, Any]]) -> tuple[str, dict[str, str]]:
+    """Why the shared storage is not there, and the result's `writes`.
+
+    Volumes with their own server are tried side by side, so a dead one costs one timeout.
+    """
+    shared = [one for one in wanted if "path" in one]
+    with ThreadPoolExecutor(8) as pool:
+        own = {
+            one["place"]: pool.submit(folders.try_nfs, one["options"], one["read_only"])
+            for one in wanted
+            if "path" not in one
+        }
+        dead = folders.why_unmounted() if shared else ""
+        writes = {
+            one["place"]: dead or folders.try_shared(one["path"], one["read_only"])
+            for one in shared
+        }
+        return dead, writes | {place: tried.result() for place, tried in own.items()}
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -105,13 +126,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     params = module.params
-    writes: dict[str, str] = {}
-    dead = folders.why_unmounted() if any("path" in one for one in params["writes"]) else ""
-    for one in params["writes"]:
-        if "path" in one:
-            writes[one["place"]] = dead or folders.try_shared(one["path"], one["read_only"])
-        else:
-            writes[one["place"]] = folders.try_nfs(one["options"], one["read_only"])
+    dead, writes = try_writes(params["writes"])
     paths: dict[str, Any] = {}
     for path in params["paths"]:
         if not (dead and Mount("bind", path, "").is_shared):

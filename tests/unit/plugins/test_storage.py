@@ -1,12 +1,14 @@
 """What the role shared_storage plans for a host."""
 
 import hashlib
+import threading
 from dataclasses import replace
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import storage
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall, peer_rules
+from ansible_collections.monsterstack.swarm.plugins.modules import _volume_probe
 
 NODES = {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}
 NFS = storage.Wanted("nfs", ["m1"], nodes=NODES)
@@ -91,3 +93,17 @@ def test_the_servers_ports_are_opened_to_the_nodes():
     rules = firewall.rules(["192.0.2.1"], [22], 4789, peer_ports=[2049])
     assert "tcp dport { 2049, 2377, 7946 } accept" in rules.partition("chain input")[0]
     assert "192.0.2.1 2049/tcp" in peer_rules.wanted(["192.0.2.1"], 4789, more=[2049])
+
+
+def test_dead_servers_are_waited_for_side_by_side(monkeypatch):
+    together = threading.Barrier(3, timeout=60)
+
+    def dead(*_args):
+        together.wait()
+        return "no response"
+
+    monkeypatch.setattr(_volume_probe.folders, "try_nfs", dead)
+    monkeypatch.setattr(_volume_probe.folders, "why_unmounted", dead)
+    wanted = [{"place": name, "options": {}, "read_only": False} for name in "ab"]
+    wanted.append({"place": "c", "path": "/mnt/shared/c", "read_only": False})
+    assert _volume_probe.try_writes(wanted) == ("no response", dict.fromkeys("abc", "no response"))
