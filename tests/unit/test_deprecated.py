@@ -302,7 +302,7 @@ def test_smoke_test_and_probe(play, port, tmp_path):
 
 
 def test_stack_lint(play, engine):
-    engine.routes = {"GET /version": {}, "GET /images/web:1/json": {}}
+    engine.routes = {"GET /version": {}, "GET /swarm": {}, "GET /images/web:1/json": {}}
     engine.routes["GET /nodes"] = [test_verdict.node("n1")]
     compose = {
         "services": {"web": {"image": "web:1", "secrets": ["token"]}},
