@@ -34,6 +34,10 @@ if has_passed unit >/dev/null; then echo skips; else echo runs; fi
 )
 def test_what_is_skipped(tmp_path, before, expected):
     done = subprocess.run(
-        ["bash", "-c", SCRIPT, PROJECT, before], cwd=tmp_path, capture_output=True, text=True
+        ["bash", "-c", SCRIPT, PROJECT, before],
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert done.stdout.strip() == expected, done.stderr

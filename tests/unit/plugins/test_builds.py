@@ -206,7 +206,7 @@ def random_patterns(rng):
         rng.choice(("", "", "", "!", "!", "! ", "/", "./", " ", "//", "\\"))
         + "/".join(rng.choices(PIECES, k=rng.choice((1, 1, 2, 3))))
         + rng.choice(("", "", "/", " ", "\r"))
-        for _ in range(rng.randint(1, 5))
+        for _round in range(rng.randint(1, 5))
     ]
     # A backslash before a letter is a part of Go's regular expressions.
     lines = [one for one in lines if not one.startswith("\\") or one[1] in "#!*"]
@@ -230,7 +230,7 @@ def test_dockerignore_as_dockers_client_reads_it(tmp_path):
         threading.Thread(target=server.serve_forever, daemon=True).start()
         env = {"DOCKER_HOST": f"unix://{own}/socket", "DOCKER_BUILDKIT": "0", "DOCKER_CONFIG": own}
         try:
-            for _ in range(int(os.environ.get("FUZZ_ROUNDS", "60"))):
+            for _round in range(int(os.environ.get("FUZZ_ROUNDS", "60"))):
                 text, server.files = random_patterns(rng), None
                 (tmp_path / ".dockerignore").write_bytes(text.encode())
                 subprocess.run(

@@ -120,7 +120,7 @@ def test_random_files_merge_as_in_the_client(tmp_path, files):
                 for section, bodies in DEFINED.items()
             },
         }
-        for _ in range(files)
+        for _round in range(files)
     ]
     ours = stack_file.read({str(n): json.dumps(one) for n, one in enumerate(documents)}, {}, str)
     assert not ours.findings

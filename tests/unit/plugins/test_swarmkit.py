@@ -159,7 +159,8 @@ def document(text):
     return {**body.pop("top", {}), "services": {"web": body}}
 
 
-def rules(text, nodes=(NODE,), networks=NETWORKS, **more):
+def rules(text, nodes=(NODE,), networks=None, **more):
+    networks = NETWORKS if networks is None else networks
     return [one.rule for one in check("shop", document(text), nodes, networks, **more)]
 
 
