@@ -14,6 +14,10 @@ backup_dir: backups
 # Certificates from Let's Encrypt, instead of a private CA.
 # edge_env: {ACME_EMAIL: ops@example.com}
 
+# With monitoring and map in `stacks`: Grafana at grafana.DOMAIN, and the map at map.DOMAIN.
+# monitoring_env: {DOMAIN: "{{ domain }}"}
+# map_env: {DOMAIN: "{{ domain }}"}
+
 # Send the result of each release to a webhook, Slack or ntfy.
 # notifications:
 #   - slack: "{{ vault_slack_webhook }}"
