@@ -157,4 +157,7 @@ def release_summary(
         lines.append(f"{where}: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses))
     if files.get("links") and nodes:
         lines += link_lines(files["links"], passwords or {}, nodes[0], hostvars[nodes[0]])
+    elif files.get("routes") and files.get("hosts"):
+        origins = (f"https://{host}" for host in dict.fromkeys(files["hosts"]))
+        lines.append(f"through the edge: {'  '.join(origins)}")
     return lines

@@ -198,3 +198,14 @@ def test_a_silent_node_is_known_by_the_others() -> None:
         "m4": "m4.example.org",
         "m5": "10.0.0.5",
     }
+
+
+@pytest.mark.parametrize(
+    ("routes", "origins"),
+    [({"web": {"a": "b"}}, ["https://a.example", "https://b.example"]), (None, [])],
+    ids=["with the edge", "without it"],
+)
+def test_the_hosts_of_routes_are_named(routes, origins):
+    files = {"routes": routes, "hosts": ["a.example", "b.example", "a.example"]}
+    lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 0, {}, files=files)
+    assert [word for word in " ".join(lines).split() if "https://" in word] == origins
