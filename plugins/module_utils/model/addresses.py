@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 # The variable in which the playbooks register each host's host_info.
@@ -111,6 +111,23 @@ def local_address(info: Mapping[str, Any], given: str) -> str:
         if address in own:
             return address
     return own[0] if own else given
+
+
+def on_interfaces(virtual: Sequence[str], info: Mapping[str, Any], usual: str) -> list[str]:
+    """Virtual IPs as keepalived takes them: one in the network of another interface than `usual`
+    gets `dev`, because its clients hear of a failover only on that interface."""
+    bare = [ipaddress.ip_interface(text).ip for text in virtual]
+    networks = [
+        (ipaddress.ip_network(f"{one['address']}/{one['prefix']}", strict=False), one["interface"])
+        for one in info.get("addresses") or []
+        if not DOCKERS.fullmatch(one["interface"])
+        and ipaddress.ip_address(one["address"]) not in bare
+    ]
+    lines = []
+    for text, address in zip(virtual, bare):
+        names = [name for network, name in networks if address in network]
+        lines.append(text if not names or usual in names else f"{text} dev {names[0]}")
+    return lines
 
 
 def usable(text: object) -> str | None:

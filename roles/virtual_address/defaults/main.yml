@@ -19,7 +19,7 @@ virtual_address_priority: "{{ 1 + 253 * (virtual_address_nodes | list).index(inv
 # Two clusters in one network need two numbers (1 to 255).
 virtual_address_id: 51
 
-# The network interface; without one that of the node's own address.
+# The network interface. By default, each address goes on the interface that is in its network, else on the cluster's.
 virtual_address_interface: ""
 
 # What a healthy node answers with status 200, and by which name it is asked.

@@ -32,7 +32,7 @@ argument_specs:
       virtual_address_interface:
         type: str
         default: ""
-        description: The network interface; without one that of the node's own address.
+        description: The network interface. By default, each address goes on the interface that is in its network, else on the cluster's.
       virtual_address_health_url:
         type: str
         description: What a healthy node answers with status 200; by default its port 80.

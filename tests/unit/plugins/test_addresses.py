@@ -134,3 +134,34 @@ def test_the_node_set_has_every_literal_address_and_no_name() -> None:
         "203.0.113.7",
         "2001:db8::11",
     ]
+
+
+def entry(name, address, prefix):
+    return {"interface": name, "address": address, "prefix": prefix}
+
+
+TWO_NETWORKS = [entry("eth0", "192.0.2.5", 24), entry("eth1", "10.0.0.5", 24)]
+
+
+@pytest.mark.parametrize(
+    ("virtual", "more", "expected"),
+    [
+        pytest.param("10.0.0.9/24", [], "10.0.0.9/24", id="in the cluster's network"),
+        pytest.param("192.0.2.9/24", [], "192.0.2.9/24 dev eth0", id="in the public network"),
+        pytest.param("192.0.2.9", [], "192.0.2.9 dev eth0", id="without a prefix"),
+        pytest.param("203.0.113.9/32", [], "203.0.113.9/32", id="in no network"),
+        pytest.param("2001:db8::9/64", [], "2001:db8::9/64", id="another family"),
+        pytest.param(
+            "192.0.2.9/24",
+            [entry("eth1", "192.0.2.9", 24)],
+            "192.0.2.9/24 dev eth0",
+            id="held on the wrong interface now",
+        ),
+        pytest.param(
+            "172.17.0.9", [entry("docker0", "172.17.0.1", 16)], "172.17.0.9", id="a bridge"
+        ),
+    ],
+)
+def test_a_virtual_ip_goes_on_the_interface_of_its_network(virtual, more, expected):
+    info = {"addresses": TWO_NETWORKS + more}
+    assert addresses.on_interfaces([virtual], info, "eth1") == [expected]
