@@ -97,7 +97,7 @@ def doubled_pins(
     for label in sorted(set(named) & set(bound)):
         # A machine that has joined again is listed twice, both ready for a quarter of a minute.
         ready = [node for node in holders(label, nodes) if node["status"] == "ready"]
-        if len({node["hostname"] for node in ready}) < 2:
+        if len({(node["hostname"], node.get("addr")) for node in ready}) < 2:
             continue
         entry, names = bound[label], {node["id"]: node["hostname"] for node in ready}
         seen = [one for one in machines if one.node_id in names and one.volumes is not None]

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import check_pins
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.pins import doubled_pins
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
     Host,
     Plan,
@@ -492,6 +493,20 @@ def test_a_pin_on_two_nodes_is_refused(volumes: dict[str, list[str]], remedy: st
     assert text.endswith(remedy)
     of_another = plan(Wishes(other_pins=PIN.pins), TWICE, [REDIS], volumes=volumes)
     assert (of_another.errors, text in of_another.notices) == ([], True)
+
+
+@pytest.mark.parametrize(
+    ("second", "found"),
+    [
+        pytest.param("192.0.2.2", 1, id="two machines with one host name"),
+        pytest.param("192.0.2.1", 0, id="one machine that has joined again"),
+    ],
+)
+def test_a_pin_on_two_nodes_with_one_host_name(second, found):
+    node = {"hostname": "debian", "status": "ready", "labels": {"pin": "true"}}
+    listed = [{**node, "id": "a", "addr": "192.0.2.1"}, {**node, "id": "b", "addr": second}]
+    bound = {"pin": {"services": ["shop_db"], "volumes": ["shop_data"]}}
+    assert len(doubled_pins(["pin"], bound, listed, [])) == found
 
 
 def test_a_label_on_two_nodes_that_moves_no_data() -> None:
