@@ -94,6 +94,16 @@ def file_facts() -> dict[str, dict[str, Any]]:
     return found
 
 
+def docker_users() -> list[str]:
+    """The members of the group docker, also those who have it as their primary group."""
+    try:
+        group = grp.getgrnam("docker")
+    except KeyError:
+        return []
+    primary = {user.pw_name for user in pwd.getpwall() if user.pw_gid == group.gr_gid}
+    return sorted({*group.gr_mem, *primary} - {"root"})
+
+
 def engine_ports() -> list[int]:
     """TCP ports of an engine's interface that anything listens on, on any address."""
     tables = (read(f"/proc/net/tcp{suffix}") or "" for suffix in ("", "6"))
@@ -129,6 +139,7 @@ def main() -> None:
             "spec": (swarm.get("Cluster") or {}).get("Spec") or {},
             "daemon_json": cis.settings_of(read("/etc/docker/daemon.json")),
             "files": file_facts(),
+            "docker_users": docker_users(),
             "engine_ports": engine_ports(),
             "containers": containers(engine),
             "networks": engine.get("/networks"),

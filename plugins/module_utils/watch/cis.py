@@ -4,7 +4,7 @@
 
 Each check returns its problems, none when it passes, and None where it does not apply. What fails
 on purpose has its reason in EXCEPTIONS; any other problem fails. Numbers are the benchmark's. Left
-out are those that only people can answer (1.1.2, 2.17, 6.1 …) and the audit rules of the host
+out are those that only people can answer (2.17, 6.1 …) and the audit rules of the host
 (1.1.3 to 1.1.18), which belong to whoever makes the hosts.
 """
 
@@ -35,6 +35,7 @@ MESH = (
 )
 # Which problems (a regular expression) of a check are meant, and why.
 EXCEPTIONS = {
+    "1.1.2": [(".*", "these users are as good as root: check that you trust each of them")],
     "2.1": [(".*", "a rootless engine has no overlay networks, so it cannot be in a Swarm")],
     "2.2": [
         (
@@ -301,6 +302,8 @@ def _rotation(facts: Facts) -> Verdict:
 
 
 CHECKS = (
+    Check("1.1.2", "Only trusted users control the engine", lambda f: [
+        f"{name} is in the group docker" for name in f["docker_users"]]),
     Check("2.1", "The engine runs as a user without rights", lambda f: _only(
         "it runs as root", "name=rootless" not in f["info"].get("SecurityOptions", []))),
     Check("2.2", "No traffic between containers on the default bridge", lambda f: _only(

@@ -64,6 +64,7 @@ def facts(*containers: dict[str, Any]) -> dict[str, Any]:
             "authorization-plugins": ["opa"],
         },
         "files": {"/etc/docker": {"owner": "root:root", "mode": 0o755}},
+        "docker_users": [],
         "engine_ports": [],
         "containers": list(containers) or [container()],
         "networks": [{"Name": "shop_net", "Driver": "overlay", "Options": {"encrypted": ""}}],
@@ -102,6 +103,7 @@ def change(path: str, value: Any) -> dict[str, Any]:
 
 C = "containers/0"
 BAD: dict[str, tuple[str, Any, str, str]] = {
+    "docker group": ("docker_users", ["ops"], "1.1.2", "ops is in the group docker"),
     "rootful": ("info/SecurityOptions", ["name=userns"], "2.1", "it runs as root"),
     "icc": ("daemon_json/icc", True, "2.2", "icc is on"),
     "log level": ("daemon_json/log-level", "debug", "2.3", "it is another"),
