@@ -38,11 +38,19 @@
         lines: No node that answers runs a task of {{ __stack }}_{{ service }}. The playbook status.yml shows what runs, and where.
       when: not __with_task
 
+    # Ansible rejects a result that is not UTF-8, so iconv drops such bytes.
     - name: Run it
-      community.docker.docker_container_exec:
-        container: "{{ __tasks_here.containers[0].Id }}"
-        argv: [sh, -c, "{{ lookup('monsterstack.swarm.typed_phrase', 'cmd') }}"]
+      ansible.builtin.command:
+        argv:
+          - bash
+          - -c
+          - docker exec "$1" sh -c "$2" > >(iconv -c -f UTF-8 -t UTF-8) 2> >(iconv -c -f UTF-8 -t UTF-8 >&2)
+          - exec
+          - "{{ __tasks_here.containers[0].Id }}"
+          - "{{ lookup('monsterstack.swarm.typed_phrase', 'cmd') }}"
+        expand_argument_vars: false
       register: __ran
+      changed_when: true
       # The exit code is the command's: the next task ends with it.
       failed_when: __ran.rc is not defined
 
