@@ -1,7 +1,7 @@
 """What `site.yml` checks on machines that are as they should be, as pyinfra checks it.
 
-benchmarks/site.py runs it with `pyinfra INVENTORY benchmarks/peer.py`. The folder `expected` in the
-data holds the files that Ansible made: the same content is compared.
+benchmarks/paired.py runs it with `pyinfra INVENTORY benchmarks/peer.py`. The folder `expected` in
+the data holds the files that Ansible made: the same content is compared.
 """
 
 from __future__ import annotations

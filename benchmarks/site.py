@@ -1,10 +1,9 @@
 """Times the lab and site.yml on machines of its own: python benchmarks/site.py [--nodes 3 12 48]
 
 Prints a Markdown table with a column for each number of nodes, and where the time of a run with
-nothing to do goes. Beside it runs pyinfra with the same checks (benchmarks/peer.py), in turn. Ends
-with 1 if a further machine costs such a run more than it may.
+nothing to do goes. Ends with 1 if a further machine costs such a run more than it may.
 Needs what `bin/test` needs (a warm cache, root); 48 machines need 21 GB and more than two cores.
-Takes about 15 minutes for three, and says on stderr what has run. Times are wall seconds on the
+Takes about 8 minutes for three, and says on stderr what has run. Times are wall seconds on the
 machine it runs on, with nothing else running.
 """
 
@@ -21,9 +20,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Any, NamedTuple
-
-import yaml
+from typing import NamedTuple
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
@@ -36,14 +33,7 @@ NO_OPS = 3
 SEVERAL, MANY = 10, 24
 # What each further machine may add to a run with nothing to do.
 FURTHER = 0.6  # seconds
-# What the peer compares with, by the names in its folder.
-EXPECTED = {
-    "daemon.json": "/etc/docker/daemon.json",
-    "sysctl": "/etc/sysctl.d/90-monsterstack-swarm.conf",
-    "compose.yml": "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml",
-}
 LONGEST = 8
-SLOW = 1.0  # seconds
 # Seen: of 12 machines that share two cores, one needed more than Ansible's 12 s for sudo.
 PATIENT = {"ANSIBLE_TIMEOUT": "120"}
 IDLE = 10  # seconds
@@ -76,59 +66,6 @@ def write_inventory(folder: Path, count: int) -> None:
     (settings / "lab.json").write_text(json.dumps(lab))
     for name in ("ssh.yml", "swarm.yml"):
         (settings / name).symlink_to(PROJECT / "inventory/lab/group_vars/all" / name)
-
-
-def write_peer(folder: Path, inventory: Path, lab: list[str]) -> list[str]:
-    """pyinfra's inventory and what it compares with, from the machines; its command."""
-    expected = folder / "expected"
-    expected.mkdir()
-    for name, path in EXPECTED.items():
-        _seconds, file = timed([*lab, "ssh", "m1", "--", "sudo", "cat", path])
-        (expected / name).write_text(file.output.replace("\r\n", "\n"))
-    keys = Path("/run/monsterstack-lab", LAB, "ssh")
-    common = {
-        "ssh_user": "ops",
-        "ssh_key": str(keys / "id_ed25519"),
-        "ssh_known_hosts_file": str(keys / "known_hosts"),
-        "expected": str(expected),
-        "page": 5000,
-    }
-    groups = {
-        group: [
-            (name, {**common, "ssh_hostname": of["ansible_host"]})
-            for name, of in found["hosts"].items()
-        ]
-        for group, found in json.loads((inventory / "hosts.json").read_text()).items()
-    }
-    hosts = folder / "peer_hosts.py"
-    hosts.write_text("".join(f"{group} = {found!r}\n" for group, found in groups.items()))
-    script = 'source bin/lib.sh; ensure_venv pyinfra; echo "$VIRTUAL_ENV"'
-    _seconds, found = timed(["bash", "-c", script])
-    program = Path(found.output.splitlines()[-1]) / "bin/pyinfra"
-    return [str(program), "-y", str(hosts), str(PROJECT / "benchmarks/peer.py")]
-
-
-def in_turn(commands: dict[str, list[str]]) -> dict[str, str]:
-    """Rows with wall and processor seconds of each command, and how the first is to the last."""
-    wall: dict[str, list[float]] = {name: [] for name in commands}
-    used: dict[str, list[float]] = {name: [] for name in commands}
-    for _ in range(NO_OPS):
-        for name, command in commands.items():
-            before = processor_seconds()
-            wall[name].append(timed(command)[0])
-            used[name].append(processor_seconds() - before)
-    rows = {
-        f"{name}, in turn: wall; controller's processor": "; ".join(
-            ", ".join(f"{one:.1f}" for one in of[name]) + " s" for of in (wall, used)
-        )
-        for name in commands
-    }
-    first, last = (
-        (statistics.median(wall[name]), statistics.median(used[name]))
-        for name in (next(iter(commands)), [*commands][-1])
-    )
-    ratios = [f"{one / other:.1f}" for one, other in zip(first, last, strict=True)]
-    return {**rows, "ratio of the medians": "; ".join(ratios)}
 
 
 def processor_seconds() -> float:
@@ -186,29 +123,6 @@ def asked(inventory: Path) -> dict[str, str]:
     return rows
 
 
-def released(inventory: Path) -> dict[str, str]:
-    """What a release costs beside Swarm's own work, which goes from the first service that begins
-    to be updated to the last one that has completed."""
-    rows = {}
-    command = ["ansible-playbook", "-i", str(inventory), "rolling_update.yml", "-e"]
-    # The second goes back to a tag that the registry has.
-    for name, tag in (("with builds", "bench"), ("of images that are there", "1.0")):
-        seconds, run = timed([*command, f"tag={tag}"], env=PROFILE)
-        updated = re.findall(r"([\d.]+) s  \S+: (?:the update begins|completed)$", run.output, re.M)
-        rollout = float(updated[-1]) - float(updated[0])
-        row = f"{seconds:.0f} s, {seconds - rollout:.0f} s without Swarm's rollout"
-        builds = sum(took for task, took in all_tasks(run.output) if " Build | " in f" {task}")
-        rows[f"`rolling_update.yml` {name}"] = f"{row}, {builds:.0f} s for builds"
-    # Of the last one. The verdict's time is Swarm's.
-    slow = [(task, took) for task, took in all_tasks(run.output) if took >= SLOW]
-    rows[f"in it, tasks of {SLOW:g} s or more"] = "; ".join(
-        f"{task.rpartition(' : ')[2].replace(' |', ':')} {took:.1f} s"
-        for task, took in slow
-        if " Verdict | " not in task
-    )
-    return rows
-
-
 def all_tasks(output: str) -> list[tuple[str, float]]:
     """(task, seconds) of the list that the callback profile_tasks ends with, longest first."""
     found = re.findall(r"^(.+?) -{3,} +([\d.]+)s$", output, re.MULTILINE)
@@ -247,24 +161,6 @@ def counted(run: Run) -> dict[str, str]:
             f"{calls}; {tasks['ok']}; {tasks['skipped']}"
         )
     return rows
-
-
-def modules_in(parts: list[dict[str, Any]]) -> list[str]:
-    """The module of each task of plays, blocks or tasks."""
-    found = []
-    for part in parts:
-        found += [key for key in part if "." in key and not key.endswith(".import_playbook")]
-        for key in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
-            found += modules_in(part.get(key, []))
-    return found
-
-
-def tasks_in_playbooks() -> str:
-    """How many tasks stand in playbooks/, and how many of them call a role."""
-    files = [*PROJECT.glob("playbooks/*.yml"), *PROJECT.glob("playbooks/tasks/*.yml")]
-    modules = [one for file in files for one in modules_in(yaml.safe_load(file.read_bytes()))]
-    calls = sum(one.endswith("_role") for one in modules)
-    return f"{len(modules)} tasks stand in playbooks/, {calls} of them are calls of roles."
 
 
 class Cost(NamedTuple):
@@ -320,9 +216,6 @@ def measure(count: int, boot_only: bool) -> Measured:
                 rows["`doctor.yml`"] = diagnosed(inventory)
                 if count < SEVERAL:
                     rows |= asked(inventory)
-                    peer = write_peer(Path(scratch), inventory, lab)
-                    rows |= in_turn({"`site.yml`": site, "pyinfra": peer})
-                    rows |= released(inventory)
             for node in ("m1", "w1"):
                 _seconds, free = timed([*lab, "ssh", node, "--", "free", "-m"])
                 rows[f"memory in use on {node}"] = f"{free.output.split('Mem:')[1].split()[1]} MB"
@@ -346,7 +239,6 @@ def main() -> None:
     print("|---|" + "---|" * len(columns))
     for name in dict.fromkeys(name for one in columns.values() for name in one.rows):
         print(f"| {name} | {' | '.join(one.rows.get(name, '') for one in columns.values())} |")
-    print(f"\n{tasks_in_playbooks()}")
     for count, one in columns.items():
         if one.longest:
             print(f"\nWhere the time goes with nothing to do, {count} nodes:")
