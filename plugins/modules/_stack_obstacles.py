@@ -133,7 +133,8 @@ def clear(module: AnsibleModule, engine: Engine) -> list[str]:
         until(partial(removed, f"/services/{one['ID']}", drain.name_of(one)))
     for name in ports:
         until(partial(closed, name))
-    until(ended)
+    if services:
+        until(ended)
     for one in networks:
         until(partial(removed, f"/networks/{one['Id']}", one["Name"]))
     return lines

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.storage import sha256
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
 
 FOLDER = "/etc/swarm-backup"
 CONFIG = f"{FOLDER}/config.json"

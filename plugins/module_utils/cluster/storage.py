@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import re
 from collections.abc import Mapping, Sequence
@@ -15,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts im
     SHARED,
     SHARED_ROOT,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
 
 MOUNT = "/etc/systemd/system/mnt-shared.mount"
 AUTOMOUNT = "/etc/systemd/system/mnt-shared.automount"
@@ -156,7 +156,3 @@ def plan(host: str, seen: Mapping[str, Any], wanted: Wanted) -> dict[str, Any]:
         "managed": wanted.managed,
         "addresses": wanted.addresses,
     }
-
-
-def sha256(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()

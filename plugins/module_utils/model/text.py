@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Text for people as lines, and the one line that stands for it in a task's result."""
+"""Text: as lines for people, as one line for a task's result, and as a hash."""
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Iterable
 from typing import Any
@@ -35,3 +36,8 @@ def headline(lines: Iterable[str]) -> str:
     if len(said) < 2:
         return "".join(said)
     return f"{said[0]} (and {len(said) - 1} more line{'' if len(said) == 2 else 's'})"
+
+
+def sha256(text: str) -> str:
+    """In hex, as host_info reports the files that the roles wrote."""
+    return hashlib.sha256(text.encode()).hexdigest()

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import backup_timers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.storage import sha256
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
 from tests.unit.playing import PROJECT
 
 DEFAULTS = yaml.safe_load((PROJECT / "roles/volume_backup/defaults/main.yml").read_text())
