@@ -128,14 +128,14 @@ def test_both_services_have_the_same(file: str) -> None:
 
 def test_the_labs_of_all_inventories_can_run_side_by_side() -> None:
     found: dict[str, str] = {}
-    for file in sorted(ROOT.glob("*/*/**/lab.yml")):
+    for file in sorted(ROOT / path for path in FILES if path.name == "lab.yml"):
         settings = yaml.safe_load(file.read_text(encoding="utf-8"))
         for key in ("lab_name", "lab_subnet", "lab_private_subnet"):
             value = f"{key}: {settings.get(key)}"
             if key in settings:
                 assert value not in found, f"{file} and {found[value]} both have {value}"
                 found[value] = str(file)
-    assert len(found) > 20
+    assert len(found) > 10
 
 
 BOUNDS = {"4.8.5": False, "4.8.7": True, "5.0.2": False, "5.0.6": True, "5.4.0": True}

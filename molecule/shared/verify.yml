@@ -6,21 +6,27 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     project: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
-    scenario: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}"
-    scenario_name: "{{ scenario | basename }}"
+    artifacts: "{{ lookup('ansible.builtin.env', 'ARTIFACTS') or project ~ '/artifacts' }}"
+    # A link to a suite's directory selects the tests that are marked with the link's name.
+    scenario: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') | basename }}"
+    suite: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') | realpath }}"
+    log: "{{ artifacts }}/pytest-{{ scenario }}.log"
+    # By the name of bin/test's step, which counts them.
+    junit: "{{ artifacts }}/junit-{{ 'molecule' if scenario == 'default' else 'scenarios' }}-{{ scenario }}.xml"
   tasks:
-    - name: Run the scenario's tests
-      ansible.builtin.command:
-        argv:
-          - "{{ ansible_playbook_python }}"
-          - -m
-          - pytest
-          # By the name of bin/test's step, which counts them.
-          - --junitxml={{ project }}/artifacts/junit-{{ 'molecule' if scenario_name == 'default' else 'scenarios' }}-{{ scenario_name }}.xml
-          - "{{ scenario }}/tests"
+    - name: Run the tests, with their progress in {{ log }}
+      # A shell, because Ansible shows nothing before a command has ended.
+      ansible.builtin.shell:
+        cmd: >-
+          set -o pipefail; mkdir -p {{ artifacts | quote }};
+          {{ ansible_playbook_python | quote }} -u -m pytest -v -o console_output_style=times
+          --durations=0 --durations-min=1 --junitxml={{ junit | quote }} {{ suite | quote }}/tests
+          | tee {{ log | quote }}
+        executable: /bin/bash
         chdir: "{{ project }}"
       environment:
-        CLUSTER_INVENTORY: "{{ scenario }}/inventory"
+        CLUSTER_INVENTORY: "{{ suite }}/inventory"
+        SCENARIO: "{{ '' if scenario == suite | basename else scenario }}"
       changed_when: false
       register: verify_tests
 

@@ -22,6 +22,7 @@ from lab import machines, plan
 
 PROJECT = Path(__file__).resolve().parents[2]
 ARTIFACTS = Path(os.environ.get("ARTIFACTS", PROJECT / "artifacts"))
+SHARED_STACKS = PROJECT / "molecule/shared/stacks"
 PAGE_PORT = 5000
 SECRETS = ("redis_password", "id_salt", "registry_password", "secret_key")
 
@@ -268,9 +269,9 @@ def assert_as_meant(
         assert not found, f"{' '.join(words)} changed what it does not mean to: {found}"
 
 
-# Ansible's own lines, which name every host and count "0 failed" in every run.
+# Lines of progress, which name every host and count "0 failed" in every run.
 PROGRESS = re.compile(
-    r"^(?:(?:PLAY|TASK|RUNNING HANDLER) .*|\S.*?\s+: ok=\d.*|included: .*"
+    r"^(?:(?:PLAY|TASK|RUNNING HANDLER) .*|\S.*?\s+: ok=\d.*|included: .*| *\d+:\d\d  .*"
     r"|(?:ok|changed|skipping): \[[^\]]*\])",
     re.MULTILINE,
 )

@@ -32,13 +32,15 @@ def masked(text: str, secrets: Iterable[str]) -> str:
     return text
 
 
-def keep(cluster: Cluster, folder: Path, seconds: float) -> None:
-    """Writes a file for each node, with the journal of so many seconds, and one with the load."""
+def keep(cluster: Cluster, folder: Path, seconds: float, report: str = "") -> None:
+    """Writes each node's journal of so many seconds, the load, and the test's report."""
     folder.mkdir(parents=True, exist_ok=True)
     load = [f"{file}\n{file.read_text()}" for file in map(Path, LOAD) if file.exists()]
     (folder / "load.txt").write_text("".join(load))
     files = [file for file in cluster.credentials.rglob("*") if file.is_file()]
     secrets = [file.read_text(errors="replace") for file in files]
+    if report:  # pytest prints it only when all tests have run
+        (folder / "report.txt").write_text(masked(report, secrets))
 
     def look(node: Node) -> None:
         try:

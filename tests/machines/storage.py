@@ -7,7 +7,7 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from tests.machines.cluster import PROJECT, Node, Run, cluster, until
+from tests.machines.cluster import PROJECT, SHARED_STACKS, Node, Run, cluster, until
 
 # What a copy gets wrong most easily.
 FILL = """
@@ -81,7 +81,8 @@ class Stack:
     def __init__(self, folder: Path, name: str) -> None:
         self.name, self.folder = name, folder / "stacks" / name
         # Beside the scenario's own, of which the inventory speaks.
-        shutil.copytree(PROJECT / "molecule/storage/stacks", self.folder.parent, dirs_exist_ok=True)
+        for others in (PROJECT / "molecule/storage/stacks", SHARED_STACKS):
+            shutil.copytree(others, self.folder.parent, dirs_exist_ok=True)
         self.folder.mkdir()
         self.variables: dict[str, Any] = {}
 
