@@ -73,8 +73,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     EngineError,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, volumes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    deployable,
+    history,
+    timing,
+    volumes,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
     look_at_releases,
 )
 
@@ -103,7 +108,7 @@ def planned(engine: Engine, request: move.Request) -> dict[str, Any]:
     found = move.plan(request, record["compose"], replace(cluster, nodes=free), others)
     bodies = found.document["services"]
     # Jobs would run again; the next release gives them the new volume.
-    jobs = history.jobs_in(found.document)
+    jobs = deployable.jobs_in(found.document)
     found.services = [name for name in found.services if name in bodies and name not in jobs]
     if changed := [n for n in found.services if "image" in history.drift(n, running[n], record)]:
         raise move.MoveError(
@@ -115,9 +120,9 @@ def planned(engine: Engine, request: move.Request) -> dict[str, Any]:
     every = {name: {"action": "changed"} for name in found.services}
     return {
         **asdict(found),
-        "text": compose.dump(history.redeployable(part)),
+        "text": compose.dump(deployable.redeployable(part)),
         "needed": bool(found.copies) or stopped or found.document != record["compose"],
-        "seconds": history.seconds_needed(found.document, every),
+        "seconds": timing.seconds_needed(found.document, every),
     }
 
 

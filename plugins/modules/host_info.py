@@ -354,6 +354,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import TABLE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
+    look_at_releases,
+)
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 # By package manager: cloud-init ships the templates of all families, and uses one.
@@ -543,7 +546,7 @@ def look_at_stacks(
     )
 
     names = [secret["Spec"]["Name"] for secret in secrets]
-    looked = {stack: services.look_at_releases(client, stack) for stack in stacks}
+    looked = {stack: look_at_releases(client, stack) for stack in stacks}
     return {
         stack: {
             **history.summary(records, running, secrets),

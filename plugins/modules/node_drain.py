@@ -144,7 +144,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes imp
     MAINTENANCE,
     node_name,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import timing
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
     look,
     roll,
@@ -187,7 +187,7 @@ def set_availability(engine: Engine, node_id: str, value: str, was: str | None) 
 def seconds(module: AnsibleModule, services: Sequence[Any], snapshot: Snapshot) -> int:
     """How long new tasks of these services may take: many take long, one after the other."""
     given = module.params["timeout"]
-    return history.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
+    return timing.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
 
 
 def overlays(engine: Engine) -> list[dict[str, Any]]:

@@ -131,7 +131,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     headline,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import adoption, history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
     look_at_releases,
     store,
 )

@@ -171,7 +171,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
     look_at_releases,
 )
 

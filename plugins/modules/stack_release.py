@@ -441,21 +441,24 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     adoption,
+    deployable,
     history,
     jobs,
     obstacles,
     pipelines,
     plan,
+    timing,
     verdict,
     volumes,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
+    look_at_releases,
+    record,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    config_name,
     look,
     look_at_obstacles,
-    look_at_releases,
     look_at_volumes,
-    store,
 )
 
 
@@ -481,18 +484,18 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             # A release from before a pin must not take the service from its data.
             kept = whole["compose"]
             kept = kept if wishes is None else volumes.pinned(stack, kept, cluster, new=False)
-            again = history.redeployable(kept, names, replicas)
+            again = deployable.redeployable(kept, names, replicas)
             every = {name: {"action": "changed"} for name in again["services"]}
-            result["seconds_needed"] = history.seconds_needed(again, every)
+            result["seconds_needed"] = timing.seconds_needed(again, every)
             result["services"] = sorted(again["services"])
             result["redeployable"] = again
             result["redeployable_text"] = compose.dump(again)
             then = plan.entries_of(whole["compose"], running, whole)
             result["obstacles"] = in_the_way(module, engine, kept, then).work()
             waiting = left_waiting(stack, then, look_once(engine, stack))
-            working = history.without_jobs(again, then, waiting)
+            working = deployable.without_jobs(again, then, waiting)
             result["handed_over"] = compose.dump(working)
-            result["jobs_again"] = history.jobs_in(working)
+            result["jobs_again"] = deployable.jobs_in(working)
     steps: list[dict[str, Any]] = []
     if (text := module.params["compose_text"]) is not None:
         docker = module.get_bin_path("docker", required=True)
@@ -504,7 +507,7 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         result["text"] = text
         if document != written:
             head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
-            result["text"] = "".join(head) + compose.dump(history.redeployable(document))
+            result["text"] = "".join(head) + compose.dump(deployable.redeployable(document))
         if result["jobs"] and jobs.is_new(document, result["jobs"], records):
             # Not by what runs: a first try may have left a database that does not start.
             good = (history.current_record(records) or {}).get("images", ())
@@ -532,21 +535,21 @@ def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         result["plan"] = entries
         result["plan_lines"] = jobs.lines(steps) + plan.lines(entries) + found.lines
         seconds, serial = module.params["canary_seconds"], module.params["serial"]
-        pace = history.pace(document, entries, seconds, serial)
+        pace = timing.pace(document, entries, seconds, serial)
         result["pace"] = pace
         needed = any(e["action"] != "unchanged" for e in entries.values())
         result["deploy_needed"] = needed
         result["ill"] = left_ill(stack, entries, snapshot) if needed else {}
         waiting = left_waiting(stack, entries, snapshot)
-        working = history.without_jobs(document, entries, waiting)
+        working = deployable.without_jobs(document, entries, waiting)
         differs = pace or working["services"] != document["services"]
-        result["handed_over"] = history.handed_over(working, pace) if differs else None
-        lasting = history.without_jobs(document, waiting=waiting)
-        result["lasting"] = history.handed_over(lasting) if pace else None
+        result["handed_over"] = deployable.handed_over(working, pace) if differs else None
+        lasting = deployable.without_jobs(document, waiting=waiting)
+        result["lasting"] = deployable.handed_over(lasting) if pace else None
         result["services"] = sorted(n for n, e in entries.items() if e["action"] != "removed")
         nodes = len(snapshot.nodes) if snapshot else 1
-        result["seconds_needed"] = history.seconds_needed(document, entries, pace, nodes)
-        result["first_seconds"] = history.first_seconds(document, entries)
+        result["seconds_needed"] = timing.seconds_needed(document, entries, pace, nodes)
+        result["first_seconds"] = timing.first_seconds(document, entries)
         result["settled"] = (
             settled(stack, module.params["before"], snapshot) if snapshot and not needed else None
         )
@@ -595,7 +598,7 @@ def by_hand(
     drifted = [n for n, e in entries.items() if "drift" in e["reasons"] and not e["unjudged"]]
     if not drifted or not good.get("compose"):
         return {}
-    text = compose.dump(history.redeployable(good["compose"]))
+    text = compose.dump(deployable.redeployable(good["compose"]))
     try:
         wanted = rehearsal.rehearsed(docker, engine, stack, text)
     except ComposeError:
@@ -664,67 +667,6 @@ def labelled(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     return {"changed": bool(others)}
 
 
-def record(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Write what runs down, and forget the oldest."""
-    params = module.params
-    stack = params["stack"]
-    records, ids, running = look_at_releases(engine, stack)
-    last = records[0] if records else None
-    new = history.make_record(
-        (last["number"] if last else 0) + 1,
-        stack,
-        running,
-        params["compose"],
-        last,
-        tag=params["tag"],
-        tag_from=params["tag_from"],
-        verdict=params["verdict"],
-        who=params["who"],
-        secrets=params["secrets"],
-        scale=params["scale"],
-        given_sha256=params["given_sha256"],
-        when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
-    )
-    new = history.placed(new, records)
-    known = history.known_as(new, records)
-    if known:
-        return {
-            "changed": False,
-            "number": known["number"],
-            "record": history.public(known),
-            "removed": [],
-            "retired": [],
-        }
-    numbers = history.to_prune([new, *records], params["keep"])
-    old = [config_name(stack, number) for number in numbers]
-    forgotten = [record for record in records if record["number"] in numbers]
-    if forgotten or (last or {}).get("retired"):
-        new["retired"] = history.retired(last, forgotten, named_images(engine, new, old))
-    if not module.check_mode:
-        store(engine, new)
-        for name in old:
-            if name in ids:
-                engine.delete(f"/configs/{ids[name]}")
-    return {
-        "changed": True,
-        "number": new["number"],
-        "record": history.public(new),
-        "removed": old,
-        "retired": new.get("retired", []),
-        "diff": {"before": history.public(last) or {}, "after": history.public(new)},
-    }
-
-
-def named_images(engine: Engine, new: history.Record, old: list[str]) -> list[str]:
-    """The images of all services, and of the recorded releases of all stacks without those of `old`
-    (names of configs)."""
-    configs = [one for one in engine.get("/configs") if one["Spec"]["Name"] not in old]
-    records = [new, *history.read_records(configs)]
-    specs = [service["Spec"]["TaskTemplate"] for service in engine.get("/services")]
-    running = [(spec.get("ContainerSpec") or {}).get("Image", "") for spec in specs]
-    return running + [image for record in records for image in record["images"].values()]
-
-
 def admitted(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """Fail for a pipeline that a newer one has overtaken."""
     if why := pipelines.outdated(engine, module.params["stack"], module.params["pipeline"]):
@@ -740,7 +682,7 @@ def marked(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 WORK = {
     "read": read,
-    "recorded": record,
+    "recorded": lambda module, engine: record(engine, module.params, module.check_mode),
     "labelled": labelled,
     "admitted": admitted,
     "marked": marked,

@@ -267,7 +267,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     as_lines,
     headline,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    timing,
+    verdict,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import (
     JOURNAL,
     pull_error,
@@ -306,7 +309,7 @@ def watch(
     limit = 0 if module.check_mode else params["timeout"]
     if limit is None:
         services = engine.get("/services", filters=stack_filter(params["stack"]))
-        limit = history.restart_seconds(services, len(engine.get("/nodes")))
+        limit = timing.restart_seconds(services, len(engine.get("/nodes")))
     end = time.monotonic() + limit
     renewal = Renewal(engine, params["lock_owner"])
     while True:

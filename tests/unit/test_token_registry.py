@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
-from types import SimpleNamespace
 from typing import Any
 
 import docker
@@ -18,12 +17,11 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines, records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     image_info,
     images_absent,
     registry_login_info,
-    stack_release,
 )
 from tests.unit import real_registry
 from tests.unit.stand_ins import OURS, Played, Stage, role
@@ -215,8 +213,7 @@ def test_images_that_no_release_names_leave_the_node(place: real_registry.Place)
                 "keep": 1,
                 **given,
             }
-            module = SimpleNamespace(params=params, check_mode=False)
-            retired[number] = stack_release.record(module, engine)["retired"]
+            retired[number] = records.record(engine, params, False)["retired"]
         assert retired == {0: [], 1: [], 2: [images[0]], 3: [images[1], images[0]]}
 
         client.images.get(images[1]).tag("mine", "1")  # now it is somebody's own

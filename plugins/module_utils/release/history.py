@@ -8,8 +8,7 @@ import base64
 import copy
 import hashlib
 import json
-import math
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
@@ -24,9 +23,6 @@ Api = Mapping[str, Any]
 Record = dict[str, Any]
 
 RELEASE_LABEL = "monsterstack.swarm.release"
-# Seconds for what a plan does not name: pulling an image onto a node, a busy manager. And the least
-# that is waited for any release.
-SPARE_SECONDS, LEAST_SECONDS = 120.0, 300.0
 # `docker stack deploy` writes the image's name here again.
 IMAGE_LABEL = "com.docker.stack.image"
 # What a new record may differ in without being another release.
@@ -172,164 +168,6 @@ def short_image(image: str) -> str:
     reference = parse_reference(image)
     digest = f"@{reference.digest[:19]}" if reference.digest else ""
     return f"{reference.name.rpartition('/')[2]}:{reference.tag or 'latest'}{digest}"
-
-
-def pace(
-    document: Api, entries: Mapping[str, Api], canary_seconds: float = 0.0, serial: int = 0
-) -> dict[str, dict[str, Any]] | None:
-    """What to lay over a compose file for one rollout that goes at another pace than usual.
-
-    With `canary_seconds` one task is updated and watched before the next, else `serial` tasks at
-    once. Concerns what has more than one replica, or one on each node, and gets another image or
-    configuration; None when nothing does, or when the usual pace is meant.
-    """
-    if not canary_seconds and not serial:
-        return None
-    other: dict[str, Any] = (
-        {"parallelism": 1, "delay": f"{canary_seconds:g}s"}
-        if canary_seconds
-        else {"parallelism": serial}
-    )
-    overlay: dict[str, Any] = {}
-    parsed = compose.parse(document).services
-    for name, entry in entries.items():
-        if entry["action"] != "changed" or not {"image", "config"} & set(entry["reasons"]):
-            continue
-        if parsed[name].mode != "global" and (entry["replicas_to"] or 0) < 2:
-            continue
-        usual = (document["services"][name].get("deploy") or {}).get("update_config") or {}
-        overlay[name] = {"deploy": {"update_config": {**usual, **other}}}
-    return {"services": overlay} if overlay else None
-
-
-def seconds_needed(
-    document: Api, entries: Mapping[str, Api], overlay: Api | None = None, nodes: int = 1
-) -> int:
-    """Seconds after which a good release must be done, at the pace of its plan.
-
-    A service that is updated takes its tasks by so many at once (`parallelism`), each lot until its
-    last task is healthy at the latest (start period, then interval x retries + timeout), then the
-    delay, where old tasks stop first their time to stop too, and after the last lot the monitor's
-    time. New tasks start all at once. A global service has as many as there are `nodes`. Nobody
-    waits so long for a release that fails: that is said as soon as it is known.
-    """
-    most = 0.0
-    for name, service in compose.parse(document).services.items():
-        entry = entries.get(name)
-        if entry is None or entry["action"] == "unchanged":
-            continue
-        pace = ((overlay or {}).get("services") or {}).get(name)
-        update = compose.rollout(pace["deploy"]["update_config"]) if pace else service.update
-        start = _start_seconds(service)
-        tasks = service.replicas if service.mode == "replicated" else nodes
-        at_once = 0 if entry["action"] == "new" else update.parallelism
-        stop = service.stop_grace_period if update.order == "stop-first" else 0.0
-        most = max(most, _lots(tasks, at_once) * (start + stop + update.delay) + update.monitor)
-    return math.ceil(max(LEAST_SECONDS, most + SPARE_SECONDS))
-
-
-def restart_seconds(services: Iterable[Api], nodes: int = 1) -> int:
-    """As seconds_needed, for new tasks of services that run; each is the engine's entry.
-
-    An image's own health check is not known here: what it may take has to fit into LEAST_SECONDS.
-    """
-    most = 0.0
-    for service in services:
-        spec = service["Spec"]
-        container = spec["TaskTemplate"].get("ContainerSpec") or {}
-        check, update = container.get("Healthcheck") or {}, spec.get("UpdateConfig") or {}
-        interval, start_period, timeout = (
-            check.get(key, 0) / 1e9 for key in ("Interval", "StartPeriod", "Timeout")
-        )
-        start = 5.0 + start_period + interval * check.get("Retries", 0) + timeout
-        stop = 0.0
-        if update.get("Order") != "start-first":
-            stop = container.get("StopGracePeriod", 10e9) / 1e9
-        mode = spec.get("Mode") or {"Replicated": {}}
-        tasks = (mode["Replicated"] or {}).get("Replicas", 1) if "Replicated" in mode else nodes
-        lots = _lots(tasks, update.get("Parallelism", 1))
-        pause, monitor = (update.get(key, 0) / 1e9 for key in ("Delay", "Monitor"))
-        most = max(most, lots * (start + stop + pause) + monitor)
-    return math.ceil(max(LEAST_SECONDS, most + SPARE_SECONDS))
-
-
-def _lots(tasks: int, at_once: int) -> int:
-    """How many times tasks are replaced, `at_once` of them each time; 0 is all."""
-    return math.ceil(tasks / at_once) if at_once else 1
-
-
-def first_seconds(document: Api, entries: Mapping[str, Api]) -> int:
-    """Seconds after which the first task of a good release must be healthy."""
-    services = compose.parse(document).services
-    touched = [s for n, s in services.items() if entries[n]["action"] != "unchanged"]
-    return math.ceil(SPARE_SECONDS + max(map(_start_seconds, touched), default=0.0))
-
-
-def _start_seconds(service: compose.Service) -> float:
-    """Until a task is healthy at the latest."""
-    check = service.healthcheck
-    if not check or check.disabled or not check.test:
-        return 5.0
-    return 5.0 + check.start_period + check.interval * check.retries + check.timeout
-
-
-def redeployable(
-    document: Api, secrets: Mapping[str, str] | None = None, replicas: Api | None = None
-) -> dict[str, Any]:
-    """A recorded compose file as one that can be deployed again.
-
-    Secrets by short name get the names they have now (an old one is gone once its value was
-    renewed), services the replicas they are to keep. `docker stack config` has resolved `$$`, so
-    each dollar is doubled again.
-    """
-    result: dict[str, Any] = compose.escaped(compose.without_version(document))
-    for name, body in (result.get("secrets") or {}).items():
-        if secrets and name in secrets and isinstance(body, dict):
-            body["name"] = secrets[name]
-    for name, count in (replicas or {}).items():
-        deploy = result["services"].get(name, {}).setdefault("deploy", {})
-        if deploy.get("mode", "replicated") == "replicated":
-            deploy["replicas"] = int(count)
-    return result
-
-
-def jobs_in(document: Api) -> list[str]:
-    """The services that are jobs."""
-    services = compose.parse(document).services
-    return [name for name, one in services.items() if one.mode.endswith("-job")]
-
-
-def without_jobs(
-    document: Api, entries: Mapping[str, Api] | None = None, waiting: Collection[str] = ()
-) -> dict[str, Any]:
-    """A compose file without its jobs; with the `entries` of a plan, without those that nothing
-    changes. It is the whole file where nothing else is in it.
-
-    Swarm runs a job again with each update, also with one that changes nothing (swarmkit,
-    manager/controlapi/service.go).
-
-    `waiting` are services that nothing changes and that have a task without a place: they are left
-    out, too. An update makes Swarm forget such a task, and it stays pending when its node is back
-    (moby#53722; seen with a database whose node hung during a release). For others that are not
-    well the update is good: it ends what Swarm has left over."""
-    ended = [
-        name for name in jobs_in(document) if not entries or entries[name]["action"] == "unchanged"
-    ]
-    ended += waiting
-    services = {name: body for name, body in document["services"].items() if name not in ended}
-    return {**document, "services": services or document["services"]}
-
-
-def handed_over(document: Api, overlay: Api | None = None) -> str:
-    """The text of a compose file, with a pace laid over it, to be deployed as one.
-
-    Two files could not be: the Docker client refuses those of two versions, and a stack's own file
-    may have any."""
-    result = redeployable(document)
-    for name, body in (overlay or {}).get("services", {}).items():
-        deploy = result["services"][name].setdefault("deploy", {})
-        deploy["update_config"] = body["deploy"]["update_config"]
-    return compose.dump(result)
 
 
 def kept_scale(

@@ -14,7 +14,11 @@ from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    deployable,
+    history,
+    timing,
+)
 
 Document = Mapping[str, Any]
 
@@ -108,7 +112,7 @@ def steps(
     there = set(released)
 
     def add(services: Mapping[str, Any], job: bool, seconds: int) -> None:
-        text = compose.dump(history.redeployable({**document, "services": dict(services)}))
+        text = compose.dump(deployable.redeployable({**document, "services": dict(services)}))
         begun = [document["services"][one] for one in sorted(there - set(released))]
         made = [f"service {stack}_{one}" for one in sorted(there - set(released))]
         if not released:
@@ -120,7 +124,7 @@ def steps(
         needs = [one for one in needed(name, document, given, bool(released)) if one not in there]
         there |= set(needs)
         if needs:
-            seconds = history.seconds_needed(document, {one: {"action": "new"} for one in needs})
+            seconds = timing.seconds_needed(document, {one: {"action": "new"} for one in needs})
             add({one: document["services"][one] for one in needs}, False, seconds)
         add({name: job}, True, JOB_SECONDS)
     return found
@@ -161,8 +165,8 @@ def new_first(
     step = {
         "services": sorted(new),
         "job": False,
-        "seconds": history.seconds_needed(document, {one: entries[one] for one in new}),
-        "text": compose.dump(history.redeployable({**document, "services": new})),
+        "seconds": timing.seconds_needed(document, {one: entries[one] for one in new}),
+        "text": compose.dump(deployable.redeployable({**document, "services": new})),
         "made": [*made, *(f"service {stack}_{name}" for name in sorted(new))],
     }
     return [*planned, step]

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import base64
-import json
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
@@ -23,6 +21,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     history,
     obstacles,
     plan,
+    timing,
     verdict,
     volumes,
 )
@@ -51,17 +50,6 @@ def look(engine: Engine, filters: Mapping[str, Any] | None = None) -> Snapshot:
         nodes=engine.get("/nodes"),
         now=time.time(),
     )
-
-
-def look_at_releases(
-    engine: Engine, stack: str
-) -> tuple[list[history.Record], dict[str, str], dict[str, dict[str, Any]]]:
-    """(records newest first, config ids by name, what runs)."""
-    mine = stack_filter(stack)
-    configs = engine.get("/configs", filters=mine)
-    ids = {config["Spec"]["Name"]: config["ID"] for config in configs}
-    services = engine.get("/services", filters=mine)
-    return history.read_records(configs), ids, history.running_state(services, stack)
 
 
 def look_at_volumes(engine: Engine, stack: str) -> volumes.Cluster:
@@ -123,32 +111,9 @@ def standing(
         "deploy_needed": False,
         "ill": {},
         "services": sorted(entries),
-        "seconds_needed": history.seconds_needed(good["compose"], entries),
+        "seconds_needed": timing.seconds_needed(good["compose"], entries),
         "settled": settled,
     }
-
-
-def config_name(stack: str, number: int) -> str:
-    """The config that holds a release. It is found by its label, so a long name may be shorter."""
-    name = f"{stack}_release_{number}"
-    return name if len(name) <= objects.NAME_LIMIT else f"{stack}_r{number}"
-
-
-def store(engine: Engine, record: history.Record) -> None:
-    """Write a release down; its name makes sure that a number is given once. Raises EngineError."""
-    stack, number = record["stack"], record["number"]
-    labels = {"com.docker.stack.namespace": stack, history.RELEASE_LABEL: str(number)}
-    data = base64.b64encode(json.dumps(record).encode()).decode()
-    try:
-        engine.post(
-            "/configs/create",
-            {"Name": config_name(stack, number), "Labels": labels, "Data": data},
-        )
-    except EngineError as error:
-        if error.status != 409:
-            raise
-        text = f"somebody else recorded the release {number} at the same time. See who deploys "
-        raise EngineError(409, f"{text}the stack too, then run this again.") from error
 
 
 def roll(engine: Engine, service_id: str) -> None:
@@ -191,7 +156,7 @@ def roll_over(
     settings need), with the last lines of the log of the task that explains it.
     """
     if timeout is None:
-        timeout = history.restart_seconds([service], len(engine.get("/nodes")))
+        timeout = timing.restart_seconds([service], len(engine.get("/nodes")))
     roll(engine, service["ID"])
     watch = verdict.Watch(stack=stack, wanted=[name], started=time.time())
     final: dict[str, verdict.Result] = {}

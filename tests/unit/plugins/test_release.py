@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable, timing
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history as release
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import (
     entries_of,
@@ -478,8 +479,8 @@ def test_no_version_is_recorded_put_back_or_laid_over() -> None:
     for document in (
         made["compose"],
         lent["compose"],
-        release.redeployable(old),
-        compose.load(release.handed_over(old, overlay)),
+        deployable.redeployable(old),
+        compose.load(deployable.handed_over(old, overlay)),
     ):
         assert "version" not in document
     assert made["compose_sha256"] == lent["compose_sha256"]
@@ -491,7 +492,7 @@ def test_a_pace_lies_over_the_whole_file() -> None:
     usual = {"parallelism": 2, "delay": "1s", "order": "start-first"}
     document["services"]["web"]["deploy"]["update_config"] = usual
     overlay = {"services": {"web": {"deploy": {"update_config": {**usual, "delay": "45s"}}}}}
-    found = compose.load(release.handed_over(document, overlay))
+    found = compose.load(deployable.handed_over(document, overlay))
     deploy = found["services"]["web"]["deploy"]
     assert deploy == {"replicas": 3, "update_config": {**usual, "delay": "45s"}}
     assert found["services"]["web"]["environment"]["X"] == "$$HOME 1e3"
@@ -507,10 +508,10 @@ def test_how_long_new_tasks_of_a_running_service_may_take() -> None:
         "UpdateConfig": {"Parallelism": 2, "Delay": 3 * second, "Monitor": 30 * second},
     }
     lot = 5 + 60 + 30 + 1 + 5 + 3
-    assert release.restart_seconds([{"Spec": body}]) == 7 * lot + 30 + release.SPARE_SECONDS
+    assert timing.restart_seconds([{"Spec": body}]) == 7 * lot + 30 + timing.SPARE_SECONDS
     body["Mode"] = {"Global": {}}
-    assert release.restart_seconds([{"Spec": body}], 4) == 2 * lot + 30 + release.SPARE_SECONDS
-    assert release.restart_seconds([{"Spec": {"TaskTemplate": {}}}]) == release.LEAST_SECONDS
+    assert timing.restart_seconds([{"Spec": body}], 4) == 2 * lot + 30 + timing.SPARE_SECONDS
+    assert timing.restart_seconds([{"Spec": {"TaskTemplate": {}}}]) == timing.LEAST_SECONDS
 
 
 @pytest.mark.fault("B7")
@@ -518,13 +519,16 @@ def test_jobs_are_handed_over_where_something_of_them_changes() -> None:
     job = {"image": "job:1", "deploy": {"mode": "replicated-job"}}
     document = {**COMPOSE, "services": {**COMPOSE["services"], "old": job, "new": job}}
     entries = {"old": {"action": "unchanged"}, "new": {"action": "changed"}}
-    assert set(release.without_jobs(document, entries)["services"]) == {*COMPOSE["services"], "new"}
-    assert set(release.without_jobs(document)["services"]) == {*COMPOSE["services"]}
+    assert set(deployable.without_jobs(document, entries)["services"]) == {
+        *COMPOSE["services"],
+        "new",
+    }
+    assert set(deployable.without_jobs(document)["services"]) == {*COMPOSE["services"]}
     # What waits for its node is left alone: Swarm would forget it.
-    assert set(release.without_jobs(document, entries, ["web"])["services"]) == {"new"}
+    assert set(deployable.without_jobs(document, entries, ["web"])["services"]) == {"new"}
     alone = {**COMPOSE, "services": {"old": job}}
-    assert release.without_jobs(alone, entries) == alone
-    assert release.jobs_in(document) == ["old", "new"]
+    assert deployable.without_jobs(alone, entries) == alone
+    assert deployable.jobs_in(document) == ["old", "new"]
 
 
 @pytest.mark.fault("B1")
@@ -570,8 +574,8 @@ def test_seconds_needed(
     document: dict[str, Any], action: str, pace: dict[str, Any] | None, least: float
 ) -> None:
     overlay = {"services": {"web": {"deploy": {"update_config": pace}}}} if pace else None
-    found = release.seconds_needed(document, {"web": {"action": action}}, overlay)
-    assert found == least + release.SPARE_SECONDS
+    found = timing.seconds_needed(document, {"web": {"action": action}}, overlay)
+    assert found == least + timing.SPARE_SECONDS
 
 
 @pytest.mark.fault("B5")
@@ -581,23 +585,23 @@ def test_a_global_service_goes_from_node_to_node() -> None:
     deploy["mode"] = "global"
     del deploy["replicas"]
     entries = {"web": {"action": "changed"}}
-    assert release.seconds_needed(document, entries, nodes=7) == 7 * 103 + 40 + 120
+    assert timing.seconds_needed(document, entries, nodes=7) == 7 * 103 + 40 + 120
 
 
 def test_redeployable() -> None:
     document = changed("services", "web", "healthcheck", value={"test": ["CMD-SHELL", "a $(b) $c"]})
-    result = release.redeployable(document, {"db": "shop_db_2", "new": "shop_new_1"}, {"web": 6})
+    result = deployable.redeployable(document, {"db": "shop_db_2", "new": "shop_new_1"}, {"web": 6})
     assert result["services"]["web"]["healthcheck"]["test"] == ["CMD-SHELL", "a $$(b) $$c"]
     assert result["secrets"] == {"db": {"name": "shop_db_2", "external": True}}
     assert result["services"]["web"]["deploy"]["replicas"] == 6
     assert document["services"]["web"]["deploy"]["replicas"] == 3
-    assert release.redeployable(COMPOSE) == COMPOSE
+    assert deployable.redeployable(COMPOSE) == COMPOSE
 
 
 def test_a_number_of_replicas_is_no_other_configuration() -> None:
     """Seen: after a rollback site.yml called a service changed whose file has no `deploy`."""
     document = changed("services", "web", value={"image": "web:1"})
-    again = release.redeployable(document, replicas={"web": 1})
+    again = deployable.redeployable(document, replicas={"web": 1})
     assert again["services"]["web"]["deploy"] == {"replicas": 1}
     assert release.config_hashes(again) == release.config_hashes(document)
 
@@ -619,7 +623,7 @@ def test_canary_overlay(path: tuple[str, ...], value: Any, watched: bool) -> Non
     before = changed("services", "web", "deploy", value={"replicas": 3, "update_config": usual})
     known = {**record(), "compose": before, "config_hashes": release.config_hashes(before)}
     running = release.running_state([service()], "shop")
-    overlay = release.pace(document, entries_of(document, running, known), canary_seconds=45)
+    overlay = timing.pace(document, entries_of(document, running, known), canary_seconds=45)
     if not watched:
         assert overlay is None
         return
@@ -633,7 +637,7 @@ def test_no_canary_of_a_single_task() -> None:
     document["services"]["web"]["deploy"]["replicas"] = 1
     running = release.running_state([service(replicas=1)], "shop")
     plan = entries_of(document, running, record())
-    assert release.pace(document, plan, canary_seconds=45) is None
+    assert timing.pace(document, plan, canary_seconds=45) is None
 
 
 PACES: dict[str, tuple[dict[str, Any], dict[str, Any] | None]] = {
@@ -651,7 +655,7 @@ def test_pace(asked: dict[str, Any], expected: dict[str, Any] | None) -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"]["update_config"] = {"order": "start-first"}
     running = release.running_state([service()], "shop")
-    overlay = release.pace(document, entries_of(document, running, record()), **asked)
+    overlay = timing.pace(document, entries_of(document, running, record()), **asked)
     found = overlay and overlay["services"]["web"]["deploy"]["update_config"]
     assert found == expected
 
@@ -661,11 +665,11 @@ def test_a_canary_of_what_runs_on_every_node() -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"] = {"mode": "global"}
     entries = {"web": {"action": "changed", "reasons": ["image"], "replicas_to": None}}
-    overlay = release.pace(document, entries, canary_seconds=9)
+    overlay = timing.pace(document, entries, canary_seconds=9)
     assert overlay
     update = overlay["services"]["web"]["deploy"]["update_config"]
     assert update == {"parallelism": 1, "delay": "9s"}
-    again = release.redeployable(document, replicas={"web": 3})
+    again = deployable.redeployable(document, replicas={"web": 3})
     assert "replicas" not in again["services"]["web"]["deploy"], "Docker's client refuses that"
 
 
@@ -687,7 +691,7 @@ def test_releases_of_earlier_versions_are_read(stack: str, numbers: list[int]) -
     current = release.current_record(records)
     assert current is not None
     assert current["number"] == numbers[0]
-    again = release.redeployable(current["compose"])
+    again = deployable.redeployable(current["compose"])
     assert "version" not in again
     # Taken over as it is: nothing is deployed, nothing drifts.
     entries = entries_of(current["compose"], running, current)

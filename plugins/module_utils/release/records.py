@@ -1,0 +1,114 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads and writes the records of releases, which are Swarm configs."""
+
+from __future__ import annotations
+
+import base64
+import json
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
+    stack_filter,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+
+
+def look_at_releases(
+    engine: Engine, stack: str
+) -> tuple[list[history.Record], dict[str, str], dict[str, dict[str, Any]]]:
+    """(records newest first, config ids by name, what runs)."""
+    mine = stack_filter(stack)
+    configs = engine.get("/configs", filters=mine)
+    ids = {config["Spec"]["Name"]: config["ID"] for config in configs}
+    services = engine.get("/services", filters=mine)
+    return history.read_records(configs), ids, history.running_state(services, stack)
+
+
+def config_name(stack: str, number: int) -> str:
+    """The config that holds a release. It is found by its label, so a long name may be shorter."""
+    name = f"{stack}_release_{number}"
+    return name if len(name) <= objects.NAME_LIMIT else f"{stack}_r{number}"
+
+
+def store(engine: Engine, record: history.Record) -> None:
+    """Write a release down; its name makes sure that a number is given once. Raises EngineError."""
+    stack, number = record["stack"], record["number"]
+    labels = {"com.docker.stack.namespace": stack, history.RELEASE_LABEL: str(number)}
+    data = base64.b64encode(json.dumps(record).encode()).decode()
+    try:
+        engine.post(
+            "/configs/create",
+            {"Name": config_name(stack, number), "Labels": labels, "Data": data},
+        )
+    except EngineError as error:
+        if error.status != 409:
+            raise
+        text = f"somebody else recorded the release {number} at the same time. See who deploys "
+        raise EngineError(409, f"{text}the stack too, then run this again.") from error
+
+
+def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, Any]:
+    """Record what runs, and forget the oldest releases. `params` and the result are those of
+    stack_release with state=recorded."""
+    stack = params["stack"]
+    records, ids, running = look_at_releases(engine, stack)
+    last = records[0] if records else None
+    new = history.make_record(
+        (last["number"] if last else 0) + 1,
+        stack,
+        running,
+        params["compose"],
+        last,
+        tag=params["tag"],
+        tag_from=params["tag_from"],
+        verdict=params["verdict"],
+        who=params["who"],
+        secrets=params["secrets"],
+        scale=params["scale"],
+        given_sha256=params["given_sha256"],
+        when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+    )
+    new = history.placed(new, records)
+    known = history.known_as(new, records)
+    if known:
+        return {
+            "changed": False,
+            "number": known["number"],
+            "record": history.public(known),
+            "removed": [],
+            "retired": [],
+        }
+    numbers = history.to_prune([new, *records], params["keep"])
+    old = [config_name(stack, number) for number in numbers]
+    forgotten = [record for record in records if record["number"] in numbers]
+    if forgotten or (last or {}).get("retired"):
+        new["retired"] = history.retired(last, forgotten, named_images(engine, new, old))
+    if not dry:
+        store(engine, new)
+        for name in old:
+            if name in ids:
+                engine.delete(f"/configs/{ids[name]}")
+    return {
+        "changed": True,
+        "number": new["number"],
+        "record": history.public(new),
+        "removed": old,
+        "retired": new.get("retired", []),
+        "diff": {"before": history.public(last) or {}, "after": history.public(new)},
+    }
+
+
+def named_images(engine: Engine, new: history.Record, old: list[str]) -> list[str]:
+    """The images of all services, and of the recorded releases of all stacks without those of `old`
+    (names of configs)."""
+    configs = [one for one in engine.get("/configs") if one["Spec"]["Name"] not in old]
+    records = [new, *history.read_records(configs)]
+    specs = [service["Spec"]["TaskTemplate"] for service in engine.get("/services")]
+    running = [(spec.get("ContainerSpec") or {}).get("Image", "") for spec in specs]
+    return running + [image for record in records for image in record["images"].values()]
