@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible import constants, context
+from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
@@ -23,7 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
     inventory_variable,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, printing
 
 SPEC: dict[str, Any] = {
     "folder": {"type": "path", "required": True},
@@ -139,8 +139,8 @@ def _dumped(content: Mapping[str, Any]) -> str:
 def _vault(action: str, text: str) -> str:
     """The output of ansible-vault, with this run's password files. Raises ValueError."""
     typed = [
-        *context.CLIARGS.get("vault_password_files", ()),
-        *context.CLIARGS.get("vault_ids", ()),
+        *(_compat.cli_option("vault_password_files") or ()),
+        *(_compat.cli_option("vault_ids") or ()),
     ]
     configured = [constants.DEFAULT_VAULT_PASSWORD_FILE, *constants.DEFAULT_VAULT_IDENTITY_LIST]
     sources = [str(one) for one in (*typed, *configured) if one]

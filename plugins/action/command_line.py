@@ -8,11 +8,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible import context
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
-from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import backups, command_line
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
@@ -48,7 +46,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registrie
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import inputs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import notifications
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, notifier, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phrases import (
     dropped,
     whole_phrases,
@@ -99,9 +97,9 @@ class ActionModule(ActionBase):
         # Read as a file: as a variable it would come with everything that is evaluated beside it.
         words, playbooks = vocabulary()
         phrases = [name for name, word in words.items() if word.kind == "phrase"]
-        typed, taken = whole_phrases(load_extra_vars(self._loader), phrases)
+        typed, taken = whole_phrases(_compat.extra_variables(), phrases)
         others = self._templar.template(task_vars.get("other_variables") or [])
-        run = self._playbooks(context.CLIARGS["args"], Path.cwd())
+        run = self._playbooks(_compat.cli_option("args"), Path.cwd())
         groups, hostvars = task_vars["groups"], task_vars["hostvars"]
         nodes = list(dict.fromkeys([*groups.get("managers", []), *groups.get("workers", [])]))
         findings = [

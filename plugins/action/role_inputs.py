@@ -6,13 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.playbook.role_include import IncludeRole
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
     check_inputs,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import inputs_of
 
 SPEC: dict[str, Any] = {"role": {"type": "str", "required": True}}
@@ -28,10 +27,7 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        call = self._task
-        while call is not None and not isinstance(call, IncludeRole):
-            call = call._parent
-        given = (call or self._task._role).vars
+        given = _compat.role_call_variables(self._task)
         if findings := check_inputs(args["role"], given, inputs_of(args["role"])):
             return printing.refuse(self, [str(finding) for finding in findings])
         return {"changed": False}

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import content_of
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
 
@@ -36,7 +36,7 @@ class ActionModule(ActionBase):
         needs = [
             (host, role, self._needs(role, variables))
             for host in task_vars["ansible_play_hosts"]
-            for variables in [self._variables(host)]
+            for variables in [_compat.task_variables(self._task, host)]
             for role in roles
         ]
         if refusals := [line for *_of, one in needs for line in one.get("refusals", ())]:
@@ -60,14 +60,6 @@ class ActionModule(ActionBase):
         tags = {role, "all", "tagged", *self._task.tags} - {"always"}
         wanted, skipped = (set(task_vars[f"ansible_{kind}_tags"]) for kind in ("run", "skip"))
         return bool(tags & wanted) and not tags & skipped
-
-    def _variables(self, host: str) -> dict[str, Any]:
-        """What this task would see on a host; `hostvars` lacks the variables of play and task."""
-        manager = self._task.get_variable_manager()
-        found: dict[str, Any] = manager.get_vars(
-            play=self._task.get_play(), host=manager._inventory.get_host(host), task=self._task
-        )
-        return found
 
     def _needs(self, role: str, variables: dict[str, Any]) -> dict[str, Any]:
         """The role's own answer, among its defaults and variables."""

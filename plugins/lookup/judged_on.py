@@ -35,10 +35,10 @@ _raw:
 
 from typing import Any
 
-from ansible import context
 from ansible.errors import AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.forks import load_once
 
 
@@ -46,17 +46,16 @@ class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
     def run(self, _terms: list[Any], **_variables: Any) -> list[str]:
-        given = context.CLIARGS
-        if given.get("start_at_task"):
+        if _compat.cli_option("start_at_task"):
             raise AnsibleOptionsError(
                 "--start-at-task passes over the tasks that look at the hosts, which all others "
                 "need. Leave it away: a run that was interrupted can be typed again as it was."
             )
         # Ansible's own words for many tasks, those that judge among them.
-        for tag in {"always", "tagged", "all"} & set(given.get("skip_tags") or ()):
+        for tag in {"always", "tagged", "all"} & set(_compat.cli_option("skip_tags") or ()):
             raise AnsibleOptionsError(
                 f"--skip-tags {tag} passes over the tasks that look at the hosts, which all others "
                 "need. Leave it away."
             )
         load_once()  # the first that is evaluated in a run, before there is any fork
-        return ["all:localhost" if given.get("subset") else "localhost"]
+        return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

@@ -58,7 +58,6 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
     check_typed_words,
@@ -77,7 +76,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
     check_definition,
     is_stack_file,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import as_typed
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, as_typed
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     asked_stack,
     content_of,
@@ -186,7 +185,7 @@ class LookupModule(LookupBase):
         if "stacks_dir" not in variables:
             return str(self._own)
         given = {"stacks_dir": variables["stacks_dir"]}
-        if "stacks_dir" in load_extra_vars(self._loader):
+        if "stacks_dir" in _compat.extra_variables():
             findings = check_typed_words(given, WORD)
         else:
             given = {"stacks_dir": self._templar.template(given["stacks_dir"])}

@@ -52,6 +52,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible.template import trust_as_template
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import is_result
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 
 # What Ansible itself says of a host or a run; the new host has its own.
 MAGIC = frozenset(
@@ -73,7 +74,7 @@ class LookupModule(LookupBase):
         """One dictionary for each stack."""
         self.set_options(var_options=variables, direct=kwargs)
         manager = self.get_option("through")
-        given = dict((variables or {})["hostvars"].raw_get(manager))
+        given = _compat.host_variables((variables or {})["hostvars"], manager)
         for name in MAGIC | ARGUMENTS:
             given.pop(name, None)
         for name in given:

@@ -36,8 +36,8 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible.utils.vars import load_extra_vars
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phrases import whole_phrases
 
 
@@ -45,5 +45,5 @@ class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
     def run(self, terms: list[Any], **_kwargs: Any) -> list[str]:
-        typed, _taken = whole_phrases(load_extra_vars(self._loader), terms)
+        typed, _taken = whole_phrases(_compat.extra_variables(), terms)
         return [str(typed.get(name, "")) for name in terms]

@@ -7,11 +7,11 @@ Its loader of collections uses no bytecode, and whoever asks for one filter gets
 
 from __future__ import annotations
 
-import gc
-import inspect
 from contextlib import suppress
 
 from ansible.plugins.loader import filter_loader, lookup_loader
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 
 
 def load_once() -> None:
@@ -22,8 +22,4 @@ def load_once() -> None:
     filter_loader.get("monsterstack.swarm.node_set")
     with suppress(KeyError):  # a collection that is missing is named where it is used
         filter_loader.get("community.crypto.x509_certificate_info")
-    # Seen with ansible-core 2.21: each skipped task inspects its stack, and the first inspection of
-    # a process resolves the path of every loaded module.
-    inspect.stack()
-    # A fork's garbage collector would walk through all of this, and so copy its memory.
-    gc.freeze()
+    _compat.prepare_for_forks()

@@ -11,8 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible import context
 from ansible.parsing.splitter import parse_kv
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 
 # Where Ansible puts what is no word.
 REST = "_raw_params"
@@ -20,7 +21,7 @@ REST = "_raw_params"
 
 def _given() -> Iterator[tuple[str, dict[str, Any]]]:
     """What stands after each -e, but for files and JSON, and what Ansible makes of it."""
-    for given in context.CLIARGS.get("extra_vars") or ():
+    for given in _compat.cli_option("extra_vars") or ():
         if str(given)[:1] not in "@{[":
             yield str(given), parse_kv(given)
 

@@ -17,7 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words im
     check_words,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.advice import extra_variables
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 
 SPEC: dict[str, Any] = {
     "info_variable": {"type": "str"},
@@ -45,7 +45,7 @@ def check(
     words = {name: Word(**word) for name, word in args["words"].items()}
     findings = [*check_tags(args["tags"]), *check_words(values, words)]
     if words:
-        findings += check_typed(extra_variables(), known)
+        findings += check_typed(_compat.extra_variables(), known)
     for one in args["overrides"]:
         findings += check_overrides(one["name"], one["given"], one["defaults"])
     return findings

@@ -11,7 +11,6 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import definition_names
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.edge import (
@@ -51,7 +50,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
     stack_inputs,
     variable_tag,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import as_typed, plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    _compat,
+    as_typed,
+    plain_stacks,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
     content_of,
     defined,
@@ -99,7 +102,7 @@ def take(
     stack_inputs. Raises MissingReleaseError.
     """
     asked = dict(asked)
-    replicas = typed_replicas(load_extra_vars(loader)) if asked.pop("scaled", False) else {}
+    replicas = typed_replicas(_compat.extra_variables()) if asked.pop("scaled", False) else {}
     edge = any(one.name == EDGE for one in listed_stacks(variables, templar))
     taken = {
         one["name"]: _take_one(

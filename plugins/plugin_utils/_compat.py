@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""All that this collection needs of ansible-core beyond its documented plugin API.
+
+Any release of ansible-core may change these. tests/unit/test_compat.py has the contract of each.
+"""
+
+from __future__ import annotations
+
+import copy
+import gc
+import inspect
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from ansible import context
+from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.role_include import IncludeRole
+from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import action_loader
+from ansible.template import Templar
+from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
+
+
+def cli_option(name: str) -> Any:
+    """An option of ansible-playbook by its parser's name, such as `args`; None if it is unknown."""
+    return context.CLIARGS.get(name)
+
+
+def extra_variables() -> dict[str, Any]:
+    """What this run was given with -e, not evaluated."""
+    return dict(load_extra_vars(DataLoader()))
+
+
+def controller_pid() -> int:
+    """The process ID of ansible-playbook, asked in a task: each task is a fork of that process."""
+    return os.getppid()
+
+
+def detach_display() -> None:
+    """Let a process that outlives its task print by itself; a task prints through its parent."""
+    Display()._final_q = None
+
+
+def prepare_for_forks() -> None:
+    """Do once in ansible-playbook what each of its forks would repeat."""
+    # Seen with ansible-core 2.21: each skipped task inspects its stack, and the first inspection of
+    # a process resolves the path of every loaded module.
+    inspect.stack()
+    # A fork's garbage collector would walk through all that is loaded, and so copy its memory.
+    gc.freeze()
+
+
+def is_rescued(task: Any) -> bool:
+    """Whether a `rescue` runs when a task fails, which may read its result."""
+    child, parent = task, task._parent
+    while parent is not None:
+        after = [*getattr(parent, "rescue", ()), *getattr(parent, "always", ())]
+        if getattr(parent, "rescue", ()) and child._uuid not in {one._uuid for one in after}:
+            return True
+        child, parent = parent, parent._parent
+    return False
+
+
+def role_call_variables(task: Any) -> Mapping[str, Any]:
+    """The `vars` of the include, import or entry under `roles` that brought a task's role."""
+    call = task
+    while call is not None and not isinstance(call, IncludeRole):
+        call = call._parent
+    given: Mapping[str, Any] = (call or task._role).vars
+    return given
+
+
+def task_variables(task: Any, host: str) -> dict[str, Any]:
+    """What a task would see on another host; `hostvars` lacks the variables of play and task."""
+    manager = task.get_variable_manager()
+    found: dict[str, Any] = manager.get_vars(
+        play=task.get_play(), host=manager._inventory.get_host(host), task=task
+    )
+    return found
+
+
+def host_variables(hostvars: Any, host: str) -> dict[str, Any]:
+    """`hostvars[host]`, not evaluated."""
+    return dict(hostvars.raw_get(host))
+
+
+def run_action(
+    caller: ActionBase, name: str, args: Mapping[str, Any], templar: Templar
+) -> dict[str, Any]:
+    """The result of another action, run within the caller's task with the templar's variables."""
+    task = copy.copy(caller._task)
+    task.action, task.args = name, dict(args)
+    action = action_loader.get(
+        name,
+        task=task,
+        connection=caller._connection,
+        play_context=caller._play_context,
+        loader=caller._loader,
+        templar=templar,
+        shared_loader_obj=None,
+    )
+    return dict(action.run(task_vars=dict(templar.available_variables)))
