@@ -92,10 +92,8 @@ plugin_routing:
     _registry_prune:
       action_plugin: monsterstack.swarm.service_spread
     _volume_backup:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._volume_restore
     _volume_backup_info:
-      action_plugin: monsterstack.swarm.stack_absent
-    _volume_restore:
       action_plugin: monsterstack.swarm.stack_absent
     _volume_services:
       action_plugin: monsterstack.swarm.service_spread
@@ -104,7 +102,7 @@ plugin_routing:
     _stack_data:
       action_plugin: monsterstack.swarm.stack_absent
     _volume_copy:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._volume_restore
     _volume_move_plan:
       action_plugin: monsterstack.swarm.stack_absent
     _volume_probe:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Mapping
 from pathlib import Path
@@ -12,7 +11,6 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, probe
@@ -31,9 +29,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import FROM_A_MANAGER
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    _compat,
     deprecated,
     filtered_ports,
     printing,
+    progress,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe_relay import Relay
@@ -81,7 +81,7 @@ class ActionModule(ActionBase):
         asked = args["probe"]
         nodes = Ways(asked["port"], asked.get("edge")).nodes(asked["addresses"])
         probe.schedule(asked["rate"], asked["duration"], nodes)
-        owner = os.getppid()  # ansible-playbook itself: without it nobody would read the report
+        owner = _compat.controller_pid()  # without it nobody would read the report
         base = Path(asked["folder"])
         folder = new_run(base, owner) if asked["runs"] else ProbeFolder(base)
         folder.prepare()
@@ -101,11 +101,12 @@ class ActionModule(ActionBase):
                 return run_module(self, {**args, **more}, task_vars)
 
             def relay() -> None:
-                Display()._final_q = None  # Ansible's workers hand their words to their parent
+                _compat.detach_display()
                 Relay(folder, name, asked["lease"], ask).work(owner, said, began_at)
 
             detach(relay, folder.note_failure)
         head = folder.begun()
+        progress.count_requests(folder.samples_file)
         return {"changed": False, "pid": head["pid"], "started": head["started"]}
 
     def _has_host(self, task_vars: Mapping[str, Any]) -> bool:
@@ -131,10 +132,7 @@ class ActionModule(ActionBase):
         begun = self._start({**args, "state": "started"}, task_vars)
         if begun.get("failed"):
             return begun
-        result = self._stop(_own_folder(args), args, wait=True)
-        if not result.get("failed"):
-            printing.say(self._display, result["lines"])
-        return result
+        return self._stop(_own_folder(args), {**args, "print_report": True}, wait=True)
 
     def _watch(self, folder: ProbeFolder, args: Mapping[str, Any]) -> dict[str, Any]:
         head, _samples = folder.read()
@@ -169,6 +167,7 @@ class ActionModule(ActionBase):
         if _on_host(head):  # which may have to be asked again and again
             spare = 2 * spare + asked["lease"]
         problem = folder.wait(asked["duration"] + spare) if wait else folder.stop(spare)
+        progress.count_requests(None)
         report = folder.report(asked["title"])
         lines = [*probe.lines(report), f"  report: {folder.report_file}, {folder.picture_file}"]
         if _on_host(head):
@@ -182,6 +181,8 @@ class ActionModule(ActionBase):
             lines.insert(0, f"The probe from {who} did not see all of the time: {problem}.")
         if problem or (report["failed"] and args["fail_on_loss"]):
             return printing.refuse(self, lines, report=report)
+        if args["print_report"]:
+            printing.say(self._display, lines)
         return {"changed": False, "report": report, "lines": lines}
 
 
@@ -189,7 +190,7 @@ def _own_folder(args: Mapping[str, Any]) -> ProbeFolder:
     """Where this run's probe writes: what another one saw, or one before this, is never taken for
     it. Raises ProbeError."""
     base = Path(args["probe"]["folder"])
-    folder = find_run(base, identity(os.getppid()))
+    folder = find_run(base, identity(_compat.controller_pid()))
     if folder is None:
         raise ProbeError(f"{base}: no probe was started by this run.")
     return folder

@@ -11,8 +11,13 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, smoke
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, filtered_ports
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    _compat,
+    deprecated,
+    filtered_ports,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import (
+    UNPRINTED,
     machine,
     told,
 )
@@ -38,6 +43,8 @@ class ActionModule(ActionBase):
             result = self._from_here(args, task_vars)
         else:
             result = self._execute_module(module_args=dict(args), task_vars=task_vars)
+        if result.get("findings") and _compat.is_rescued(self._task):  # the rescue reports them
+            return {**result, UNPRINTED: True}
         return told(self, result, task_vars)
 
     def _from_here(self, args: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

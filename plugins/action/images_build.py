@@ -12,10 +12,11 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import (
     SPEC,
+    image_names,
     pack,
     release_tags,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
 
 
 class ActionModule(ActionBase):
@@ -35,6 +36,8 @@ class ActionModule(ActionBase):
             result = self._execute_module(module_args=given, task_vars=task_vars)
             self._remove_tmp_path(self._connection._shell.tmpdir)
             return printing.told(self, result, task_vars)
+        names = image_names({one["bake"]["name"]: one["bake"]["target"] for one in args["builds"]})
+        progress.event(self._display, f"building {', '.join(names.values())}")
         shell = self._connection._shell
         remote = shell.join_path(shell.tmpdir, "sources.tar.gz")
         try:
@@ -47,7 +50,8 @@ class ActionModule(ActionBase):
             self._fixup_perms2((shell.tmpdir, remote), execute=False)
             # Without the builds: a module's arguments get into the host's journal.
             given = {**common, "archive": remote}
-            result = self._execute_module(module_args=given, task_vars=task_vars)
+            with progress.following(self, task_vars):
+                result = self._execute_module(module_args=given, task_vars=task_vars)
             # A call of its own, which an interrupted run does not make.
             if not result.get("failed") and (tags := release_tags(args["builds"])):
                 given = {**common, "tags": tags}

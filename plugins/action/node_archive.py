@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import progress
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import told
 
 # On the node, for files that are on their way.
@@ -44,20 +45,24 @@ class ActionModule(ActionBase):
     def _pack(
         self, args: dict[str, Any], local: Path, task_vars: dict[str, Any] | None
     ) -> dict[str, Any]:
-        result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
+        host = str((task_vars or {})["inventory_hostname"])
+        with progress.following(self, task_vars, f"{host}: "):
+            result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
         if result.get("failed"):
             return result
         packed = [*result["volumes"], *([result["swarm"]] if result["swarm"] else [])]
-        host = str((task_vars or {})["inventory_hostname"])
         here = local / host
         try:
             here.mkdir(parents=True, exist_ok=True, mode=0o700)
             for one in packed:
-                target = here / one["file"]
+                target, size = here / one["file"], one["bytes"] / 2**20
+                progress.event(self._display, f"{host}: downloading {target.name} ({size:.1f} MiB)")
                 with open(target, "wb", opener=lambda name, flags: os.open(name, flags, 0o600)):
                     self._connection.fetch_file(str(FOLDER / one["file"]), str(target))
                 if _sha256(target) != one["sha256"]:
-                    problem = f"{one['file']} was spoilt on its way to this computer: try again."
+                    problem = (
+                        f"{one['file']} was corrupted on its way to the controller: try again."
+                    )
                     return {"failed": True, "msg": problem}
         finally:
             if packed:
@@ -75,14 +80,16 @@ class ActionModule(ActionBase):
             names.append(str(args.get("swarm_file") or "swarm.tar"))
         if not names:
             return {"changed": False, "volumes": [], "swarm": None}
-        folder = self._make_tmp_path()
+        folder, host = self._make_tmp_path(), (task_vars or {})["inventory_hostname"]
         try:
             args["files"] = {}
             for name in names:
                 remote = self._connection._shell.join_path(folder, name.replace("/", "_"))
+                progress.event(self._display, f"{host}: uploading {name}")
                 self._connection.put_file(str(local / name), remote)
                 args["files"][name] = remote
-            return dict(self._execute_module(module_args=args, task_vars=task_vars))
+            with progress.following(self, task_vars, f"{host}: "):
+                return dict(self._execute_module(module_args=args, task_vars=task_vars))
         finally:
             self._remove_tmp_path(folder, force=True)
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import HOST_INFO
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import progress
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import OwnedAction
 
 
@@ -26,4 +27,5 @@ class ActionModule(OwnedAction):
             if hosts[name].get("node_availability") in ("drain", "pause"):
                 swarm = (hosts[name].get(HOST_INFO) or {}).get("swarm") or {}
                 resting.append(str(swarm.get("node_id") or name))
-        return super().owned({**args, "resting": resting}, task_vars)
+        with progress.following(self, task_vars):
+            return super().owned({**args, "resting": resting}, task_vars)

@@ -7,10 +7,18 @@ The module waits on the manager, and renews the locks of this run meanwhile.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import progress
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):
-    """Tells the module whose locks those are."""
+    """Tells the module whose locks those are, and prints its events."""
 
     says_lines = True
+
+    def owned(self, args: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        with progress.following(self, task_vars):
+            return super().owned(args, task_vars)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import progress
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import OwnedAction
 
 
@@ -19,4 +20,7 @@ class ActionModule(OwnedAction):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         settled: dict[str, Any] | None = self._task.args.get("settled")
-        return settled or super().run(tmp, task_vars)
+        if settled:
+            return settled
+        with progress.following(self, task_vars):
+            return super().run(tmp, task_vars)

@@ -67,7 +67,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups, commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    backups,
+    commands,
+    progress,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
     private,
@@ -119,6 +123,7 @@ def run_job(job: str, dry: bool) -> list[str]:
     if dry:
         return [f"the {job} would run"]
     unit, began = backups.unit(job, "service"), time.time()
+    progress.event(f"running the {job} job")
     for _try in range(2):  # the first start may only join a job that began earlier
         code, _output, errors = commands.run(["systemctl", "start", unit])
         status = backups.status(job)

@@ -88,6 +88,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     folders,
+    progress,
     system,
     transfer,
 )
@@ -160,14 +161,16 @@ def copied(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
             f"the copy needs {(needed + folders.SPARE_BYTES) // 2**20} MiB, and the target "
             f"has {free // 2**20} MiB free. Make room there."
         )
-    for source, staging, _target in found:
+    for source, staging, target in found:
+        progress.event(f"copying to {target}")
         transfer.copy(source, staging, live=True)
     return {"changed": True}
 
 
 def completed(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     found, lines = passes(engine, params), []
-    for source, staging, _target in found:
+    for source, staging, target in found:
+        progress.event(f"copying the last changes to {target}")
         transfer.complete(source, staging)
     os.sync()
     for _source, staging, target in found:

@@ -106,6 +106,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     backups,
     commands,
     folders,
+    progress,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
@@ -283,8 +284,10 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     for wanted in [] if module.check_mode else volumes:
         try:
             if state == "staged":
+                progress.event(f"fetching the backup of {wanted['name']}")
                 stage(engine, wanted, folder)
             elif state == "replaced":
+                progress.event(f"replacing the data of {wanted['name']}")
                 with backups.LOCK.open("w") as lock:
                     fcntl.flock(lock, fcntl.LOCK_EX)
                     replace(engine, wanted)

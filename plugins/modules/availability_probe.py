@@ -145,6 +145,10 @@ options:
     description: How many requests may fail while V(watched) waits.
     type: int
     default: 0
+  print_report:
+    description: With O(state=stopped), print RV(lines). O(state=completed) always prints them.
+    type: bool
+    default: false
   fail_on_loss:
     description: With V(stopped) and V(completed), fail when any request failed.
     type: bool

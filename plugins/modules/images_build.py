@@ -88,6 +88,7 @@ findings:
   elements: str
 """
 
+import json
 import platform
 import shutil
 import tempfile
@@ -101,7 +102,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import c
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.docker_config import (
     other_login,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import FILE, SPEC
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import (
+    FILE,
+    SPEC,
+    image_names,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.events import Build
 
 DAY = 86400  # seconds
 PREFIX = "monsterstack-build-"  # the folder may hold other people's too
@@ -150,7 +156,8 @@ def build(module: AnsibleModule) -> None:
             with suppress(PermissionError):
                 Path(archive).unlink()
             bake = ["docker", "buildx", "bake", f"--file={FILE}", "--push", "--progress=plain"]
-            code, _out, log = commands.run(bake, folder=own)
+            names = image_names(json.loads(Path(own, FILE).read_bytes())["target"])
+            code, log = commands.follow(bake, Build(names).report, folder=own)
     except OSError as problem:
         module.fail_json(msg=f"{folder} cannot be used for builds: {problem}.")
     if code:

@@ -164,7 +164,7 @@ from typing import IO, Any, NoReturn
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands, progress
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
@@ -360,6 +360,7 @@ def engine_stopped(engine: Engine) -> Iterator[dict[str, float]]:
         signal.signal(number, end_tidily)
     took: dict[str, float] = {}
     began = time.monotonic()
+    progress.event("stopping the Docker Engine")
     try:
         systemctl("stop", *UNITS)
         yield took
@@ -367,6 +368,7 @@ def engine_stopped(engine: Engine) -> Iterator[dict[str, float]]:
         systemctl("start", *UNITS)
         wait_for_engine(engine)
         took["stopped_seconds"] = round(time.monotonic() - began, 1)
+        progress.event(f"the Docker Engine runs again, after {took['stopped_seconds']:.0f} s")
 
 
 def in_docker(engine: Engine, volume: dict[str, Any]) -> dict[str, Any]:
@@ -547,6 +549,7 @@ class Node:
     def pack_volume(self, volume: dict[str, Any], container: str) -> dict[str, Any]:
         """One volume, between its two commands."""
         name = volume["name"]
+        progress.event(f"copying the volume {name}")
         there = self.engine.get(f"/volumes/{in_docker(self.engine, volume)['name']}")
         try:
             if volume["before"]:
@@ -673,6 +676,7 @@ class Node:
         if anew:
             self.made_anew(body)
         fresh.mkdir(mode=0o700)
+        progress.event(f"restoring the volume {volume['name']}")
         unpack(source, fresh)
         kept = fresh.stat()
         for path in fresh.iterdir():

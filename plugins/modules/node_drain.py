@@ -125,6 +125,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
@@ -232,6 +233,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     if module.check_mode:
         return {**result, "changed": True, "availability": "drain"}
     keep = Renewal(engine, module.params["lock_owner"]).keep
+    progress.event(f"{name}: draining")
     try:
         needed = {one["ID"]: seconds(module, [one], snapshot) for one in snapshot.services}
         move_all(engine, node["ID"], moves, was, needed, keep, _services(problems), stuck)
@@ -239,6 +241,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     except (DrainError, EngineError, LockLostError) as problem:
         set_availability(engine, node["ID"], was, None)
         raise DrainError(f"{name} takes work as before ({was}): {problem}") from problem
+    progress.event(f"{name}: drained")
     return {**result, "changed": True, "availability": "drain"}
 
 
@@ -263,6 +266,7 @@ def move_all(
     if rolled:
         set_availability(engine, node_id, "pause", was)  # no new tasks, the old ones go on
     for move in rolled:
+        progress.event(f"{move.service}: starting its replicas on other nodes")
         roll(engine, move.service_id)
         whole = [] if move.service in forced else [move.service]
         rest = functools.partial(still_here, engine, node_id, whole, [move.service_id])
@@ -272,6 +276,8 @@ def move_all(
             raise DrainError(f"after {timeout:.0f} s {complaint}")
     timeout = max((needed[move.service_id] for move in moves), default=0.0)
     set_availability(engine, node_id, "drain", was)
+    if stopped := [move.service for move in moves if move not in rolled]:
+        progress.event(f"stopping the node's tasks of {', '.join(stopped)}")
     moved = [m.service for m in moves if m.how in ("roll", "drain") and m.service not in forced]
     complaint = wait(lambda: still_here(engine, node_id, moved), time.monotonic() + timeout, keep)
     if complaint:
@@ -321,6 +327,7 @@ def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dic
         )
     if label:
         set_availability(engine, node["ID"], was, None)
+        progress.event(f"{name}: ready, and its availability is {was} again")
     timeout = seconds(module, snapshot.services, snapshot)
     complaint = wait(lambda: not_back(engine, node["ID"]), time.monotonic() + timeout, keep)
     if complaint:

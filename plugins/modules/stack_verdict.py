@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_verdict
-short_description: Wait until every service of a stack has a verdict, and tell the truth about it
+short_description: Wait until every service of a stack has a verdict
 version_added: 0.1.0
 description:
   - Verdicts are C(converged), C(rolled_back), C(paused), C(pending) and C(failed).
@@ -15,6 +15,7 @@ description:
   - Only tasks of the present spec count, healthy where there is a health check, on nodes that are
     ready. New tasks that Swarm does not monitor must have been running for 3 seconds, those
     without a health check for the service's C(monitor) and at least 10 s.
+  - Prints image pulls, replica counts, task errors and rollbacks as they happen.
   - Changes nothing.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
@@ -206,6 +207,9 @@ services:
     eligible_nodes:
       description: How many nodes take tasks and meet its constraints.
       type: int
+    start_first:
+      description: Whether its updates start a new task before they stop the old one.
+      type: bool
     nodes:
       description: Host names of their nodes, one per task.
       returned: always
@@ -268,6 +272,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     headline,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    events,
     timing,
     verdict,
 )
@@ -312,12 +317,14 @@ def watch(
         limit = timing.restart_seconds(services, len(engine.get("/nodes")))
     end = time.monotonic() + limit
     renewal = Renewal(engine, params["lock_owner"])
+    rollout = events.Rollout(params["stack"])
     while True:
         renewal.keep()
         problem, results = None, {}
         try:
             snapshot = look(engine, stack_filter(params["stack"]))
             results = watcher.look(snapshot)
+            rollout.report(results, snapshot)
         except EngineError as error:
             # A change of the leader interrupts the interface for a few seconds.
             problem = error

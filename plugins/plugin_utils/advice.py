@@ -7,22 +7,15 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
-from typing import Any
 
-from ansible import constants, context
-from ansible.parsing.dataloader import DataLoader
-from ansible.utils.vars import load_extra_vars
+from ansible import constants
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
 
 # What says which stack is meant.
 WORDS = ("stack", "stacks_dir")
 COMMAND = re.compile(r"(?<=ansible-playbook )(?:playbooks/)?([a-z_]+)\.yml")
-
-
-def extra_variables() -> dict[str, Any]:
-    """What this run was given with -e."""
-    return dict(load_extra_vars(DataLoader()))
 
 
 def as_typed(text: str) -> str:
@@ -33,7 +26,7 @@ def as_typed(text: str) -> str:
     """
     if "ansible-playbook " not in text:
         return text
-    typed = extra_variables()
+    typed = _compat.extra_variables()
     words = [f"-i {shlex.quote(_short(one))}" for one in _inventories()]
     words += [f"-e {name}={shlex.quote(str(typed[name]))}" for name in WORDS if name in typed]
 
@@ -48,7 +41,7 @@ def as_typed(text: str) -> str:
 
 def _inventories() -> list[str]:
     """Those that were typed; Ansible puts the configured ones where none was."""
-    found = context.CLIARGS.get("inventory") or ()
+    found = _compat.cli_option("inventory") or ()
     return [] if found == constants.DEFAULT_HOST_LIST else [str(one) for one in found]
 
 

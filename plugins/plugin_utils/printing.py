@@ -5,7 +5,7 @@
 A callback prints a task's result as JSON or YAML, in which a text of many lines is one long string,
 and a failed one's `msg` twice. So the lines are printed here, through Ansible's display. The result
 has them for machines: as a list, and of a refusal only where somebody can read it, since a callback
-for people would print it again.
+for people would print it again. The callback `concise` prints a refusal itself, when the run ends.
 """
 
 from __future__ import annotations
@@ -23,9 +23,19 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
     as_lines,
     headline,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.advice import as_typed
 
+is_rescued = _compat.is_rescued
+
 ONE_LINE = "The line above says why."
+UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback
+
+
+class Output:
+    """Set by the callback `concise` in the main process; the tasks' processes inherit it."""
+
+    concise = False
 
 
 def _lines(text: Any, quoted: bool) -> list[str]:
@@ -37,7 +47,7 @@ def _lines(text: Any, quoted: bool) -> list[str]:
 def say(display: Any, text: Any, quoted: bool = False) -> dict[str, Any]:
     """Print a text or a list of texts; the result of a task that did nothing else."""
     lines = _lines(text, quoted)
-    _print(display, lines)
+    print_lines(display, lines)
     return {"changed": False, "msg": headline(lines), "lines": lines}
 
 
@@ -51,41 +61,33 @@ def refuse(
     `msg` says that the lines stand above, and `findings` is left out; `refused` has them then.
     """
     lines = _lines(said, quoted)
-    _print(action._display, lines)
     result = {**more, "changed": False, "failed": True, "msg": headline(lines), "findings": lines}
-    if not (_for_machines() or is_rescued(action._task)):
-        with contextlib.suppress(OSError), _refusals().open("a", encoding="utf-8") as file:
-            file.writelines(f"{line}\n" for line in lines)
-        count = len(lines)
-        result["msg"] = f"The {count} lines above say why." if count > 1 else ONE_LINE
-        del result["findings"]
+    if _for_machines() or is_rescued(action._task):
+        print_lines(action._display, lines)
+        return result
+    with contextlib.suppress(OSError), run_file("refusals").open("a", encoding="utf-8") as file:
+        file.writelines(f"{line}\n" for line in lines)
+    if Output.concise and not action._task.no_log:  # a callback gets no result under no_log
+        return {**result, UNPRINTED: True}
+    print_lines(action._display, lines)
+    result["msg"] = f"The {len(lines)} lines above say why." if len(lines) > 1 else ONE_LINE
+    del result["findings"]
     return result
 
 
-def _refusals() -> Path:
-    # Each task is a process of its own; the run's folder for temporary files is what they share.
-    return Path(constants.DEFAULT_LOCAL_TMP) / "monsterstack-refusals"
+def run_file(name: str) -> Path:
+    """A file that the processes of one run share; Ansible removes it when the run ends."""
+    return Path(constants.DEFAULT_LOCAL_TMP) / f"monsterstack-{name}"
 
 
 def refused() -> list[str]:
     """The lines of this run's refusals whose results do not have them; asked again, those since."""
     try:
-        lines = _refusals().read_text(encoding="utf-8").splitlines()
-        _refusals().unlink()
+        lines = run_file("refusals").read_text(encoding="utf-8").splitlines()
+        run_file("refusals").unlink()
     except OSError:
         return []
     return lines
-
-
-def is_rescued(task: Any) -> bool:
-    """Whether a `rescue` runs when a task fails, which may read its result."""
-    child, parent = task, task._parent
-    while parent is not None:
-        after = [*getattr(parent, "rescue", ()), *getattr(parent, "always", ())]
-        if getattr(parent, "rescue", ()) and child._uuid not in {one._uuid for one in after}:
-            return True
-        child, parent = parent, parent._parent
-    return False
 
 
 def _for_machines() -> bool:
@@ -93,10 +95,21 @@ def _for_machines() -> bool:
     return callback.rpartition(".")[2].startswith("json")
 
 
-def _print(display: Any, lines: Sequence[str]) -> None:
+def print_lines(display: Any, lines: Sequence[str], color: str | None = None) -> None:
     """A callback for machines owns stdout alone, so that it can be parsed."""
     for line in lines:
-        display.display(line, stderr=_for_machines())
+        display.display(line, color=color, stderr=_for_machines())
+    if lines:
+        with contextlib.suppress(OSError):
+            run_file("printed").touch()
+
+
+def last_printed() -> int:
+    """A number that changes whenever a process of this run prints."""
+    try:
+        return run_file("printed").stat().st_mtime_ns
+    except OSError:
+        return 0
 
 
 def told(

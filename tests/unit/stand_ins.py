@@ -84,6 +84,8 @@ class Played:
 class Stage:
     """A folder with this collection, but for the stand-ins, and with an inventory."""
 
+    callback = "default"  # it prints every task
+
     def __init__(
         self, folder: Path, answers: Answers, modules: dict[str, str] | None = None
     ) -> None:
@@ -156,6 +158,7 @@ class Stage:
                 **kept,
                 "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
                 "ANSIBLE_COLLECTIONS_PATH": str(self.collections),
+                "ANSIBLE_STDOUT_CALLBACK": self.callback,
                 "STAND_INS": str(self.stand_ins),
                 "NO_COLOR": "1",
             },

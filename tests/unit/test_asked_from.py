@@ -79,6 +79,7 @@ class Bench:
         play = self.folder / "play.json"
         play.write_text(json.dumps([{"hosts": "m1", "gather_facts": False, "tasks": tasks}]))
         settings = {"ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
+        settings["ANSIBLE_STDOUT_CALLBACK"] = "default"
         return subprocess.Popen(
             ["ansible-playbook", "-i", str(self.inventory), str(play)],
             cwd=PROJECT,
@@ -516,6 +517,6 @@ def test_a_closed_port_without_a_manager_is_probed_from_here(tmp_path: Path) -> 
 
 
 def test_a_dry_run_of_the_probe_ends_well(tmp_path: Path) -> None:
-    code, said = play_probe(tmp_path, {}, "--check")
+    code, said = play_probe(tmp_path, {}, "--check", "-v")
     assert code == 0, said
     assert "skipping: [localhost]" in said

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 NOT_STARTED = 127  # as a shell says it
 
@@ -35,3 +35,26 @@ def run(
     except OSError as error:
         return NOT_STARTED, "", str(error)
     return done.returncode, done.stdout, done.stderr
+
+
+def follow(
+    command: Sequence[str], read: Callable[[str], None], folder: str | None = None
+) -> tuple[int, str]:
+    """(return code, stderr) of a program; `read` gets each line of its stderr as it comes."""
+    lines: list[str] = []
+    try:
+        with subprocess.Popen(  # pylint: disable=ansible-bad-function
+            command,
+            cwd=folder,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            encoding="utf-8",
+            errors="replace",
+        ) as process:
+            for line in process.stderr or ():
+                lines.append(line)
+                read(line.rstrip())
+    except OSError as error:
+        return NOT_STARTED, str(error)
+    return process.returncode, "".join(lines)

@@ -48,6 +48,14 @@ def release_tags(builds: Sequence[Mapping[str, Any]]) -> dict[str, str]:
     }
 
 
+def image_names(targets: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
+    """The last part of each image's name, by bake's target."""
+    return {
+        name: (target.get("tags") or [name])[0].rpartition("/")[2].partition(":")[0]
+        for name, target in targets.items()
+    }
+
+
 def pack(
     builds: Sequence[Mapping[str, Any]], path: str, secrets: Mapping[str, Any] | None = None
 ) -> None:

@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     Engine,
     EngineError,
@@ -18,6 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    events,
     history,
     obstacles,
     plan,
@@ -160,11 +162,13 @@ def roll_over(
     roll(engine, service["ID"])
     watch = verdict.Watch(stack=stack, wanted=[name], started=time.time())
     final: dict[str, verdict.Result] = {}
+    rollout = events.Rollout(stack)
 
     def complaint() -> str:
-        result = watch.look(look(engine, stack_filter(stack)))[name]
-        final[name] = result
-        return "" if result.final else result.message
+        snapshot = look(engine, stack_filter(stack))
+        final.update(watch.look(snapshot))
+        rollout.report(final, snapshot)
+        return rollout.status(final)
 
     wait(complaint, time.monotonic() + timeout, keep)
     result = final.get(name)
@@ -207,4 +211,5 @@ def wait(
             complaint = f"a manager does not answer: {error}"
         if not complaint or time.monotonic() >= deadline:
             return complaint
+        progress.status(complaint)
         time.sleep(PAUSE)

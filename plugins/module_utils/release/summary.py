@@ -116,7 +116,8 @@ def release_summary(
         ended = f"{result['verdict']} ({_changes(running, tag, asked, deployed)})"
     lines = [f"stack {stack}, release {tag}: {ended}"]
     for name, service in sorted(result["services"].items()):
-        eligible = service.get("eligible_nodes", len(zones))
+        # rebalance.yml leaves a stop-first service alone.
+        movable = service.get("eligible_nodes", len(zones)) > 1 and service.get("start_first", True)
         digest = str(service.get("digest") or "")[:19]
         lines.append(
             f"  {name} {service['running']}/{service['desired']}  {digest}  "
@@ -124,7 +125,7 @@ def release_summary(
         )
         if service["verdict"] != "converged":
             lines.append(f"    {service['verdict']}: {service['message']}")
-        elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and eligible > 1:
+        elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and movable:
             lines.append(
                 f"    all on {service['nodes'][0]}: rebalance.yml spreads what may run elsewhere"
             )

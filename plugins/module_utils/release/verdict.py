@@ -130,6 +130,7 @@ class Watch:
     patience: float = 0.0
     ports: dict[str, list[str] | None] = field(default_factory=dict)  # at the last look
     eligible: dict[str, int] = field(default_factory=dict)  # nodes that may run each service
+    start_first: set[str] = field(default_factory=set)  # services whose updates have that order
     _failures: dict[str, dict[Any, set[str]]] = field(default_factory=dict)
     _failed_at: dict[str, float] = field(default_factory=dict)
     _reasons: dict[str, str] = field(default_factory=dict)
@@ -142,6 +143,11 @@ class Watch:
         there = {short_name(self.stack, s["Spec"]["Name"]): s for s in snapshot.services}
         self.ports = published(snapshot.services, snapshot.tasks, snapshot.nodes)
         self.eligible = {name: len(_eligible(one, snapshot)) for name, one in there.items()}
+        self.start_first = {
+            name
+            for name, one in there.items()
+            if (one["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first"
+        }
         results: dict[str, Result] = {}
         for name in self.wanted if self.wanted is not None else sorted(there):
             if name in there:
@@ -485,6 +491,7 @@ def outcome(
             "running": result.running,
             "nodes": list(result.nodes),
             "eligible_nodes": watch.eligible.get(name, 0),
+            "start_first": name in watch.start_first,
             "image": result.image,
             "digest": result.digest,
             "update_state": result.update_state,

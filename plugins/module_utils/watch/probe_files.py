@@ -74,6 +74,7 @@ SPEC: dict[str, Any] = {
     "timeout": {"type": "float", "default": 180},
     "max_failures": {"type": "int", "default": 0},
     "fail_on_loss": {"type": "bool", "default": False},
+    "print_report": {"type": "bool", "default": False},
     "wait": {"type": "bool", "default": False},
     "place": {"type": "path"},
     "offset": {"type": "int", "default": 0},

@@ -209,3 +209,12 @@ def test_the_hosts_of_routes_are_named(routes, origins):
     files = {"routes": routes, "hosts": ["a.example", "b.example", "a.example"]}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 0, {}, files=files)
     assert [word for word in " ".join(lines).split() if "https://" in word] == origins
+
+
+@pytest.mark.parametrize("fixed", [{"eligible_nodes": 1}, {"start_first": False}], ids=str)
+def test_no_rebalance_is_advised_that_cannot_help(fixed) -> None:
+    page = {**RESULT["services"]["page"], "nodes": ["w1", "w1"], **fixed}
+    lines = release_summary(
+        {**RESULT, "services": {"page": page}}, "shop", "1", False, {}, HOSTS, HOSTS, 80, {}
+    )
+    assert not [line for line in lines if "rebalance" in line]

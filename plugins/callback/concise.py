@@ -1,0 +1,145 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: concise
+type: stdout
+short_description: Print changes, events and the cause of a failure, and nothing else
+version_added: 0.1.0
+description:
+  - Prints one line for each task that changes something, with its hosts. Plans, events, reports,
+    warnings, diffs and the messages of M(ansible.builtin.debug) are printed as they come.
+  - A run ends with Ansible's recap, the total time and, if it failed, the cause.
+  - With C(-v) it prints what P(ansible.builtin.default#callback) prints. The options apply to
+    that output.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - ansible.builtin.default_callback
+  - ansible.builtin.result_format_callback
+requirements:
+  - C(stdout_callback = monsterstack.swarm.concise) in the section C([defaults]) of C(ansible.cfg)
+"""
+
+import atexit
+import time
+from typing import Any
+
+from ansible import constants
+from ansible.plugins.callback.default import CallbackModule as Default
+from ansible.utils.display import Display
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    _compat,
+    failures,
+    heartbeat,
+    printing,
+    progress,
+)
+
+COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
+
+
+class Concise(heartbeat.CallbackModule):
+    """The output without -v."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.disabled, printing.Output.concise = False, True
+        self._changed: dict[str, list[str]] = {}
+        self._failures = failures.Failures()
+        # An interrupted run has no recap.
+        atexit.register(lambda: self._print(self._failures.take()))
+
+    def v2_playbook_on_start(self, playbook: Any) -> None:
+        super().v2_playbook_on_start(playbook)
+        self._began = time.monotonic()
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        super().v2_playbook_on_task_start(task, is_conditional)
+        self._print_changes()
+        if task.args.get("_raw_params") == "clear_host_errors":  # the run continues
+            self._print(self._failures.take())
+
+    def v2_runner_on_ok(self, result: Any) -> None:
+        super().v2_runner_on_ok(result)
+        host, answer = result.host.get_name(), result.result
+        self._print(failures.unprinted(answer))  # failed_when has overruled a refusal
+        action = result.task.action.rpartition(".")[2]
+        if action == "say":
+            self._failures.said(answer.get("lines") or [])
+        elif action == "debug" and "censored" not in answer:
+            for one in failures.parts(answer)[1:] or [answer]:
+                text = one.get("msg") or one.get(str(result.task.args.get("var")))
+                self._print([] if one.get("skipped") else as_lines(f"{host}: {text}"))
+        elif answer.get("changed"):
+            verb = "would change" if result.task.check_mode else "changed"
+            self._changed.setdefault(f"{heartbeat.title(result.task)}: {verb}", []).append(host)
+
+    def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+        super().v2_runner_on_failed(result, ignore_errors)
+        host, task = result.host.get_name(), heartbeat.title(result.task)
+        if ignore_errors:
+            self._print(failures.unprinted(result.result))
+        elif _compat.is_rescued(result.task):
+            self._failures.rescued(host, task, result.result)
+        else:
+            if not result.task.action.endswith(".say"):
+                self._failures.forget_rescued(host)
+            self._failures.failed(host, task, result.result, result.task.get_path())
+
+    def v2_runner_on_unreachable(self, result: Any) -> None:
+        super().v2_runner_on_unreachable(result)
+        if not result.task.ignore_unreachable:
+            task = heartbeat.title(result.task)
+            self._failures.unreachable(result.host.get_name(), task, result.result)
+
+    def v2_on_file_diff(self, result: Any) -> None:
+        for one in failures.parts(result.result):
+            if one.get("changed") and one.get("diff") and (diff := self._get_diff(one["diff"])):
+                where = heartbeat.on_hosts([result.host.get_name()])
+                self._print([progress.stamped(f"{heartbeat.title(result.task)}{where}:")])
+                self._display.display(diff)
+
+    def v2_playbook_on_stats(self, stats: Any) -> None:
+        super().v2_playbook_on_stats(stats)
+        self._print_changes()
+        self._display.display("")
+        width = max(map(len, stats.processed), default=0)
+        for host in sorted(stats.processed):
+            counts = stats.summarize(host)
+            counts["failed"] = counts["failures"]
+            words = " ".join(f"{name}={counts[name]:<3}" for name in COUNTERS)
+            self._display.display(f"{host:{width}} : {words}".rstrip())
+        seconds = time.monotonic() - self._began
+        if lines := self._failures.take():
+            self._print([f"Failed after {seconds:.0f} s:"], constants.COLOR_ERROR)
+            self._print(lines)
+        else:
+            self._print([f"Finished in {seconds:.0f} s."], constants.COLOR_OK)
+
+    def _ended(self, result: Any) -> None:
+        super()._ended(result)
+        self._handle_warnings(result.result)
+
+    def _print_changes(self) -> None:
+        for text, hosts in self._changed.items():
+            line = progress.stamped(f"{text}{heartbeat.on_hosts(sorted(hosts))}")
+            self._print([line], constants.COLOR_CHANGED)
+        self._changed.clear()
+
+    def _print(self, lines: list[str], color: str | None = None) -> None:
+        printing.print_lines(self._display, as_lines(lines), color)
+
+
+Base: Any = Default if Display().verbosity else Concise
+
+
+class CallbackModule(Base):
+    """Ansible's default callback with -v, and `Concise` without."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "stdout"
+    CALLBACK_NAME = "monsterstack.swarm.concise"

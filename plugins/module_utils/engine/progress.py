@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Progress messages from a running module to the controller.
+
+The action plugin (plugin_utils/progress.py) creates a named pipe on the host and waits on it. A
+thread of the module writes the messages there and removes the pipe, and the action creates the
+next one. Without such an action, messages are dropped. They must not contain secrets.
+"""
+
+from __future__ import annotations
+
+import atexit
+import json
+import os
+import stat
+import threading
+import time
+from contextlib import suppress
+from functools import cache
+from pathlib import Path
+
+VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's path
+EVENT, STATUS, END = "event", "status", "end"
+# Each batch costs the host an SSH session, so a status alone is sent less often.
+EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
+LAST_SECONDS = 3.0  # how long a finished module waits for a reader of its last events
+# A batch fits into the pipe's buffer, so writing never blocks.
+MOST_EVENTS, MOST_CHARACTERS = 20, 400
+
+
+def event(text: str) -> None:
+    """Print a line on the controller now."""
+    if path := os.environ.get(VARIABLE):
+        _sender(path).events.append(text)
+
+
+def status(text: str) -> None:
+    """Set what the controller prints while no event comes."""
+    if path := os.environ.get(VARIABLE):
+        _sender(path).status = text
+
+
+class Sender:
+    """Keeps messages until a reader takes them."""
+
+    def __init__(self, path: str) -> None:
+        self.events: list[str] = []
+        self.status = ""
+        self._path = path
+        self._sent_status, self._sent_at = "", 0.0
+        self._ended = threading.Event()
+        self._thread = threading.Thread(target=self._work, daemon=True)
+        with suppress(RuntimeError):  # no thread is left: the events are sent at the end
+            self._thread.start()
+
+    def close(self) -> None:
+        """Send the remaining events, and tell the reader that no more follow."""
+        self._ended.set()
+        if self._thread.is_alive():
+            self._thread.join()
+        deadline = time.monotonic() + LAST_SECONDS
+        self._send(last=True)
+        while self.events and time.monotonic() < deadline:
+            time.sleep(0.02)
+            self._send(last=True)
+
+    def _work(self) -> None:
+        while not self._ended.wait(EVENT_SECONDS):
+            due = time.monotonic() - self._sent_at >= STATUS_SECONDS
+            if self.events or (due and self.status != self._sent_status):
+                self._send()
+
+    def _send(self, last: bool = False) -> None:
+        events, current = self.events[:MOST_EVENTS], self.status
+        batch = [*((EVENT, text) for text in events), (STATUS, current)]
+        if last and len(events) == len(self.events):
+            batch.append((END, ""))
+        lines = (json.dumps([kind, text[:MOST_CHARACTERS]]) + "\n" for kind, text in batch)
+        with suppress(OSError):  # nobody reads at this moment
+            _write(self._path, "".join(lines).encode())
+            del self.events[: len(events)]
+            self._sent_status, self._sent_at = current, time.monotonic()
+
+
+@cache
+def _sender(path: str) -> Sender:
+    sender = Sender(path)
+    atexit.register(sender.close)
+    return sender
+
+
+def _write(path: str, data: bytes) -> None:
+    """Raises OSError unless a pipe of the login user has a reader: anyone can write to /tmp."""
+    pipe = os.open(path, os.O_WRONLY | os.O_NONBLOCK | os.O_NOFOLLOW)
+    try:
+        found = os.fstat(pipe)
+        if not stat.S_ISFIFO(found.st_mode) or str(found.st_uid) not in _own_users():
+            raise PermissionError(path)
+        # The reader ends after this batch, so a second one would be lost.
+        os.unlink(path)
+        os.write(pipe, data)
+    finally:
+        os.close(pipe)
+
+
+def _own_users() -> set[str]:
+    users = {str(os.getuid()), os.environ.get("SUDO_UID", "")}
+    with suppress(OSError):  # for su and doas
+        users.add(Path("/proc/self/loginuid").read_text("ascii"))
+    return users

@@ -1,0 +1,159 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turns a rollout's snapshots and a build's log into progress messages."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import node_name
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import (
+    Result,
+    Snapshot,
+)
+
+MOST_COUNTS = 4  # lines about one service's replicas, however many it has
+MOST_ERRORS = 3  # per service
+PULL_SECONDS = 3.0  # a task whose node has the image leaves the state `preparing` sooner
+SLOW_STEP_SECONDS = 3.0
+
+
+@dataclass
+class _Service:
+    """What was printed about one service."""
+
+    running: int = 0
+    errors: list[str] = field(default_factory=list)
+    pulling: set[str] = field(default_factory=set)
+    rolls_back: bool = False
+    final: bool = False
+
+
+@dataclass
+class Rollout:
+    """Compares each look at a stack with the looks before it."""
+
+    stack: str
+    _services: dict[str, _Service] = field(default_factory=dict)
+    _preparing: dict[str, float] = field(default_factory=dict)  # since when, by task
+
+    def report(self, results: Mapping[str, Result], snapshot: Snapshot) -> None:
+        """Send the new events and the status to the controller."""
+        for line in self.events(results, snapshot):
+            progress.event(line)
+        progress.status(self.status(results))
+
+    def events(self, results: Mapping[str, Result], snapshot: Snapshot) -> list[str]:
+        """What is new. A service that has converged at the first look has no events."""
+        lines: list[str] = []
+        for name, result in results.items():
+            if name not in self._services and result.final and result.verdict == "converged":
+                continue
+            full, known = f"{self.stack}_{name}", self._services.setdefault(name, _Service())
+            if nodes := sorted(self._pulling(full, snapshot) - known.pulling):
+                known.pulling.update(nodes)
+                lines.append(f"{full}: pulling the image on {', '.join(nodes)}")
+            lines += [f"{full}: {text}" for text in _news(known, result)]
+        return lines
+
+    def status(self, results: Mapping[str, Result]) -> str:
+        """The services that have no final verdict yet."""
+        return ", ".join(
+            f"{self.stack}_{name} {one.running}/{one.desired} replicas{_phase(one)}"
+            for name, one in results.items()
+            if not one.final
+        )
+
+    def _pulling(self, service: str, snapshot: Snapshot) -> set[str]:
+        ids = {one["ID"] for one in snapshot.services if one["Spec"]["Name"] == service}
+        names = {node["ID"]: node_name(node) for node in snapshot.nodes}
+        return {
+            names[task["NodeID"]]
+            for task in snapshot.tasks
+            if task["ServiceID"] in ids and task["Status"]["State"] == "preparing"
+            if task["ID"] in snapshot.current and task.get("NodeID") in names
+            if snapshot.now - self._preparing.setdefault(task["ID"], snapshot.now) >= PULL_SECONDS
+        }
+
+
+def _news(known: _Service, result: Result) -> list[str]:
+    lines: list[str] = []
+    error = result.last_error
+    if error and error not in known.errors and len(known.errors) < MOST_ERRORS:
+        known.errors.append(error)
+        lines.append(error)
+    if result.verdict == "rolled_back" and not (known.rolls_back or result.final):
+        known.rolls_back = True
+        lines.append("the update failed, and Swarm is rolling it back")
+    step = min(known.running + math.ceil(result.desired / MOST_COUNTS), result.desired)
+    # During a rollback the tasks that count are the old ones.
+    if result.verdict != "rolled_back" and step <= result.running > known.running:
+        known.running = result.running
+        if result.running <= result.desired and not result.final:
+            lines.append(f"{result.running}/{result.desired} replicas running")
+    if result.final and not known.final:
+        known.final = True
+        verdict = result.verdict.replace("_", " ")
+        lines.append(f"{verdict}, {result.running}/{result.desired} replicas")
+    return lines
+
+
+def _phase(result: Result) -> str:
+    if result.verdict == "rolled_back":
+        return " (rolling back)"
+    if result.placeless:
+        return " (no suitable node)"
+    if result.verdict == "failed":
+        return " (tasks fail)"
+    return " (monitoring)" if result.running == result.desired else ""
+
+
+# Of BuildKit's plain progress. A step's own output has a time behind the step's number. The rest of
+# an instruction is left out: BuildKit expands build arguments in it.
+STEP = re.compile(r"#(\d+) \[(?:(\S+) )?(?:\S+ )* *(\d+/\d+)\] ([A-Z]+)\b")
+DONE = re.compile(r"#(\d+) DONE ([\d.]+)s$")
+EXPORT = re.compile(r"#\d+ (?:\[(\S+)\] )?exporting to image$")
+
+
+@dataclass
+class Build:
+    """Reads the log of `docker buildx bake`; `names` are the images' names by bake's targets."""
+
+    names: Mapping[str, str]
+    _steps: dict[str, str] = field(default_factory=dict)
+    _told: set[str] = field(default_factory=set)
+
+    def report(self, line: str) -> None:
+        """Send what a line of the log means to the controller."""
+        event, status = self.read(line)
+        if event:
+            progress.event(event)
+        if status:
+            progress.status(status)
+
+    def read(self, line: str) -> tuple[str, str]:
+        """(event, status); each may be empty."""
+        if found := STEP.match(line):
+            self._steps[found[1]] = f"{self._image(found[2])}: step {found[3]} ({found[4]})"
+            return "", f"building {self._steps[found[1]]}"
+        if found := EXPORT.match(line):
+            name = self._image(found[1])
+            return self._once(name, f"{name}: built, pushing"), f"pushing {name}"
+        found = DONE.match(line)
+        if found and found[1] in self._steps and float(found[2]) >= SLOW_STEP_SECONDS:
+            return self._once(found[1], f"{self._steps[found[1]]} took {float(found[2]):.0f} s"), ""
+        return "", ""
+
+    def _image(self, target: str | None) -> str:
+        """Bake names no target if it has only one."""
+        return self.names.get(target or "") or ", ".join(self.names.values())
+
+    def _once(self, key: str, text: str) -> str:
+        """BuildKit repeats a step's lines after those of another step."""
+        new = key not in self._told
+        self._told.add(key)
+        return text if new else ""

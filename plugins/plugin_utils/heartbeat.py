@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Prints what the run is waiting for whenever it has been silent for a while.
+
+playbooks/callback_plugins loads it with any configuration. The callback `concise` inherits it, so
+that it also covers playbooks of users.
+"""
+
+from __future__ import annotations
+
+import atexit
+import sys
+import threading
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Any
+
+from ansible.plugins.callback import CallbackBase
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
+
+SILENT_SECONDS = 12.0
+TICK_SECONDS = 0.25
+MOST_HOSTS = 8
+
+
+def title(task: Any) -> str:
+    """A task's name, behind its role's short name."""
+    return str(task.get_name()).strip().removeprefix("monsterstack.swarm.").replace(" : ", ": ", 1)
+
+
+def on_hosts(hosts: Sequence[str]) -> str:
+    """` on m1, m2`; empty for the controller alone."""
+    if list(hosts) == ["localhost"]:
+        return ""
+    more = f" and {len(hosts) - MOST_HOSTS} more" if len(hosts) > MOST_HOSTS else ""
+    return f" on {', '.join(hosts[:MOST_HOSTS])}{more}"
+
+
+class Heartbeat:
+    """Knows which task each host runs. Times are seconds of time.monotonic()."""
+
+    def __init__(self, display: Any, now: float) -> None:
+        self.running: dict[str, tuple[str, float]] = {}  # by host: the task's title and start
+        self.printed_at = now
+        self._display = display
+        self._printed = printing.last_printed()
+        self._stopped = threading.Event()
+        self._thread = threading.Thread(target=self._work, daemon=True)
+
+    def start(self) -> None:
+        """Ansible holds the lock of stdout while it forks, so a thread may print."""
+        self._thread.start()
+        atexit.register(self.stop)
+
+    def stop(self) -> None:
+        self._stopped.set()
+        self._thread.join(1)
+
+    def tick(self, now: float) -> None:
+        """Print a line if one is due."""
+        if (printed := printing.last_printed()) != self._printed:
+            self._printed, self.printed_at = printed, now
+        running = self.running.copy()
+        if not running or now - self.printed_at < SILENT_SECONDS:
+            return
+        name, since = min(running.values(), key=lambda one: one[1])
+        hosts = [host for host, (task, _since) in running.items() if task == name]
+        details = "; ".join(dict.fromkeys(filter(None, map(progress.status, hosts))))
+        what = details or f"{name}{on_hosts(hosts)}"
+        progress.event(self._display, f"still waiting ({now - since:.0f} s): {what}")
+        self._printed, self.printed_at = printing.last_printed(), now
+
+    def _work(self) -> None:
+        while not self._stopped.wait(TICK_SECONDS):
+            with suppress(OSError, ValueError):  # stdout is closed
+                self.tick(time.monotonic())
+                # Ansible does not flush, so a CI log would get a task's lines when the task ends.
+                sys.stdout.flush()
+
+
+class CallbackModule(CallbackBase):
+    """Tells the heartbeat when tasks start and end."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "notification"
+    CALLBACK_NAME = "heartbeat"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.disabled = printing.Output.concise  # that callback has its own heartbeat
+        self._title = ""
+
+    def v2_playbook_on_start(self, playbook: Any) -> None:
+        del playbook
+        self._heartbeat = Heartbeat(self._display, time.monotonic())
+        self._heartbeat.start()
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        del is_conditional
+        self._title = title(task)  # only now is the name templated
+        if not printing.Output.concise:  # other callbacks print each task
+            self._heartbeat.printed_at = time.monotonic()
+
+    def v2_playbook_on_handler_task_start(self, task: Any) -> None:
+        self.v2_playbook_on_task_start(task, False)
+
+    def v2_runner_on_start(self, host: Any, task: Any) -> None:
+        progress.set_status(host.get_name(), "")
+        # Ansible's prompt switches the terminal to raw mode.
+        if not (task.action.rpartition(".")[2] == "pause" and "prompt" in task.args):
+            self._heartbeat.running[host.get_name()] = (self._title, time.monotonic())
+
+    def v2_runner_on_ok(self, result: Any) -> None:
+        self._ended(result)
+
+    def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+        del ignore_errors
+        self._ended(result)
+
+    def v2_runner_on_skipped(self, result: Any) -> None:
+        self._ended(result)
+
+    def v2_runner_on_unreachable(self, result: Any) -> None:
+        self._ended(result)
+
+    def v2_playbook_on_stats(self, stats: Any) -> None:
+        del stats
+        self._heartbeat.stop()
+
+    def _ended(self, result: Any) -> None:
+        self._heartbeat.running.pop(result.host.get_name(), None)

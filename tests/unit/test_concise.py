@@ -1,0 +1,86 @@
+"""What a run prints with the collection's stdout callback."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from tests.unit.playing import CONCISE
+from tests.unit.stand_ins import OURS, Stage
+
+HOSTS = {"m1": {}, "w1": {}}
+# It ends only when the controller has shown its status, so its event cannot have come at its end.
+MODULE = """
+import time
+from pathlib import Path
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
+
+module = AnsibleModule({})
+progress.event("first event")
+progress.status("half done")
+for _try in range(600):
+    if list(Path.home().glob(".ansible/tmp/*/monsterstack-status-m1")):
+        progress.event("last event")
+        module.exit_json(changed=False)
+    time.sleep(0.1)
+module.fail_json(msg="no status")
+"""
+
+
+def play(tmp_path, tasks, *options, **more):
+    stage = Stage(tmp_path, {}, **more)
+    stage.callback = CONCISE
+    plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}]
+    done = stage.play(plays, *options, hosts=HOSTS)
+    lines = [re.sub(r"^ *\d+:\d\d  ", "", line) for line in done.output.splitlines()]
+    return done, [line for line in lines if line and not line.startswith("still waiting")]
+
+
+def test_a_good_run_prints_changes_events_and_messages(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    file = tmp_path / "file"
+    tasks = [
+        {"name": "Unchanged", "set_fact": {"a": 1}},
+        {"name": "Skipped", "command": "false", "when": False},
+        {"name": "Change {{ a }}", "set_fact": {"b": 1}, "changed_when": True},
+        {"block": [{"fail": {"msg": "handled"}}], "rescue": [{"set_fact": {"c": 1}}]},
+        {"debug": {"msg": "hello"}, "run_once": True},
+        {"debug": {"msg": "hunter2"}, "no_log": True},
+        {f"{OURS}._volume_restore": {}, "run_once": True},
+        {"name": "Write", "copy": {"dest": str(file), "content": "new\n"}, "run_once": True},
+    ]
+    done, lines = play(tmp_path, tasks, "--diff", modules={"_volume_restore": MODULE})
+    assert done.code == 0, done.output
+    assert lines[:4] == [
+        "Change 1: changed on m1, w1",
+        "m1: hello",
+        "m1: first event",
+        "m1: last event",
+    ]
+    assert lines[-5:-3] == ["+new", "Write: changed on m1"]
+    assert re.fullmatch(r"m1 : ok=\d+ +changed=2 +unreachable=0 +failed=0 .*", lines[-3])
+    assert re.fullmatch(r"Finished in \d+ s\.", lines[-1])
+    assert not re.search("Unchanged|Skipped|handled|hunter2|TASK|PLAY", done.output)
+
+
+def test_a_failed_run_ends_with_its_causes(tmp_path):
+    refuse = {f"{OURS}.say": {"refuse": True, "lines": ["The cause.", "The remedy."]}}
+    secret = {"name": "Secret", "fail": {"msg": "hunter2"}, "no_log": True}
+    block = [{**refuse, "when": "inventory_hostname == 'm1'"}, secret]
+    always = [{f"{OURS}.say": {"lines": "unlocked"}, "run_once": True}]
+    done, lines = play(tmp_path, [{"block": block, "always": always}])
+    assert done.code == 2, done.output
+    assert lines[0] == "unlocked"
+    assert re.fullmatch(r"Failed after \d+ s:", lines[3])
+    assert lines[4:7] == ["The cause.", "The remedy.", "Secret failed on w1:"]
+    assert "hunter2" not in done.output
+    result = json.loads((tmp_path / "artifacts/staged/result.json").read_text())
+    assert "The remedy." in json.dumps(result)
+
+
+def test_verbose_output_is_ansibles(tmp_path):
+    tasks = [{"name": "Refuse", f"{OURS}.say": {"refuse": True, "lines": "The cause."}}]
+    done, lines = play(tmp_path, tasks, "-v", "--limit=m1")
+    assert "TASK [Refuse]" in done.output
+    assert lines.count("The cause.") == 1
