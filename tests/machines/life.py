@@ -4,10 +4,8 @@ a manager says of nodes and services."""
 from __future__ import annotations
 
 import http.client
-import json
 import math
 import os
-import subprocess
 import threading
 import time
 from pathlib import Path
@@ -16,58 +14,8 @@ from typing import Any
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from lab import machines, plan
-from tests.machines.cluster import PROJECT, Node, Run, cluster, environment, until
+from tests.machines.cluster import Node, cluster, until
 from tests.machines.monsterstack import STACK
-
-
-class Probe:
-    """`probe.yml` beside whatever happens in its block; afterwards `report` is what it saw.
-
-    `more` are further variables, as NAME=VALUE.
-    """
-
-    def __init__(self, folder: Path, seconds: int, *more: str) -> None:
-        self.folder, self.seconds, self.more = folder / "probe", seconds, more
-        self.report: dict[str, Any] = {}
-        self.struck = 0.0
-
-    def __enter__(self) -> Probe:
-        variables = (f"duration={self.seconds}", f"probe_dir={self.folder}", *self.more)
-        words = [word for one in variables for word in ("-e", one)]
-        self.process = subprocess.Popen(
-            ["ansible-playbook", "-i", str(cluster().inventory), "playbooks/probe.yml", *words],
-            cwd=PROJECT,
-            env=environment(),
-            stdout=subprocess.DEVNULL,
-        )
-        samples = self.folder / "samples.jsonl"
-        until(lambda: samples.exists() and samples.read_text().count("\n") > 20, 60)
-        return self
-
-    def strike(self) -> None:
-        """Now something happens: failures are counted from here."""
-        self.struck = time.time()
-
-    def __exit__(self, *_: object) -> None:
-        self.process.wait(timeout=self.seconds + 120)
-        self.report = json.loads((self.folder / "report.json").read_text())
-
-    def missed(self, *victims: str) -> list[dict[str, Any]]:
-        """The failures through the nodes that were not struck themselves."""
-        addresses = {cluster().node(name).address for name in victims}
-        return [one for one in self.report["failures"] if one["node"] not in addresses]
-
-    def figures(self, *victims: str) -> dict[str, Any]:
-        """What was lost through the nodes that were not struck themselves, and until when."""
-        lost = self.missed(*victims)
-        offset = self.struck - self.report["started"]
-        return {
-            "requests": self.report["requests"],
-            "failed": len(lost),
-            "failed_through_the_victim": self.report["failed"] - len(lost),
-            "last_failure_after": round(max((one["at"] - offset for one in lost), default=0), 1),
-            "longest_gap": self.report["longest_gap"],
-        }
 
 
 class Visitors:
@@ -258,23 +206,3 @@ def managers_seen_by(node: Node, *without: str) -> str:
 
 def boot_id(node: Node) -> str:
     return node.run("cat /proc/sys/kernel/random/boot_id").strip()
-
-
-def play(folder: Path, playbook: str, *more: str) -> tuple[Run, dict[str, dict[str, Any]], float]:
-    """Runs a playbook with its probe; the reports by the last part of their folder, and seconds."""
-    words = [word for one in (f"probe_dir={folder}/probe", *more) for word in ("-e", one)]
-    run = cluster().playbook(playbook, *words, timeout=1800)
-    reports = {
-        file.parent.name.removeprefix("probe-"): json.loads(file.read_text())
-        for file in folder.glob("probe*/report.json")
-    }
-    return run, reports, run.seconds
-
-
-def lost(reports: dict[str, dict[str, Any]]) -> dict[str, Any]:
-    """Requests and losses of all probes of a run."""
-    return {
-        "requests": sum(report["requests"] for report in reports.values()),
-        "failed": sum(report["failed"] for report in reports.values()),
-        "longest_gap": max(report["longest_gap"] for report in reports.values()),
-    }

@@ -18,12 +18,12 @@ docker image prune:
   where:
     - plugins/module_utils/watch/diagnosis.py
 docker node update --label-add:
-  test: "molecule/nodes/tests/test_nodes.py::test_a_pin_that_somebody_took_off_is_not_given_to_another_node"
+  test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
     - plugins/module_utils/checks/data.py
     - plugins/module_utils/cluster/pins.py
 docker node update --label-rm:
-  test: "molecule/nodes/tests/test_nodes.py::test_data_are_moved_to_another_node"
+  test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
     - plugins/module_utils/cluster/pins.py
 # Of a job that hangs, after a look at its log.
@@ -36,7 +36,7 @@ docker service update --force:
   where:
     - plugins/module_utils/watch/diagnosis.py
 docker swarm leave:
-  test: "molecule/nodes/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
+  test: "molecule/cluster/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
   where:
     - plugins/module_utils/checks/hosts.py
 # In backup.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
@@ -51,9 +51,9 @@ cp -a:
   where:
     - plugins/module_utils/cluster/backup.py
 systemctl stop docker:
-  test: "molecule/maintenance/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
+  test: "molecule/cluster/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
 systemctl restart docker:
-  test: "molecule/engines/tests/test_engines.py::test_nothing_was_lost"
+  test: "molecule/cluster/tests/test_engines.py::test_an_unresponsive_engine_loses_nothing"
   where:
     - plugins/module_utils/engine/host.py
     - plugins/module_utils/watch/diagnosis.py

@@ -1,7 +1,0 @@
----
-# A faster pace than the stack's own, since many rollouts follow each other here. The rule stays:
-# the monitor is longer than interval x retries + timeout + the grace period for stopping.
-monsterstack_settings:
-  rollout: {delay: 3s, monitor: 36s}
-  health: {interval: 15s, timeout: 10s, retries: 1}  # each look costs these machines 0.4 s of a processor
-  frontend: {memory: {limit: 128M, reservation: 64M}, cpus: {limit: "0.50", reservation: "0.10"}}
