@@ -92,7 +92,9 @@ def pytest_runtest_setup(item):
 def _healthy_afterwards(request):
     """The first of a test's own fixtures to begin, so the last to end."""
     yield
-    if is_checked(request.node) and (found := health.lasting_problems(cluster(), RECOVERY)):
+    if not is_checked(request.node) or request.node.get_closest_marker("read_only"):
+        return
+    if found := health.lasting_problems(cluster(), RECOVERY):
         request.config.stash[CULPRIT] = request.node.name
         health.repair(cluster())
         health.lasting_problems(cluster(), RECOVERY / 2)

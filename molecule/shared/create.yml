@@ -13,3 +13,7 @@
         argv: ["{{ project }}/bin/lab", -i, "{{ scenario }}/inventory", up, --kernel, fast]
       register: lab_up
       changed_when: "'nothing to do' not in lab_up.stdout"
+
+    - name: Show which kind of machines the lab chose, and why
+      ansible.builtin.debug:
+        msg: "{{ lab_up.stderr_lines }}"

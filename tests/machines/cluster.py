@@ -11,6 +11,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -36,12 +37,16 @@ class Node:
     zone: str
     inventory: Path
 
+    @property
+    def ssh(self) -> list[str]:
+        """What `bin/lab ssh` runs, without its start: tests look again and again."""
+        lab = plan.read_inventory(_listed(self.inventory), str(self.inventory))
+        return machines.ssh_command(lab, lab.node(self.name))
+
     def run(self, command: str, seconds: float = 120) -> str:
         """What a command prints, run as root by the machine's shell; fails the test if it fails."""
-        lab = plan.read_inventory(_listed(self.inventory), str(self.inventory))
         done = subprocess.run(
-            # What `bin/lab ssh` runs, without its start: tests look again and again.
-            [*machines.ssh_command(lab, lab.node(self.name)), f"sudo sh -c {_quoted(command)}"],
+            [*self.ssh, f"sudo sh -c {_quoted(command)}"],
             capture_output=True,
             text=True,
             timeout=seconds,
@@ -134,6 +139,19 @@ class Cluster:
         lab = [str(PROJECT / "bin/lab"), "-i", str(self.inventory), *words]
         done = subprocess.run(lab, capture_output=True, text=True, timeout=300, check=False)
         assert done.returncode == 0, f"{words}\n{done.stdout}{done.stderr}"
+
+    def empty(self) -> None:
+        """Makes the machines new ones, unless they are unused, and forgets their credentials."""
+        shutil.rmtree(self.credentials, ignore_errors=True)
+        unused = "test ! -e /root/used && test ! -e /var/lib/docker/swarm/state.json"
+        try:
+            for node in self.nodes:
+                node.run(unused, 20)
+        except (AssertionError, subprocess.TimeoutExpired):
+            for verb in ("wipe", "on"):
+                self.lab(verb, *(node.name for node in self.nodes))
+        for node in self.nodes:
+            node.run("touch /root/used && sync")
 
     def specs(self) -> Specs:
         """The Specs of swarm, nodes and services from the first manager that can tell; else {}."""
@@ -292,6 +310,11 @@ class Run:
         return " ".join(PROGRESS.sub("", self.output).split())
 
     @property
+    def errors(self) -> str:
+        """The error lines of its result.json, as one text."""
+        return " ".join(" ".join(self.result["errors"]).split())
+
+    @property
     def release(self) -> dict[str, Any]:
         """The run's only release."""
         assert len(self.result["releases"]) == 1, self.output
@@ -367,10 +390,12 @@ def run_here(
     )
 
 
-def environment() -> dict[str, str]:
-    """For ansible-playbook: the checkout's settings, and text that can be read by a program."""
+def environment(checkout: Path = PROJECT) -> dict[str, str]:
+    """For ansible-playbook: a checkout's settings and collection, and text without colours."""
     plain = {"NO_COLOR": "1", "ANSIBLE_NOCOLOR": "1", "ANSIBLE_FORCE_COLOR": "0"}
-    return {**os.environ, **plain, "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg")}
+    if checkout != PROJECT:  # molecule names this checkout's collection in the environment
+        plain["ANSIBLE_COLLECTIONS_PATH"] = str(checkout / "collections")
+    return {**os.environ, **plain, "ANSIBLE_CONFIG": str(checkout / "ansible.cfg")}
 
 
 @functools.cache

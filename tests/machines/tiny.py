@@ -11,11 +11,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from tests.machines.cluster import PROJECT, SHARED_STACKS, Run, cluster, until
+from tests.machines.cluster import PROJECT, SHARED_STACKS, Node, Run, cluster, until
 
 PORT = 5100
 PROBE = {"path": "/", "contains": "hello"}
 SMOKE = [{"name": "the page", **PROBE}]
+PYTHON = "{{ lab_mirror }}/debian-python:3.13"
+# A service whose image a test chooses, as `images={"python": PYTHON, "other": OTHER_IMAGE}`.
+OTHER = {"image": "{{ image.other }}", "command": ["sleep", "1000000"], "stop_grace_period": "1s"}
+OTHER_IMAGE = "{{ lab_mirror }}/debian-registry:2.8"
 # What answers the page: its version in a header, as the probe wants it. `wait` is in seconds.
 SERVER = """
 import http.server, os, time
@@ -139,10 +143,14 @@ class Tiny:
         assert run.code == 0, run.output
         return run
 
-    def versions(self) -> set[str]:
-        """The versions that respond now, through all nodes."""
-        nodes = cluster().nodes
+    def versions(self, through: Sequence[Node] = ()) -> set[str]:
+        """The versions that respond now, through these nodes or all."""
+        nodes = through or cluster().nodes
         return {node.get("/", self.port)[1]["x-version"] for node in nodes for _ in range(4)}
+
+    def responds_as(self, version: str, through: Sequence[Node] = ()) -> None:
+        """Fails unless only this version responds, once the old tasks have drained."""
+        until(lambda: self.versions(through) == {version}, 2 * DRAIN, f"only version {version}")
 
     def write(
         self,
@@ -158,8 +166,7 @@ class Tiny:
         whole |= {"networks": networks} if networks else {}
         text = json.dumps(whole, indent=1)
         (self.folder / "compose.yml.j2").write_text(text, encoding="utf-8")
-        mirror = "{{ lab_mirror }}/debian-python:3.13"
-        known = {"tag": "1", "images": {"python": mirror}, "settings": {"port": self.port}}
+        known = {"tag": "1", "images": {"python": PYTHON}, "settings": {"port": self.port}}
         text = json.dumps({"stack_definition": {**known, **copy.deepcopy(definition)}})
         (self.folder / "definition.yml").write_text("---\n" + text, encoding="utf-8")
 
@@ -200,7 +207,7 @@ class Tiny:
     def remove(self) -> None:
         """The whole stack, with its releases, its volumes and their pins."""
         manager, mine = cluster().managers[0], f"label=com.docker.stack.namespace={self.name}"
-        # `stack rm` may fail at a network whose tasks are still stopping; Swarm then removes it.
+        # `stack rm` may fail at a network whose tasks are still stopping, which does no harm.
         labels = manager.run(
             f"docker stack rm {self.name} >/dev/null 2>&1; set -e;"
             f" docker service ls -qf {mine} | xargs -r docker service rm >/dev/null;"

@@ -58,7 +58,7 @@ systemctl restart docker:
     - plugins/module_utils/engine/host.py
     - plugins/module_utils/watch/diagnosis.py
 -e confirm:
-  test: "molecule/rollout/tests/test_rollouts.py::test_teardown"
+  test: "molecule/release/tests/test_operations.py::test_teardown"
   where:
     - plugins/module_utils/checks/refusals.py
 -e prune:
@@ -104,12 +104,12 @@ systemctl restart docker:
     - plugins/lookup/certificates.py
     - plugins/module_utils/cluster/credentials.py
 -e release_lock:
-  test: "molecule/locks/tests/test_locks.py::test_a_lock_is_freed_by_name"
+  test: "molecule/release/tests/test_locks.py::test_a_lock_is_freed_by_name"
 -e swarm:
   destroys: "tests/unit/test_teardown.py::test_a_swarm_does_not_end_with_the_stacks_of_others"
 -e volumes:
-  destroys: "molecule/rollout/tests/test_rollouts.py::test_teardown"
+  destroys: "molecule/release/tests/test_operations.py::test_teardown"
 docker stack rm:
-  compared: "molecule/rollout/tests/test_rollouts.py::test_teardown"
+  compared: "molecule/release/tests/test_operations.py::test_teardown"
 docker volume rm:
-  compared: "molecule/rollout/tests/test_rollouts.py::test_teardown"
+  compared: "molecule/release/tests/test_operations.py::test_teardown"

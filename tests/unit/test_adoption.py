@@ -27,7 +27,7 @@ from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
 
 pytestmark = needs_client
 
-LEGACY = PROJECT / "molecule/adoption/stacks/legacy"
+LEGACY = PROJECT / "molecule/takeover/stacks/legacy"
 DIGEST = "sha256:" + "ab" * 32
 
 

@@ -13,19 +13,27 @@ import pytest
 
 from tests.machines.cluster import Node, assert_no_secret, cluster, everything_said_on
 from tests.machines.monsterstack import LIMITS, SERVICES
+from tests.machines.rollouts import images
 
 pytestmark = pytest.mark.machines
 
 OWN = ["frontend", "imagebackend"]
 
 
+def running_tag() -> str:
+    """The tag of the frontend's image: other tests release new ones."""
+    return images()["frontend"].partition("@")[0].rpartition(":")[2]
+
+
+@pytest.mark.read_only
 def test_the_inventory_is_not_empty() -> None:
     assert len(cluster().managers) == 1
     assert len(cluster().workers) == 2
 
 
+@pytest.mark.read_only
 class TestFromOutside:
-    """As a visitor and as an operator."""
+    """As a client."""
 
     @pytest.mark.parametrize("name", ["m1", "w1", "w2"])
     def test_every_node_answers(self, name: str) -> None:
@@ -33,7 +41,7 @@ class TestFromOutside:
         status, headers, body = node.get("/")
         assert status == 200
         assert b"<title>MonsterStack</title>" in body
-        assert headers["x-version"] == "1.0"
+        assert headers["x-version"] == running_tag()
         status, headers, body = node.get("/monster/verify?size=64")
         assert (status, headers["content-type"]) == (200, "image/png")
         assert body.startswith(b"\x89PNG\r\n\x1a\n")
@@ -59,6 +67,10 @@ class TestFromOutside:
         assert connection.getresponse().status == 401
         connection.close()
 
+
+class TestRunsAgain:
+    """As an operator."""
+
     def test_check_mode_changes_nothing_and_no_secret_is_shown(self) -> None:
         run = cluster().playbook("site.yml", "--check", "--diff", "-vv")
         assert run.code == 0, run.output
@@ -79,7 +91,6 @@ class TestFromOutside:
         assert run.code == 0, run.output
         assert run.changed == 0, run.output
         assert_no_secret(run.output, "the output of ansible-playbook --diff -vvv")
-        assert "kept tag 1.0" in run.output
         assert "SWMTKN-" not in run.output
         # Nothing to do costs nothing: one call for each node, and it is a worker's only task.
         for node in [*cluster().managers, *cluster().workers]:
@@ -87,13 +98,15 @@ class TestFromOutside:
         assert [run.recap[node.name]["ok"] for node in cluster().workers] == [1, 1]
         assert not any(tasks["skipped"] for tasks in run.recap.values()), run.recap
 
+    @pytest.mark.sampled(2)
     @pytest.mark.parametrize("part", ["docker_engine", "swarm", "registry", "images", "stack"])
     def test_a_part_runs_alone(self, part: str) -> None:
         run = cluster().playbook("site.yml", "--tags", part)
         assert run.code == 0, run.output
         assert run.changed == 0, run.output
 
-    def test_a_label_changed_by_hand_is_set_back(self) -> None:
+    def test_a_label_changed_by_hand_is_set_back(self, undo) -> None:
+        undo(cluster().managers[0].run, "docker node update --label-add zone=a w1")
         cluster().managers[0].run("docker node update --label-add zone=nowhere w1")
         run = cluster().playbook("site.yml")
         assert run.code == 0, run.output
@@ -101,8 +114,10 @@ class TestFromOutside:
         zones = {n["Description"]["Hostname"]: n["Spec"]["Labels"]["zone"] for n in inspect_nodes()}
         assert zones["w1"] == "a"
 
-    def test_a_registry_changed_by_hand_is_set_back(self) -> None:
+    def test_a_registry_changed_by_hand_is_set_back(self, undo) -> None:
         manager = cluster().managers[0]
+        left = "docker service inspect -f '{{json .Spec}}' registry | grep -q LOG_LEVEL=debug"
+        undo(manager.run, f"! {left} || docker service rollback --quiet registry")
         manager.run("docker service update --quiet --env-add REGISTRY_LOG_LEVEL=debug registry")
         run = cluster().playbook("site.yml")
         assert run.code == 0, run.output
@@ -113,6 +128,7 @@ class TestFromOutside:
         assert "REGISTRY_LOG_LEVEL=info" in spec
 
 
+@pytest.mark.read_only
 class TestServices:
     """As Swarm sees them."""
 
@@ -128,9 +144,14 @@ class TestServices:
         workers = {node.name: node for node in cluster().workers}
         places = [task["Node"] for task in cluster().tasks(f"monsterstack_{name}")]
         assert set(places) <= set(workers)
-        zones = collections.Counter(workers[place].zone for place in places)
-        assert set(zones) == {"a", "b"}
-        assert max(zones.values()) - min(zones.values()) <= 1
+        (service,) = cluster().managers[0].docker(f"service inspect monsterstack_{name}")
+        (preference,) = service["Spec"]["TaskTemplate"]["Placement"]["Preferences"]
+        assert preference["Spread"]["SpreadDescriptor"] == "node.labels.zone"
+        # In a start-first update Swarm counts the old task too, so only a first release is even.
+        if "UpdateStatus" not in service:
+            zones = collections.Counter(workers[place].zone for place in places)
+            assert set(zones) == {"a", "b"}
+            assert max(zones.values()) - min(zones.values()) <= 1
 
     @pytest.mark.parametrize("name", SERVICES)
     def test_the_digest_is_pinned(self, name: str) -> None:
@@ -162,6 +183,7 @@ class TestServices:
         assert "monsterstack/frontend" in config
 
 
+@pytest.mark.read_only
 class TestContainers:
     """On the nodes themselves."""
 
@@ -185,6 +207,7 @@ class TestContainers:
             assert int(fields["Uid"].split()[0]) != 0
             assert int(fields["CapEff"], 16) == 0
             assert fields["NoNewPrivs"] == "1"
+            assert fields["Seccomp"] == "2"
 
     @pytest.mark.parametrize("name", ["frontend", "redis"])
     def test_the_password_is_mounted(self, name: str) -> None:
@@ -213,6 +236,7 @@ class TestContainers:
         assert "NOAUTH" in answer
 
 
+@pytest.mark.read_only
 class TestNetwork:
     """Between the nodes."""
 

@@ -5,15 +5,14 @@ from __future__ import annotations
 import http.client
 import shutil
 import subprocess
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from tests.machines.cluster import PROJECT, Node, cluster
+from tests.machines.cluster import Node, cluster, until
 
-pytestmark = pytest.mark.machines
+pytestmark = [pytest.mark.machines, pytest.mark.read_only]
 
 PORT = 8088
 HOST = "monsterstack.local"
@@ -30,9 +29,11 @@ def traefik(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     archive = tmp_path_factory.mktemp("traefik") / "traefik.tar"
     folder = Path(program).parent
     subprocess.run(["tar", "-cf", archive, "-C", folder, "traefik"], check=True)
-    lab = [str(PROJECT / "bin/lab"), "-i", str(manager.inventory), "ssh", manager.name, "--"]
     with archive.open("rb") as stream:
-        importing = [*lab, f"sudo docker import --change 'ENTRYPOINT [\"/traefik\"]' - {IMAGE}"]
+        importing = [
+            *manager.ssh,
+            f"sudo docker import --change 'ENTRYPOINT [\"/traefik\"]' - {IMAGE}",
+        ]
         subprocess.run(importing, stdin=stream, check=True, timeout=120, stdout=subprocess.DEVNULL)
     manager.run(
         "docker service create --quiet --detach --name traefik --no-resolve-image"
@@ -42,8 +43,11 @@ def traefik(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
         f" {IMAGE} --providers.swarm.exposedByDefault=false --providers.swarm.refreshSeconds=2"
         " --entrypoints.web.address=:80"
     )
-    yield manager
-    manager.run("docker service rm traefik")
+    try:
+        until(lambda: ask(manager, HOST)[0] == 200, SECONDS, "a route to the frontend")
+        yield manager
+    finally:
+        print(manager.run("timeout 10 docker service logs traefik 2>&1; docker service rm traefik"))
 
 
 def ask(node: Node, host: str) -> tuple[int, dict[str, str], bytes]:
@@ -60,13 +64,7 @@ def ask(node: Node, host: str) -> tuple[int, dict[str, str], bytes]:
 
 
 def test_traefik_finds_the_page_by_its_labels(traefik: Node) -> None:
-    deadline = time.monotonic() + SECONDS
-    while (answer := ask(traefik, HOST))[0] != 200:
-        assert time.monotonic() < deadline, (
-            f"{answer}\n{traefik.run('docker service logs traefik')}"
-        )
-        time.sleep(1)
-    assert b"<title>MonsterStack</title>" in answer[2]
+    assert b"<title>MonsterStack</title>" in ask(traefik, HOST)[2]
     # Its balancer reaches every task, over the encrypted network.
     replicas = {ask(traefik, HOST)[1].get("x-replica") for _ in range(12)}
     assert replicas == {"1", "2", "3"}

@@ -1,8 +1,9 @@
-"""A part of what the scenario `rollout` goes through: the lint, a good release, a broken one that
-goes back. After test_site.py, which looks at the first release."""
+"""MonsterStack's lint, a good release, and a broken one that is rolled back."""
 
 from __future__ import annotations
 
+import json
+import time
 from pathlib import Path
 
 import pytest
@@ -13,35 +14,43 @@ from tests.machines.rollouts import Sources, images, roll, versions
 pytestmark = pytest.mark.machines
 
 
-@pytest.fixture(scope="module")
-def sources(tmp_path_factory: pytest.TempPathFactory) -> Sources:
-    made = Sources(tmp_path_factory.mktemp("sources"))
+@pytest.fixture
+def sources(tmp_path: Path) -> Sources:
+    made = Sources(tmp_path / "sources")
     made.restore()
     return made
 
 
-def test_lint_finds_nothing() -> None:
-    run = cluster().playbook("playbooks/lint.yml")
+def new_tag() -> str:
+    """A tag is built only once."""
+    return f"2.{time.time_ns() // 10**6}"
+
+
+@pytest.mark.read_only
+def test_lint_finds_nothing(tmp_path: Path) -> None:
+    run = cluster().playbook("playbooks/lint.yml", "-e", f"report={tmp_path / 'lint.json'}")
     assert run.code == 0, run.output
-    assert "no errors, 0 warnings" in run.text
+    findings = json.loads((tmp_path / "lint.json").read_text())["findings"]
+    assert [one for one in findings if one["severity"] != "notice"] == []
 
 
 def test_a_good_release(tmp_path: Path, sources: Sources) -> None:
-    rollout = roll(tmp_path, sources, "rolling_update.yml", "tag=2.0")
+    tag = new_tag()
+    rollout = roll(tmp_path, sources, "rolling_update.yml", f"tag={tag}")
     assert rollout.run.code == 0, rollout.run.output
-    assert (rollout.run.release["tag"], rollout.run.release["verdict"]) == ("2.0", "converged")
+    assert (rollout.run.release["tag"], rollout.run.release["verdict"]) == (tag, "converged")
     assert rollout.run.lost == 0, rollout.report["failures"]
-    assert versions() == {"2.0"}
+    assert versions() == {tag}
 
 
 def test_a_broken_release(tmp_path: Path, sources: Sources) -> None:
-    before = images()
+    before, answering = images(), versions()
     sources.at_start("raise SystemExit('the table is missing')")
-    rollout = roll(tmp_path, sources, "rolling_update.yml", "tag=3.0", "services=frontend")
+    rollout = roll(tmp_path, sources, "rolling_update.yml", f"tag={new_tag()}", "services=frontend")
     assert rollout.run.code != 0, rollout.run.output
     assert rollout.run.verdicts["frontend"] == "rolled_back"
     assert rollout.run.rolled_back, rollout.run.output
-    assert "the table is missing" in rollout.run.text
-    assert rollout.failed == 0, rollout.report["failures"]
+    assert "the table is missing" in rollout.run.output
+    assert rollout.run.lost == 0, rollout.report["failures"]
     assert images() == before
-    assert versions() == {"2.0"}
+    assert versions() == answering

@@ -1,0 +1,1 @@
+../../../inventory/group_vars/all/lab.yml

@@ -1,1 +1,0 @@
-../../../../ha/inventory/group_vars/all/pace.yml

@@ -1,6 +1,0 @@
----
-managers:
-  hosts:
-    m1: {ansible_host: 198.18.13.11, zone: a}
-    m2: {ansible_host: 198.18.13.12, zone: b}
-    m3: {ansible_host: 198.18.13.13, zone: c}

@@ -1,0 +1,2 @@
+---
+probe_rate: 10  # all machines share the processors of one computer

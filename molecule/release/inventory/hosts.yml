@@ -1,0 +1,8 @@
+---
+managers:
+  hosts:
+    m1: {ansible_host: 198.18.4.11, zone: a}
+workers:
+  hosts:
+    w1: {ansible_host: 198.18.4.21, zone: a}
+    w2: {ansible_host: 198.18.4.22, zone: b}

@@ -1,9 +1,0 @@
----
-managers:
-  hosts:
-    m1: {ansible_host: 198.18.4.11, zone: a}
-workers:
-  hosts:
-    w1: {ansible_host: 198.18.4.21, zone: a}
-    w2: {ansible_host: 198.18.4.22, zone: b}
-    w3: {ansible_host: 198.18.4.23, zone: b}

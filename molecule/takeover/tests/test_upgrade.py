@@ -1,0 +1,123 @@
+"""Clusters that released versions made are taken over without restarting a task."""
+
+import json
+import subprocess
+import time
+
+import pytest
+
+from tests.machines import health
+from tests.machines.cluster import PROJECT, cluster, environment, run_here, until
+from tests.machines.rollouts import versions
+
+pytestmark = [pytest.mark.machines, pytest.mark.scenario("upgrade")]
+
+FIRST, LAST = "1c642f1", "7e9843d"
+COMPOSE = "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml"
+STACK = ("-e", "stack=monsterstack")
+
+
+def released(commit, folder):
+    """Unpacks that version. Returns a function that runs one of Ansible's programs with it."""
+    git = ["git", "-c", "safe.directory=*", "-C", str(PROJECT)]
+    if subprocess.run([*git, "cat-file", "-e", f"{commit}^{{commit}}"], check=False).returncode:
+        pytest.skip(f"this checkout's history does not reach back to {commit}.")
+    packed = subprocess.run([*git, "archive", commit], capture_output=True, check=True).stdout
+    folder.mkdir()
+    subprocess.run(["tar", "-x", "-C", str(folder)], input=packed, check=True)
+
+    def run(program, *words):
+        command = [program, "-i", str(cluster().inventory), *words]
+        done = run_here(command, folder, environment(folder), timeout=1200)
+        assert done.returncode == 0, done.stdout
+
+    return run
+
+
+def succeed(*words):
+    run = cluster().playbook(*words)
+    assert run.code == 0, run.output
+    return run
+
+
+def names(kind, pattern):
+    command = f"docker {kind} ls --format '{{{{.Name}}}}' | grep -E '{pattern}'"
+    return set(cluster().managers[0].run(command).split())
+
+
+def running():
+    """What a takeover must leave alone: each node's containers and engine, the stack's secrets."""
+    look = (
+        "docker ps --no-trunc --format '{{.Names}}' | sort;"
+        " systemctl show --property ActiveEnterTimestampMonotonic docker containerd"
+    )
+    found = {node.name: node.run(look).split() for node in cluster().nodes}
+    return found | {"secrets": sorted(names("secret", "^monsterstack_"))}
+
+
+def is_settled():
+    """Whether all tasks run, and no container has come or gone for a while."""
+    before = running()
+    time.sleep(10)
+    listed = cluster().managers[0].run("docker service ls --format '{{.Replicas}}'").splitlines()
+    return all(len(set(line.split()[0].split("/"))) == 1 for line in listed) and running() == before
+
+
+def redis(command):
+    ((node, container),) = cluster().containers("monsterstack_redis")
+    login = 'REDISCLI_AUTH="$(cat /run/secrets/redis_password)"'
+    return node.run(f"docker exec {container} sh -c '{login} redis-cli -e {command}'").strip()
+
+
+def take_over(*words):
+    """site.yml restarts nothing and keeps the releases, and a second run changes nothing."""
+    before, releases = running(), names("config", "_release_[0-9]+$")
+    assert len([name for name in before["w1"] if name.startswith("monsterstack_")]) == 4, before
+    run = succeed("site.yml", *words)
+    assert running() == before, run.output
+    assert names("config", "_release_[0-9]+$") >= releases
+    again = succeed("site.yml", *words)
+    assert again.changed == 0, again.output
+    assert running() == before
+
+
+def test_the_last_version_is_taken_over_with_its_edge_and_its_data(tmp_path):
+    old, backups = released(LAST, tmp_path / "old"), ("-e", f"backup_dir={tmp_path / 'backups'}")
+    cluster().empty()
+    old("ansible-playbook", "site.yml")
+    redis("SET takeover archived")
+    old("ansible-playbook", "playbooks/backup.yml", *STACK, *backups)
+    # A backup stops the only manager's engine for a moment, so its tasks start anew.
+    assert health.lasting_problems(cluster(), 120) == []
+    until(is_settled, 180, "all tasks")
+    redis("SET takeover later")
+
+    take_over()
+    assert redis("GET takeover") == "later"
+
+    run = succeed("rolling_update.yml", *STACK, "-e", "tag=2.0", "-e", "services=frontend")
+    assert (run.release["tag"], run.release["verdict"]) == ("2.0", "converged")
+    assert run.lost == 0, run.output
+    assert versions() == {"2.0"}
+
+    # Its record of a release, and its archive, still open.
+    back = succeed("playbooks/rollback.yml", *STACK, "-e", "release=1", "--check")
+    assert back.result["changed"], back.output
+    (archive,) = (tmp_path / "backups").glob("*.cluster")
+    succeed("playbooks/volume_restore.yml", *STACK, *backups, "-e", f"archive={archive}")
+    until(lambda: redis("GET takeover") == "archived", 60, "the archive's data")
+
+
+@pytest.mark.sampled(0)  # another whole bring-up
+@pytest.mark.fault("C13")
+def test_the_first_version_is_taken_over(tmp_path):
+    old = released(FIRST, tmp_path / "old")
+    cluster().empty()
+    old("ansible-playbook", "site.yml")
+    # A lock whose owner is gone: the process that took it has ended.
+    lock = ("-m", "monsterstack.swarm.stack_lock", "-a", "stack=monsterstack state=taken")
+    old("ansible", "m1", "--become", *lock)
+    releases = names("config", "_release_[0-9]+$")
+    take_over("-e", json.dumps({"stacks": ["monsterstack"]}))  # that version has no edge
+    assert names("config", "_release_[0-9]+$") == releases
+    assert cluster().managers[0].run(f"stat -c %a {COMPOSE}").strip() == "600"
