@@ -16,4 +16,4 @@
 
     - name: Show which kind of machines the lab chose, and why
       ansible.builtin.debug:
-        msg: "{{ lab_up.stderr_lines }}"
+        msg: "{{ lab_up.stderr }}"

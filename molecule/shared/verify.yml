@@ -32,4 +32,4 @@
 
     - name: What they said
       ansible.builtin.debug:
-        msg: "{{ verify_tests.stdout_lines[-5:] }}"
+        msg: "{{ verify_tests.stdout_lines[-5:] | join('\n') }}"
