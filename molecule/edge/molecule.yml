@@ -1,7 +1,4 @@
 ---
-# HTTPS for all stacks, one address, and what is lost when something breaks.
+# HTTPS through one virtual IP, and what is lost when nodes, proxies and networks fail. Figures go to artifacts/edge.json.
 scenario:
   test_sequence: [destroy, syntax, create, converge, verify, destroy]
-ansible:
-  env:
-    ANSIBLE_FORKS: "2"  # two cores carry six machines, which answer visitors at the same time

@@ -1,4 +1,4 @@
-"""What the tests of the scenario `firewall` share: a cluster whose nodes have a firewall and two
+"""What the tests of the suite `diagnostics` share: a cluster whose nodes have a firewall and two
 networks, seen from outside and between nodes."""
 
 from __future__ import annotations
@@ -6,14 +6,15 @@ from __future__ import annotations
 import asyncio
 import ipaddress
 import json
+import re
 import subprocess
 from functools import cache
 from typing import Any
 
-from tests.machines.cluster import PROJECT, Run, cluster, environment, open_ports
+from tests.machines.cluster import PROJECT, Run, cluster, open_ports
 
-PAGE, REGISTRY = 5000, 5443
-SSH = {"m1": 22, "w1": 2222}
+PAGE, REGISTRY, DATA_PORT = 5000, 5443, 7777
+SSH = {"m1": {22}, "w1": {22, 2222}}
 
 
 @cache
@@ -39,28 +40,25 @@ def controller() -> str:
     return str(ipaddress.ip_network(variables("m1")["lab_subnet"])[-2])
 
 
-def on(name: str, command: str) -> str:
-    """What a command prints on a node, as root, over a connection of its own."""
-    done = subprocess.run(
-        [
-            *("ansible", "-i", str(cluster().inventory), name, "--become"),
-            *("-m", "ansible.builtin.shell", "-a", command),
-        ],
-        cwd=PROJECT,
-        env={**environment(), "ANSIBLE_SSH_ARGS": "-o ControlMaster=no -o ControlPath=none"},
-        capture_output=True,
-        text=True,
-        timeout=120,
-        check=False,
-    )
-    assert done.returncode == 0, f"{name}: {command}\n{done.stdout}{done.stderr}"
-    return done.stdout.partition("\n")[2]
-
-
 def scan(address: str, ports: set[int]) -> set[int]:
-    return asyncio.run(open_ports(address, ports, 6))
+    return asyncio.run(open_ports(address, ports, 3))
+
+
+def exposed(name: str, address: str = "") -> set[int]:
+    """A node's TCP ports that accept a connection from this computer. Only a port with a listener
+    or a forwarding rule can, so these are scanned."""
+    node = cluster().node(name)
+    found = node.run("ss --no-header -tln | awk '{print $4}'; iptables -t nat -S | grep DNAT")
+    ports = {int(port) for port in re.findall(r"(?::|--dport )(\d+)\b(?![.:\]])", found)}
+    assert {7946, PAGE, REGISTRY} <= ports, found
+    return scan(address or node.address, ports)
 
 
 def guard(**more: Any) -> Run:
     """site.yml as far as the engine and its host are concerned, with other inputs."""
     return cluster().playbook("site.yml", "--tags", "docker_engine", "-e", json.dumps(more))
+
+
+def restore_firewall() -> None:
+    run = guard()
+    assert run.code == 0, run.output

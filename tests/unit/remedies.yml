@@ -14,7 +14,7 @@ docker stop:
   where:
     - plugins/module_utils/cluster/backup.py
 docker image prune:
-  test: "molecule/sight/tests/test_doctor.py::test_what_is_advised_for_a_full_disk_takes_nothing_away"
+  test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
     - plugins/module_utils/watch/diagnosis.py
 docker node update --label-add:
@@ -32,7 +32,7 @@ docker service rm:
   where:
     - plugins/modules/job_absent.py
 docker service update --force:
-  test: "molecule/sight/tests/test_doctor.py::test_a_service_that_is_forced_keeps_its_data"
+  test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
     - plugins/module_utils/watch/diagnosis.py
 docker swarm leave:

@@ -7,5 +7,3 @@ managers:
 workers:
   hosts:
     w1: {ansible_host: 198.18.16.21, zone: a}
-    w2: {ansible_host: 198.18.16.22, zone: b}
-    w3: {ansible_host: 198.18.16.23, zone: c}

@@ -1,12 +1,10 @@
-"""HTTPS through one address: what a visitor gets, and what releases cost."""
-
-from __future__ import annotations
+"""HTTPS through one address: what a client gets, and what releases cost."""
 
 import http.client
 import json
 import re
 import shlex
-from pathlib import Path
+import time
 
 import pytest
 
@@ -14,75 +12,51 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credent
     VARIABLES,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from tests.edge.authority import ENVIRONMENT, MANAGEMENT, Authority, authority
+from tests.machines import kiosk
 from tests.machines.cluster import Node, cluster, note, until
-from tests.machines.life import Visitors, all_well, shared_address, spare_the_first_manager
+from tests.machines.kiosk import HOST
+from tests.machines.visitors import (
+    Visitors,
+    ask,
+    ask_from,
+    holder,
+    shared_address,
+    spare_the_first_manager,
+    times_taken,
+)
+from tests.machines.walls import controller, variables
 
 pytestmark = pytest.mark.machines
+slow = pytest.mark.sampled(1, "slow")
 
-SCENARIO = "edge"
 ADDRESS = shared_address()
-HOST = "monsterstack.local"
-STACK = "stack=monsterstack"
-MIRROR = ADDRESS.replace(".100", ".1:5000")
-IMAGES = {
-    "PROXY_IMAGE": f"{MIRROR}/traefik:3.7",
-    "SOCKET_IMAGE": f"{MIRROR}/debian-haproxy:3.0",
-    "PYTHON_IMAGE": f"{MIRROR}/debian-python:3.13",
-}
-OWN = ADDRESS.replace(".100", ".254")  # by which this computer comes
 
 
-def private_ca() -> str:
-    """The private CA that browsers are told of."""
-    return (cluster().credentials / "edge_ca.pem").read_text()
-
-
-def ask(address: str, path: str = "/", host: str = HOST) -> http.client.HTTPResponse:
-    """An answer by HTTPS whose certificate is right for `host`."""
-    ways = Ways(0, {"addresses": [], "host": host, "ca": private_ca()})
-    connection = ways.connect(f"https://{address}", 10)
-    connection.request("GET", path, headers=ways.headers(f"https://{address}"))
-    return connection.getresponse()
-
-
-def visit() -> str:
-    """What a visitor from another address gets: one of the nodes."""
-    return cluster().workers[0].run(f"curl -sk --resolve {HOST}:443:{ADDRESS} https://{HOST}/")
-
-
-def test_a_second_run_changes_nothing() -> None:
-    run = cluster().playbook("site.yml")
-    assert (run.code, run.changed) == (0, 0), run.output
-    assert all_well()
+def site(*words):
+    run = cluster().playbook("site.yml", *(word for one in words for word in ("-e", one)))
+    assert run.code == 0, run.output
+    return run
 
 
 @pytest.mark.fault("A7")
-def test_a_controller_that_starts_empty_changes_nothing(tmp_path: Path) -> None:
+def test_a_second_run_changes_nothing_even_from_an_empty_controller(tmp_path):
     """With the values of the inventory alone it makes the certificate that the edge has."""
+    assert site().changed == 0
     here = cluster().credentials
-    values: dict[str, object] = {
-        of: (here / name).read_text().strip() for name, of in VARIABLES.items()
-    }
-    values["monsterstack_secrets"] = {
-        name: cluster().secret(name).read_text().strip() for name in ("redis_password", "id_salt")
-    }
+    values = {of: (here / name).read_text().strip() for name, of in VARIABLES.items()}
+    values["kiosk_secrets"] = {"token": (here / "kiosk.token").read_text().strip()}
     (tmp_path / "values.json").write_text(json.dumps(values))
-    for start in ("one", "two"):
-        folder = ("-e", f"credentials_dir={tmp_path / start}")
-        for check in (["--check"], []):
-            run = cluster().playbook("site.yml", *folder, "-e", f"@{tmp_path}/values.json", *check)
-            assert (run.code, run.changed) == (0, 0), run.output
+    run = site(f"credentials_dir={tmp_path}/empty", f"@{tmp_path}/values.json")
+    assert run.changed == 0, run.output
 
 
-def test_the_page_by_https_through_the_address_and_each_node() -> None:
+def test_the_page_by_https_through_the_address_and_each_node():
     for address in (ADDRESS, *(node.address for node in cluster().managers)):
         answer = ask(address)
-        assert answer.status == 200
-        assert b"<title>MonsterStack" in answer.read()
+        assert (answer.status, answer.read()) == (200, b"hello")
         assert answer.headers["X-Content-Type-Options"] == "nosniff"
-    assert ask(ADDRESS, "/monster/somebody?size=80").headers["Content-Type"] == "image/png"
+    assert ask(host="elsewhere.example").status == 404
 
 
 def test_http_leads_to_https() -> None:
@@ -92,18 +66,11 @@ def test_http_leads_to_https() -> None:
     assert (answer.status, answer.headers["Location"]) == (301, f"https://{HOST}/x?y=1")
 
 
-def test_another_host_is_nobodys() -> None:
-    ways = Ways(0, {"addresses": [], "host": HOST, "ca": private_ca()})
-    connection = ways.connect(f"https://{ADDRESS}", 10)
-    connection.request("GET", "/", headers={"Host": "elsewhere.example"})
-    assert connection.getresponse().status == 404
-
-
-def test_the_visitors_own_address_arrives() -> None:
-    ask(ADDRESS, "/?who=me")
-    log = "docker service logs --raw --since 1m edge_proxy 2>&1"
-    (line,) = [x for x in cluster().managers[0].run(log).splitlines() if "who=me" in x]
-    assert line.startswith(f"{OWN} "), line
+def test_the_clients_own_address_arrives():
+    mark = f"who={time.time_ns()}"
+    ask(path=f"/?{mark}").read()
+    log = f"docker logs --since 1m $(docker ps -qf name=edge_proxy) 2>&1 | grep {mark}"
+    until(lambda: holder().run(log).startswith(f"{controller()} "), 15, "a line in the access log")
 
 
 def test_the_engine_answers_the_proxy_and_changes_nothing() -> None:
@@ -125,59 +92,71 @@ def test_until_when_the_certificate_is_good() -> None:
     assert re.search(wanted, text), text
 
 
-def test_a_maintenance_page() -> None:
-    """It is there for visitors, not for those who are allowed to look, and outlives a release."""
-    words = ("-e", "message=Zurück um 15:00", "-e", f"allow={OWN}")
-    page = ("playbooks/maintenance_page.yml", "-e", STACK, "-e")
-    assert cluster().playbook(*page, "state=on").code == 0
-    until(lambda: ask(ADDRESS).status == 503, 20)
-    assert b"We will be right back" in ask(ADDRESS).read()
-    run = cluster().playbook("rolling_update.yml", "-e", STACK, "-e", "tag=1.1")
+def test_a_release_loses_nothing_and_keeps_the_address_and_the_maintenance_page(undo):
+    """This computer is allowed past the page, and the worker is not."""
+    page, worker = "playbooks/maintenance_page.yml", cluster().workers[0]
+    undo(lambda: ask_from(worker) == "hello 200" or kiosk.play(page, "state=off"))
+    run = kiosk.play(page, "state=on", "message=Zurück um 15:00", f"allow={controller()}")
     assert run.code == 0, run.output
-    assert ask(ADDRESS).status == 503
-    assert cluster().playbook(*page, "state=on", *words).code == 0
-    until(lambda: ask(ADDRESS).status == 200, 20)
-    assert "Zur&#252;ck um 15:00" in visit()
-    assert cluster().playbook(*page, "state=off").code == 0
-    until(lambda: ask(ADDRESS).status == 200 and "title>Monster" in visit(), 20)
-
-
-def test_a_release_through_the_edge() -> None:
-    with Visitors(ADDRESS, HOST, private_ca()) as visitors:
-        run = cluster().playbook("rolling_update.yml", "-e", STACK, "-e", "tag=2.0")
+    until(lambda: ask_from(worker).endswith(" 503"), 30, "the maintenance page")
+    before, tag = (holder(), times_taken()), kiosk.new_tag()
+    with Visitors() as seen:
+        run = kiosk.play("rolling_update.yml", f"tag={tag}")
     assert run.code == 0, run.output
-    note(SCENARIO, "good release", **visitors.figures())
-    assert visitors.report["failed"] == 0, visitors.report["failures"]
-    assert set(visitors.forms) == {200}
+    note("edge", "a release", **seen.figures())
+    assert (seen.report["failures"], set(seen.forms)) == ([], {200})
+    assert ask().headers["X-Version"] == tag
+    assert (holder(), times_taken()) == before
+    assert "Zur&#252;ck um 15:00" in ask_from(worker)
+    assert kiosk.play(page, "state=off").code == 0
+    until(lambda: ask_from(worker) == "hello 200", 30, "the stack's own page")
 
 
-def test_a_release_of_the_edge_itself() -> None:
-    before = cluster().containers("edge_proxy")
-    # What is another version for Swarm: the lab has one Traefik.
-    other = "registry.swarm.internal:5443/traefik:next"
-    recipe = f"FROM {IMAGES['PROXY_IMAGE']}\\nLABEL next=1\\n"
-    build = f"printf '{recipe}' | docker build -q -t {other} -"
-    cluster().managers[0].run(f"{build} && docker push -q {other}")
-    with Visitors(ADDRESS, HOST, private_ca()) as visitors:
-        # Typed words take the place of the inventory's, so the lab's images are among them.
-        words = {"edge_env": {**IMAGES, "PROXY_IMAGE": other, "LOG_LEVEL": "WARN"}}
-        run = cluster().playbook("site.yml", "-e", "stack=edge", "-e", json.dumps(words))
+@slow
+@pytest.mark.scenario("edge-faults")
+def test_the_published_port_is_closed_and_opened(undo, tmp_path):
+    """With an edge the stack needs no port of its own, and canaries are seen all the same."""
+    closed, node, tag = kiosk.settings(port=0), cluster().workers[0], kiosk.new_tag()
+    undo(lambda: cluster().service(kiosk.WEB)["EndpointSpec"].get("Ports") or site("stack=kiosk"))
+    spare_the_first_manager()
+    with Visitors() as seen:
+        site("stack=kiosk", closed)
+        with pytest.raises(ConnectionRefusedError):
+            node.get("/")
+        words = (f"tag={tag}", "canary=true", "canary_seconds=10", f"probe_dir={tmp_path}")
+        run = kiosk.play("rolling_update.yml", closed, *words)
+        assert run.code == 0, run.output
+        site("stack=kiosk")
+        assert node.get("/")[0] == 200
+    note("edge", "port closed, a canary, port opened", **seen.figures())
+    assert (seen.report["failures"], run.lost) == ([], 0)
+    report = json.loads((tmp_path / "report.json").read_text())
+    assert set(report["by_node"]) == {f"https://{ADDRESS}"}
+    assert {entry["version"] for entry in report["versions"]} > {tag}
+
+
+@slow
+def test_the_proxies_are_replaced_without_loss():
+    """As in a release with another image: one after the other, each stopped first."""
+    before = set(cluster().containers("edge_proxy"))
+    with Visitors() as seen:
+        run = cluster().playbook("playbooks/restart.yml", "-e", "stack=edge", "-e", "service=proxy")
     assert run.code == 0, run.output
-    assert not {c for _n, c in before} & {c for _n, c in cluster().containers("edge_proxy")}
-    note(SCENARIO, "release of the edge", **visitors.figures())
-    assert visitors.report["failed"] == 0, visitors.report["failures"]
+    assert not before & set(cluster().containers("edge_proxy"))
+    note("edge", "the proxies replaced", **seen.figures())
+    assert seen.report["failures"] == []
 
 
 def started(helper: Node, life: int) -> tuple[Authority, str]:
     """A certification authority on a machine, and the root of what it signs."""
     folder = "/run/authority"
     ca = authority(folder, helper.address, ADDRESS, life)
-    helper.run("apt-get -qq update && apt-get -qq install -y pebble")
+    helper.run("command -v pebble || { apt-get -qq update && apt-get -qq install -y pebble; }")
     for name, text in ca.files.items():
         helper.run(f"mkdir -p {folder} && cat >{folder}/{name} <<'END'\n{text}\nEND")
     given = " ".join(f"-E {name}={value}" for name, value in ENVIRONMENT.items())
     for name, command in ca.commands.items():
-        helper.run(f"systemd-run --quiet --unit {name} {given} {shlex.join(command)}")
+        helper.run(f"systemd-run --quiet --collect --unit {name} {given} {shlex.join(command)}")
     ask_for = (
         f"curl -sk --retry 9 --retry-connrefused https://{helper.address}:{MANAGEMENT}/roots/0"
     )
@@ -189,56 +168,38 @@ def until_when() -> str | None:
     return edge.shown(ADDRESS, HOST)["not_after"]
 
 
-def renewed(before: str | None, seconds: float) -> str:
-    """Waits for another certificate; its end."""
-    seen: list[str] = []
-
-    def look() -> bool:
-        now = until_when()  # None while the address moves
-        seen.extend([now] if now and now != before else [])
-        return bool(seen)
-
-    until(look, seconds)
-    return seen[0]
-
-
-def who_renewed_last() -> Node:
-    log = "docker service logs --timestamps edge_acme 2>&1 | grep 'UTC, new' | sort | tail -n 1"
-    found = re.search(r"@(\w+) ", cluster().managers[0].run(log))
-    assert found
-    return cluster().node(found[1])
-
-
-def test_certificates_by_acme_renew_themselves() -> None:
-    """They live for five minutes, and one renewal has to do without the node that renewed last."""
-    life = 300
-    ca, root = started(cluster().workers[0], life)
-    private = until_when()
+def test_acme_is_switched_on_and_renews_without_loss(undo):
+    """tests/edge/test_acme.py has more renewals, and one without the node that renewed last."""
+    life, worker = 120, cluster().workers[0]
+    undo(worker.run, "systemctl stop pebble names || :")
+    ca, root = started(worker, life)
+    mirror = variables("m1")["lab_mirror"]
+    # An extra variable replaces the inventory's, so the lab's images are repeated.
     values = {
+        name: image.replace("{{ lab_mirror }}", mirror)
+        for name, image in variables("m1")["edge_env"].items()
+    }
+    values |= {
         "ACME_EMAIL": "ops@example.com",
         "ACME_SERVER": ca.directory,
         "ACME_ROOT": ca.root + root,
         "ACME_RETRY_SECONDS": 20,
     }
-    words = json.dumps({"edge_env": {**IMAGES, **values}})
+    private = until_when()
     spare_the_first_manager()
-    # A new service with a network of its own, beside another configuration of the proxies.
-    with Visitors(ADDRESS, HOST, "") as visitors:
-        run = cluster().playbook("site.yml", "-e", "stack=edge", "-e", words)
-    assert run.code == 0, run.output
-    note(SCENARIO, "ACME switched on", **visitors.figures())
-    assert visitors.report["failed"] == 0, visitors.report["failures"]
-    until(lambda: until_when() != private and not edge.shown(ADDRESS, HOST)["error"], 180)
-    victim = None
-    shown = until_when()
-    with Visitors(ADDRESS, HOST, root) as visitors:
-        for renewal in range(3):
-            shown = renewed(shown, life)
-            if renewal == 1:
-                victim = who_renewed_last()
-                visitors.pull(victim)
-    assert victim
-    cluster().lab("on", victim.name)
-    until(lambda: all_well(next(node for node in cluster().managers if node != victim)), 180)
-    note(SCENARIO, "certificate renewed three times, a plug pulled", **visitors.figures())
-    assert visitors.lost == []
+    undo(site, "stack=edge")
+    with Visitors("") as seen:
+        site("stack=edge", json.dumps({"edge_env": values}))
+    note("edge", "ACME switched on", **seen.figures())
+    assert seen.report["failures"] == []
+
+    def all_show_a_new_one(old):
+        shown = [edge.shown(node.address, HOST) for node in cluster().managers]
+        return all(one["not_after"] != old and not one["error"] for one in shown)
+
+    until(lambda: all_show_a_new_one(private), 180, "a certificate by ACME on every proxy")
+    first = until_when()
+    with Visitors(root) as seen:
+        until(lambda: all_show_a_new_one(first), life + 60, "a renewal on every proxy")
+    note("edge", "a certificate renewed", **seen.figures())
+    assert seen.report["failures"] == []

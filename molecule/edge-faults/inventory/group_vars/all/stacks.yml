@@ -1,1 +1,0 @@
-../../../../edge/inventory/group_vars/all/stacks.yml
