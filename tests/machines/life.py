@@ -1,156 +1,8 @@
-"""What the tests of a cluster's life on machines share: the probe beside whatever happens, and what
-a manager says of nodes and services."""
+"""What a manager says of nodes and services, and whether a machine has rebooted."""
 
 from __future__ import annotations
 
-import http.client
-import math
-import os
-import threading
-import time
-from pathlib import Path
-from typing import Any
-
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
-from lab import machines, plan
-from tests.machines.cluster import Node, cluster, until
-from tests.machines.monsterstack import STACK
-
-
-class Visitors:
-    """Requests by HTTPS, as browsers send them, beside whatever happens in its block.
-
-    Half of them come on connections of their own; afterwards `report` is what they got. They are
-    `share` of 50 a second, and fewer where the lab's machines have few processors. Beside them a
-    form a second is sent once, answered or not; `forms` has the status or the error of each.
-    Without a `ca` they take any certificate.
-
-    Meanwhile the machine with the address has a processor before the others, as a real one has its
-    own. Its proxy needs about half a core, and got less than that while others started tasks:
-    docs/measurements.md, "The edge".
-    """
-
-    def __init__(self, address: str, host: str, ca: str, share: float = 1) -> None:
-        self._rate = math.ceil(share * min(50, 4 * len(os.sched_getaffinity(0))))
-        edge = {"addresses": [address], "host": host, "ca": ca, "verify": bool(ca)}
-        self._ways = Ways(0, edge)
-        self._shots = probe.schedule(
-            self._rate, probe.MAX_REQUESTS / self._rate, self._ways.nodes([])
-        )
-        self._address = f"https://{address}"
-        self._samples: list[probe.Sample] = []
-        self.forms: list[int | str] = []
-        self._over = threading.Event()
-        self._pulled: list[tuple[float, float]] = []
-        self.report: dict[str, Any] = {}
-
-    def pull(self, node: Node) -> None:
-        """Pull the plug of a machine."""
-        begun = time.time()
-        cluster().lab("off", node.name)
-        self._pulled.append((begun, time.time()))
-
-    @property
-    def lost(self) -> list[dict[str, Any]]:
-        """The failures but for requests that a node had taken when its plug was pulled.
-
-        It has acknowledged them, so nothing tells the visitor's computer to send them again.
-        """
-        return [
-            one
-            for one in self.report["failures"]
-            if one["kind"] != "timeout"
-            or not any(
-                begun - 0.5 < self.report["started"] + one["at"] < ended
-                for begun, ended in self._pulled
-            )
-        ]
-
-    def __enter__(self) -> Visitors:
-        self._started = time.time()
-        works = (self._favour_the_holder, self._ask, self._send_forms)
-        self._threads = [threading.Thread(target=one) for one in works]
-        for thread in self._threads:
-            thread.start()
-        until(lambda: len(self._samples) > 50, 60)
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._over.set()
-        for thread in self._threads:
-            thread.join()
-        self.report = probe.summarise(self._samples, self._started)
-        # pytest shows this of a failed test; an assertion's list it cuts after a few entries.
-        for one in self.report["failures"]:
-            clock = time.strftime("%T", time.gmtime(self._started + one["at"]))
-            print(f"{clock} UTC {one}")
-
-    def _favour_the_holder(self) -> None:
-        """By this computer's own table of neighbours, which costs the machines nothing."""
-        lab = cluster().machines
-        favoured: set[plan.Node] = set()
-        while True:
-            over = self._over.wait(0.5)
-            rows = [line.split() for line in Path("/proc/net/arp").read_text().splitlines()]
-            macs = {row[3] for row in rows if self._address == f"https://{row[0]}"}
-            wanted = set() if over else {node for node in lab.nodes if node.mac in macs}
-            for node in favoured ^ wanted:
-                machines.favour(lab, node, node in wanted)
-            favoured = wanted
-            if over:
-                return
-
-    def _ask(self) -> None:
-        people = probe.Visitors(self._ways, {"contains": "<title>MonsterStack"}, timeout=5)
-        probe.run(self._shots, people.shoot, self._samples.append, self._over.is_set)
-        people.close()
-
-    def _send_forms(self) -> None:
-        headers = self._ways.headers(self._address)
-        headers["Content-Type"] = "application/x-www-form-urlencoded"
-        while not self._over.wait(1):
-            try:
-                connection = self._ways.connect(self._address, 5)
-                connection.request("POST", "/", "name=visitor", headers)
-                self.forms.append(connection.getresponse().status)
-                connection.close()
-            except (OSError, http.client.HTTPException) as error:
-                self.forms.append(type(error).__name__)
-
-    def figures(self) -> dict[str, Any]:
-        """For a table of a scenario."""
-        names = ("requests", "failed", "longest_gap")
-        times = {name: self.report["seconds"][name] for name in ("p50", "max")}
-        repeated = self.report["reopened"]
-        taken = len(self.report["failures"]) - len(self.lost)
-        found = {name: self.report[name] for name in names} | times
-        found |= {"per_second": self._rate, "repeated": repeated}
-        found |= {"forms": len(self.forms), "forms_lost": [x for x in self.forms if x != 200]}
-        return {**found, "taken_by_a_dead_node": taken} if self._pulled else found
-
-
-def shared_address() -> str:
-    """The one address of the edge, in the lab's own network."""
-    return cluster().managers[0].address.rpartition(".")[0] + ".100"
-
-
-def holders() -> list[Node]:
-    """The nodes that have the address: two while a network is cut."""
-    address = f" {shared_address()}/"
-    return [node for node in cluster().managers if address in node.run("ip -brief address")]
-
-
-def spare_the_first_manager() -> None:
-    """Lets another manager have the address.
-
-    The first one builds, has the registry and leads. On the lab's one slow processor that leaves
-    too little for the visitors' handshakes: docs/measurements.md, "The edge".
-    """
-    first = cluster().managers[0]
-    if first in holders():
-        first.run("systemctl restart keepalived")  # the address does not move back
-    until(lambda: [node == first for node in holders()] == [False], 20)
+from tests.machines.cluster import Node, cluster
 
 
 def listed(through: Node | None = None) -> dict[str, str]:
@@ -158,20 +10,6 @@ def listed(through: Node | None = None) -> dict[str, str]:
     manager = through or cluster().managers[0]
     lines = manager.run("docker node ls --format '{{.Hostname}} {{.Status}}'").splitlines()
     return dict(line.split(maxsplit=1) for line in lines)
-
-
-def is_whole(through: Node | None = None) -> bool:
-    """Whether every service has all of its tasks."""
-    manager = through or cluster().managers[0]
-    lines = manager.run("docker service ls --format '{{.Replicas}}'").splitlines()
-    return bool(lines) and all(
-        line.split("/")[0] == line.split("/")[1].split()[0] for line in lines
-    )
-
-
-def all_well(through: Node | None = None) -> bool:
-    """All nodes ready, all services whole."""
-    return set(listed(through).values()) == {"Ready"} and is_whole(through)
 
 
 def leader() -> Node:
@@ -183,18 +21,6 @@ def leader() -> Node:
 def node_of(service: str) -> Node:
     """The node of a service's only task."""
     return cluster().node(cluster().tasks(service)[0]["Node"])
-
-
-def other_worker() -> Node:
-    """The worker without Redis."""
-    return next(node for node in cluster().workers if node != node_of(f"{STACK}_redis"))
-
-
-def redis(command: str) -> str:
-    """What redis-cli answers, in the container of the task."""
-    node, container = cluster().containers(f"{STACK}_redis")[0]
-    login = 'REDISCLI_AUTH="$(cat /run/secrets/redis_password)"'
-    return node.run(f"docker exec {container} sh -c '{login} redis-cli -e {command}'").strip()
 
 
 def managers_seen_by(node: Node, *without: str) -> str:

@@ -233,8 +233,8 @@ def succeed(playbook: str, *variables: str) -> Run:
 def errors(run: Run) -> str:
     """The errors of result.json; fails the test if the run succeeded."""
     assert run.code != 0, run.output
-    assert run.result["errors"], run.output
-    return " ".join(run.result["errors"])
+    assert run.errors, run.output
+    return run.errors
 
 
 def figures(run: Run) -> dict[str, Any]:
