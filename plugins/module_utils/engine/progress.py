@@ -23,7 +23,8 @@ VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's pa
 EVENT, STATUS, END = "event", "status", "end"
 # Each batch costs the host an SSH session, so a status alone is sent less often.
 EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
-LAST_SECONDS = 3.0  # how long a finished module waits for a reader of its last events
+# How long a finished module waits for a reader of its last events: if none came yet, and otherwise.
+FIRST_SECONDS, LAST_SECONDS = 3.0, 10.0
 # A batch fits into the pipe's buffer, so writing never blocks.
 MOST_EVENTS, MOST_CHARACTERS = 20, 400
 
@@ -58,7 +59,7 @@ class Sender:
         self._ended.set()
         if self._thread.is_alive():
             self._thread.join()
-        deadline = time.monotonic() + LAST_SECONDS
+        deadline = time.monotonic() + (LAST_SECONDS if self._sent_at else FIRST_SECONDS)
         self._send(last=True)
         while self.events and time.monotonic() < deadline:
             time.sleep(0.02)

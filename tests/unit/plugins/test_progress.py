@@ -77,7 +77,7 @@ def test_a_broken_connection_only_ends_the_messages():
 
 @pytest.mark.parametrize("name", ["missing", "file", "link"])
 def test_a_module_writes_to_nothing_but_a_pipe(name, tmp_path, monkeypatch):
-    monkeypatch.setattr(wire, "LAST_SECONDS", 0)
+    monkeypatch.setattr(wire, "FIRST_SECONDS", 0)
     (tmp_path / "file").write_text("kept")
     (tmp_path / "link").symlink_to("file")
     sender = wire.Sender(str(tmp_path / name))
