@@ -69,7 +69,9 @@ class Heartbeat:
         hosts = [host for host, (task, _since) in running.items() if task == name]
         details = "; ".join(dict.fromkeys(filter(None, map(progress.status, hosts))))
         what = details or f"{name}{on_hosts(hosts)}"
-        progress.event(self._display, f"still waiting ({now - since:.0f} s): {what}")
+        # Many short tasks that change nothing are silent too.
+        lead = f"still waiting ({now - since:.0f} s)" if now - since >= 3 else "still working"
+        progress.event(self._display, f"{lead}: {what}")
         self._printed, self.printed_at = printing.last_printed(), now
 
     def _work(self) -> None:

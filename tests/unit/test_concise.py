@@ -34,7 +34,7 @@ def play(tmp_path, tasks, *options, **more):
     plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}]
     done = stage.play(plays, *options, hosts=HOSTS)
     lines = [re.sub(r"^ *\d+:\d\d  ", "", line) for line in done.output.splitlines()]
-    return done, [line for line in lines if line and not line.startswith("still waiting")]
+    return done, [line for line in lines if line and not line.startswith("still w")]
 
 
 def test_a_good_run_prints_changes_events_and_messages(tmp_path, monkeypatch):
