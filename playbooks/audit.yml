@@ -24,4 +24,4 @@
       monsterstack.swarm.cis_report:
         nodes: "{{ __nodes }}"
         exceptions: "{{ hostvars[__nodes | first].audit_exceptions | default({}) }}"
-        file: "{{ [__here, table | default('artifacts/cis.md') | expanduser] | path_join }}"
+        file: "{{ [__run.here, table | default('artifacts/cis.md') | expanduser] | path_join }}"

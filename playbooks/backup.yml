@@ -17,14 +17,14 @@
   roles:
     - role: monsterstack.swarm.archive
       archive_stack: "{{ __stack }}"
-      archive_folder: "{{ __backup_folder }}"
+      archive_folder: "{{ __run.folders.backups }}"
       archive_credentials_dir: "{{ credentials_folder }}"
       archive_keys: "{{ __backup_keys }}"
       archive_cluster: "{{ survey_plan }}"
       archive_stacks: "{{ __inputs_all | list }}"
       archive_state: "{{ only is not defined }}"
-      archive_volumes: "{{ ([{'name': 'registry_data', 'service': 'registry'}] if registry_mode | default('managed') == 'managed'
+      archive_volumes: "{{ ([{'name': 'registry_data', 'service': 'registry'}] if __run.managed_registry
         and only is not defined else []) + __inputs_all.values() | map(attribute='backup') | flatten }}"
-      archive_prune_registry: "{{ __registry_own if prune | default(true) | bool else '' }}"
-      archive_keep: "{{ __backup_keep }}"
+      archive_prune_registry: "{{ __run.registry if prune | default(true) | bool else '' }}"
+      archive_keep: "{{ __run.backup_keep }}"
       archive_force: "{{ __force }}"

@@ -53,6 +53,6 @@
       monsterstack.swarm.doctor:
         managers: "{{ __managers }}"
         workers: "{{ __workers }}"
-        data_port: "{{ __data_port }}"
-        shared: "{{ [virtual_address | default([], true)] | flatten }}"
-        report: "{{ [__here, report | default('artifacts/doctor.json') | expanduser] | path_join }}"
+        data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(__nodes) }}"
+        shared: "{{ __run.virtual_addresses }}"
+        report: "{{ [__run.here, report | default('artifacts/doctor.json') | expanduser] | path_join }}"

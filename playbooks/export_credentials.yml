@@ -17,5 +17,5 @@
         folder: "{{ credentials_folder }}"
         # Ansible reads it first, so the inventory's other files override it.
         path: "{{ export_file | default(inventory_dir ~ '/group_vars/all/00-credentials.yml') }}"
-        stacks: "{{ __inputs_stacks }}"
+        stacks: "{{ lookup('monsterstack.swarm._context', 'located') }}"
         secrets: "{{ dict(__inputs_all.keys() | zip(__inputs_all.values() | map(attribute='secrets'))) }}"

@@ -23,31 +23,32 @@
   vars:
     __through: "{{ ([survey_plan.primary] + (__managers | select('in', survey_plan.already)))
       | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
-    __own_addresses: "{{ (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to=__asked_by)).values() | list }}"
+    __own_addresses: "{{ (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to=__run.asked_by)).values() | list }}"
     # The next node's probe comes through this one, so without a smoke test the probe's own page has to respond first.
     __checks: "{{ __inputs.smoke[:1] or ([{'name': 'the probe', 'path': '/'} | combine(__inputs.probe)] if __inputs.probe is not none else []) }}"
-    __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and not __stack_stopped }}"
+    __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and __stack not in __cluster.stopped }}"
   roles:
     - role: monsterstack.swarm.node_turn
       # maintenance.yml alone takes the word `do`; site.yml comes here with engines that get new settings.
-      node_turn_do: "{{ [__here, do | expanduser] | path_join if do | default('') is search('[.]ya?ml$') else do | default('engine') }}"
+      node_turn_do: "{{ [__run.here, do | expanduser] | path_join if do | default('') is search('[.]ya?ml$') else do | default('engine') }}"
       node_turn_id: "{{ survey_plan.node_ids[inventory_hostname] }}"
       node_turn_through: "{{ __through }}"
       node_turn_force: "{{ __force }}"
-      node_turn_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part(inventory_hostname, without=__own_addresses) }}"
+      node_turn_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part(inventory_hostname, without=__own_addresses) }}"
       # A host that stays on: where the only manager has its turn, any other node.
       node_turn_probe_through: "{{ ([__through] + __present) | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
-      node_turn_fail_on_loss: "{{ __fail_on_loss }}"
+      node_turn_fail_on_loss: "{{ __run.fail_on_loss }}"
       # After a drain, a task with a port in mode host may run on another node.
-      node_turn_smoke: "{{ {'asked_from': __asked_from, 'checks': __checks,
-        'port': 0 if __stack_ports.get(__stack_port | string) else __stack_port,
+      node_turn_smoke: "{{ {'asked_from': __run.asked_from, 'checks': __checks,
+        'port': 0 if __endpoint.host_mode else __inputs.port,
         'addresses': __own_addresses,
         'inside': (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to='nodes')).values() | list,
-        'edge': __edge | combine({'addresses': __own_addresses}) if __edge and inventory_hostname in __edge_addresses else none}
+        'edge': __endpoint.edge | combine({'addresses': __own_addresses})
+        if __endpoint.edge and inventory_hostname in __cluster.edge_addresses else none}
         if __checks | length > 0 and __has_page else {} }}"
       node_turn_credentials_dir: "{{ credentials_folder }}"
       vars:
-        docker_engine_mtu: "{{ __mtu }}"
+        docker_engine_mtu: "{{ __cluster.mtu }}"
 
 - name: What it cost
   hosts: "{{ 'swarm_primary' if 'in_turn' in groups or do is defined else 'all:!all' }}"

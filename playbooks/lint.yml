@@ -8,7 +8,7 @@
     survey_cluster: "{{ not offline | default(true) | bool }}"
     survey_lint: true  # what the preflight would refuse is a finding among others here
     # Without the key of a cluster: the hosts may not be there yet, and the names of secrets could not be compared.
-    survey_offline: "{{ offline | default(secret_key is undefined and [__credentials_folder, __credentials_earlier]
+    survey_offline: "{{ offline | default(secret_key is undefined and [__run.folders.own_credentials, __run.folders.earlier_credentials]
       | map('regex_replace', '$', '/secret_key') | select('file') | length == 0) | bool }}"
 
 - name: Lint the stack on the cluster
@@ -26,11 +26,11 @@
     - name: Write the stack file that would be deployed
       monsterstack.swarm._stack_render:
         path: "{{ render }}"
-        folder: "{{ __stack_folder }}"
+        folder: "{{ __inputs.folder }}"
         draft: "{{ __compose_draft }}"
         inputs: "{{ __inputs }}"
-        pins: "{{ __pins }}"
-        registry: "{{ [__registry_own, registry_path | default('')] | select | join('/') }}"
+        pins: "{{ __cluster.pins }}"
+        registry: "{{ __run.image_prefix }}"
       when: render is defined
 
     - name: Lint
@@ -38,11 +38,11 @@
         inventory: true
         stack: "{{ __stack }}"
         compose: "{{ __compose_draft }}"
-        pins: "{{ __pins }}"
+        pins: "{{ __cluster.pins }}"
         jobs: "{{ __inputs.before }}"
         volumes: "{{ __inputs.volumes }}"
         strict: "{{ __inputs.lint.strict | default(false) }}"
         ignore: "{{ __inputs.lint.ignore | default({}) }}"
         remarks: "{{ __inputs.remarks | default([]) }}"
-        report: "{{ __lint_report }}"
+        report: "{{ __run.lint_report }}"
         fail: "{{ not __force }}"

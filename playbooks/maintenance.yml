@@ -16,7 +16,7 @@
   any_errors_fatal: true  # no node is drained if another one cannot be upgraded
   vars_files: [vars/common.yml]
   vars:
-    __wanted: "{{ inventory_hostname in (__named_nodes or __present) }}"
+    __wanted: "{{ inventory_hostname in (__run.named_nodes or __present) }}"
     # Work on it was begun and never ended: packages may be new already, and the programs that run old.
     __begun: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | selectattr('id', 'equalto',
       survey_plan.node_ids[inventory_hostname] | default('')) | map(attribute='labels')
@@ -28,7 +28,7 @@
         tasks_from: "{{ 'upgrades' if do == 'upgrade' else 'changes' }}.yml"
       vars:
         docker_engine_host: "{{ survey_host }}"
-        docker_engine_mtu: "{{ __mtu }}"
+        docker_engine_mtu: "{{ __cluster.mtu }}"
         docker_engine_changes_group: wants_turn
         docker_engine_take_over: true
       when: do in ['engine', 'upgrade'] and __wanted
@@ -50,12 +50,12 @@
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part('rebalance') }}"
+      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part('rebalance') }}"
       guard_work: {name: monsterstack.swarm.stack, tasks_from: spread.yml}
-      guard_refusal: "{{ 'The tasks are spread, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+      guard_refusal: "{{ 'The tasks are spread, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
       vars:
         stack_name: "{{ __stack }}"
-        stack_services: "{{ __services }}"
+        stack_services: "{{ __run.services }}"
 
 - name: Give the cluster's lock back where nothing was spread
   hosts: "{{ 'all:!all' if 'in_turn' in groups and rebalance | default(true) | bool else 'swarm_primary' }}"

@@ -15,23 +15,20 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    __leaving: "{{ (hostvars | monsterstack.swarm.node_addresses(__present | select('in', __named_nodes), known_to=__asked_by)).values() }}"
+    __leaving: "{{ __present | select('in', __run.named_nodes) | map('extract', __endpoint.addresses) }}"
     # As the swarm has them, so that everybody sees which machines these are.
     __removed: "{% for one in survey_plan.remove %}{{ one.name }} ({{ one.called }}, node {{ one.id }}){{ '' if loop.last else ', ' }}{% else
-      %}{{ __named_nodes | join(', ') }}{% endfor %}"
+      %}{{ __run.named_nodes | join(', ') }}{% endfor %}"
     __alive: "{{ survey_plan.remove | selectattr('alive') }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part('remove', without=__leaving) }}"
+      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part('remove', without=__leaving) }}"
       guard_work: "{{ playbook_dir }}/tasks/remove.yml"
-      guard_refusal: "{{ 'The node is removed, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+      guard_refusal: "{{ 'The node is removed, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
 
 - name: Take the backup repository's password from a node that has left
-  # --syntax-check and --list-tasks have no hostvars.
-  hosts: "{{ lookup('ansible.builtin.vars', '__seen') | selectattr('survey_host.backups', 'defined') | selectattr('survey_host.backups')
-    | map(attribute='inventory_hostname') | select('in', lookup('ansible.builtin.vars', '__named_nodes')) | list or 'all:!all'
-    if hostvars is defined else 'all:!all' }}"
+  hosts: "{{ 'leaves_backups' if 'leaves_backups' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -15,7 +15,7 @@
         state: scanned
         probe: "{{ __probe }}"
       register: __scanned
-      when: __asked_from == 'controller'
+      when: __run.asked_from == 'controller'
 
 # A manager also tells a filtered port from a service that is down.
 # Every node, since nobody else may know the address by which the others reach it.
@@ -31,7 +31,7 @@
         tasks_from: look.yml
       vars:
         survey_services: "{{ inventory_hostname in __managers }}"  # for ports in mode host
-      when: __asked_from == 'host' or hostvars.localhost.__scanned.closed | default([]) | length > 0
+      when: __run.asked_from == 'host' or hostvars.localhost.__scanned.closed | default([]) | length > 0
 
     - name: Go on without the others
       ansible.builtin.meta: clear_host_errors
@@ -49,4 +49,4 @@
       monsterstack.swarm.availability_probe:
         state: completed
         probe: "{{ __probe | combine({'duration': duration | default(60) | float}) }}"
-        fail_on_loss: "{{ __fail_on_loss }}"
+        fail_on_loss: "{{ __run.fail_on_loss }}"

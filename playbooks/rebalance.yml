@@ -15,9 +15,9 @@
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_probe: "{{ (__probe if __probe_wanted else {}) | monsterstack.swarm.probe_part('rebalance') }}"
+      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part('rebalance') }}"
       guard_work: {name: monsterstack.swarm.stack, tasks_from: spread.yml}
-      guard_refusal: "{{ 'The tasks are spread, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+      guard_refusal: "{{ 'The tasks are spread, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
       vars:
         stack_name: "{{ __stack }}"
-        stack_services: "{{ __services }}"
+        stack_services: "{{ __run.services }}"

@@ -15,7 +15,7 @@
   tasks:
     - name: Remove images that no recorded release names
       monsterstack.swarm._registry_prune:
-        address: "{{ __registry_own }}"
+        address: "{{ __run.registry }}"
       register: __pruned
       when: inventory_hostname in __present
 

@@ -14,20 +14,20 @@
     registry_secret_key: "{{ __secret_key }}"
     registry_manager: "{{ inventory_hostname }}"
     registry_nodes: "{{ __managers }}"
-    images_registry: "{{ [__registry_own, registry_path | default('')] | select | join('/') }}"
-    images_push_login: "{{ {'address': __registry_own, 'username': registry_push_user, 'password': registry_push_password}
+    images_registry: "{{ __run.image_prefix }}"
+    images_push_login: "{{ {'address': __run.registry, 'username': registry_push_user, 'password': registry_push_password}
       if registry_push_user | default('') else {} }}"
     images_build: "{{ __inputs.build }}"
-    images_sources_dir: "{{ __stack_folder }}/../.."
+    images_sources_dir: "{{ __inputs.folder }}/../.."
     images_build_args: "{{ __inputs.build_args }}"
     images_build_secrets: "{{ __plain_stack.build_secrets | default({}) }}"
-    images_architectures: "{{ __present | map('extract', hostvars, ['survey_host', 'os', 'arch']) | select('defined') | unique }}"
+    images_architectures: "{{ __cluster.architectures }}"
     images_upstream: "{{ __inputs.upstream }}"
     images_tag: "{{ __inputs.tag }}"
     images_known: "{{ __inputs.known }}"
     images_build_missing: "{{ build | default(true) | bool }}"
     stack_name: "{{ __stack }}"
-    stack_template: "{{ __stack_template }}"
+    stack_template: "{{ __inputs.template }}"
     stack_document: "{{ __plain_stack.document | default({}) }}"
     stack_configs: "{{ __plain_stack.configs | default({}) }}"
     stack_settings: "{{ __inputs.settings }}"
@@ -42,10 +42,10 @@
     stack_secret_key: "{{ __secret_key }}"
     stack_volumes: "{{ __inputs.volumes }}"
     stack_before: "{{ __inputs.before }}"
-    stack_hooks: "{{ __hooks }}"
+    stack_hooks: "{{ __inputs.hook_files }}"
     stack_scale: "{{ __inputs.scale }}"
     stack_tag_from: "{{ __inputs.tag_from }}"
-    stack_canary: "{{ __canary }}"
+    stack_canary: "{{ __endpoint.canary }}"
     stack_serial: "{{ serial | default(0) | int }}"
     stack_pipeline: "{{ pipeline_number | default(0) | int }}"
     stack_keep_images: "{{ release_keeps_images }}"
@@ -55,10 +55,10 @@
     stack_image_info: "{{ images_found | default([]) }}"
     stack_lint_rules: "{{ __inputs.lint }}"
     # With the addresses that earlier releases have, from before a change to a hosted registry.
-    stack_registries: "{{ (__registries.logins | map(attribute='address') + [__registry_own, __registry_own ~ ':443', 'registry.swarm.internal:5443'])
+    stack_registries: "{{ (__registries.logins | map(attribute='address') + [__run.registry, __run.registry ~ ':443', 'registry.swarm.internal:5443'])
       | map('regex_replace', '/.*', '') | list }}"
-    stack_smoke: "{{ __stack_smoke | combine({'nodes': __present}) }}"
-    stack_nodes: "{{ __nodes_by_hostname }}"
+    stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
+    stack_nodes: "{{ __cluster.by_hostname }}"
   roles:
     # What a playbook means with it are inputs of the role, given where it imports this one.
     - role: monsterstack.swarm.release

@@ -16,9 +16,9 @@
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"
       guard_lock_wait: "{{ __lock_wait }}"
-      guard_probe: "{{ __probe if __probe_wanted else {} }}"
+      guard_probe: "{{ __endpoint.wanted_probe }}"
       guard_work: {name: monsterstack.swarm.stack, tasks_from: restart.yml}
-      guard_refusal: "{{ 'The services are restarted, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+      guard_refusal: "{{ 'The services are restarted, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
       vars:
         stack_name: "{{ __stack }}"
         stack_services: "{{ [service] if service is defined else [] }}"

@@ -21,7 +21,7 @@
     - <<: &archive
         role: monsterstack.swarm.archive
         archive_stack: "{{ __stack }}"
-        archive_folder: "{{ __backup_folder }}"
+        archive_folder: "{{ __run.folders.backups }}"
         archive_credentials_dir: "{{ credentials_folder }}"
         archive_keys: "{{ __backup_keys }}"
       archive_step: open
@@ -62,10 +62,10 @@
     # Those of a node that is in a swarm already are site.yml's, one after the other and without work.
     - role: monsterstack.swarm.docker_engine
       docker_engine_host: "{{ survey_host }}"
-      docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
-      docker_engine_firewall_data_port: "{{ __data_port }}"
-      docker_engine_firewall_node_ports: "{{ __node_ports }}"
-      docker_engine_firewall_peer_ports: "{{ __storage_ports }}"
+      docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
+      docker_engine_firewall_data_port: "{{ __cluster.data_port }}"
+      docker_engine_firewall_node_ports: "{{ __run.node_ports }}"
+      docker_engine_firewall_peer_ports: "{{ __cluster.storage_ports[inventory_hostname] }}"
       when: not survey_host.engine.running or survey_host.swarm.state == 'inactive'
     - <<: *archive
       archive_step: restore

@@ -40,7 +40,7 @@
         folder: "{{ credentials_folder }}"
         stack: "{{ __stack }}"
         instance: "{{ __instance }}"
-        names: "{{ __renewable }}"
+        names: "{{ __inputs.renewable }}"
         state: ended
 
 - name: Only the new value is right

@@ -19,7 +19,7 @@
   any_errors_fatal: true
   vars_files: [vars/common.yml]
   tasks:
-    - name: Refuse what cannot work
+    - name: Validate it
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: each_stack.yml
@@ -56,19 +56,19 @@
     - role: monsterstack.swarm.docker_engine
       tags: [docker_engine]
       docker_engine_host: "{{ survey_host }}"
-      docker_engine_builds: "{{ __builds }}"
-      docker_engine_mtu: "{{ __mtu }}"
-      docker_engine_firewall_nodes: "{{ hostvars | monsterstack.swarm.node_set(__nodes) }}"
-      docker_engine_firewall_data_port: "{{ __data_port }}"
-      docker_engine_firewall_node_ports: "{{ __node_ports }}"
-      docker_engine_firewall_peer_ports: "{{ __storage_ports }}"
+      docker_engine_builds: "{{ inventory_hostname in __cluster.builders }}"
+      docker_engine_mtu: "{{ __cluster.mtu }}"
+      docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
+      docker_engine_firewall_data_port: "{{ __cluster.data_port }}"
+      docker_engine_firewall_node_ports: "{{ __run.node_ports }}"
+      docker_engine_firewall_peer_ports: "{{ __cluster.storage_ports[inventory_hostname] }}"
     - role: monsterstack.swarm.swarm
       tags: [swarm]
       swarm_credentials_dir: "{{ credentials_folder }}"
       swarm_plan: "{{ survey_plan }}"
       swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
       swarm_listed: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | default([]) }}"
-      swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present, __pins, survey_plan.replace) }}"
+      swarm_nodes: "{{ __cluster.specs }}"
       swarm_host_info: "{{ survey_host }}"
       swarm_managers: "{{ __managers }}"
       swarm_needs_esp: "{{ groups['several_stacks'] | default([survey_plan.primary]) | map('extract', hostvars, ['survey_fits', 'encrypted'])
@@ -125,7 +125,7 @@
       tags: [virtual_address]
       virtual_address_addresses: "{{ virtual_address | default([]) }}"
       virtual_address_host_info: "{{ survey_host }}"
-      virtual_address_nodes: "{{ __edge_addresses }}"
+      virtual_address_nodes: "{{ __cluster.edge_addresses }}"
 
 - name: Images, stack, smoke test, summary
   ansible.builtin.import_playbook: release.yml
@@ -144,7 +144,7 @@
       tags: [volume_backup]
       volume_backup_host_info: "{{ survey_host }}"
       volume_backup_nodes: "{{ __nodes }}"
-      volume_backup_stacks: "{{ dict(survey_inputs.stacks | zip(survey_inputs.stacks.values() | map(attribute='backup'))) }}"
+      volume_backup_stacks: "{{ __cluster.backups }}"
 
 - name: What became of several stacks
   hosts: "{{ 'swarm_primary' if 'several_stacks' in groups else 'all:!all' }}"

@@ -28,4 +28,4 @@
       monsterstack.swarm._stats_report:
         nodes: "{{ __nodes }}"
         wanted: "{{ [stack | default(''), service | default('')] | select | join('_') }}"
-        report: "{{ [__here, report | default('artifacts/stats.json') | expanduser] | path_join }}"
+        report: "{{ [__run.here, report | default('artifacts/stats.json') | expanduser] | path_join }}"

@@ -28,7 +28,7 @@
       vars:
         # What is built here has a new tag for each release.
         __upstream: "{{ __swarm_status.services | selectattr('tag') | selectattr('digest')
-          | rejectattr('image', 'match', (__registry_own ~ '/') | regex_escape) }}"
+          | rejectattr('image', 'match', (__run.registry ~ '/') | regex_escape) }}"
       when: newer | default(false) | bool
 
     # The repository knows the backups of all nodes, also of one that is down.
@@ -50,4 +50,4 @@
       monsterstack.swarm.status_report:
         managers: "{{ __managers }}"
         template: "{{ playbook_dir }}/templates/status.html.j2"
-        page: "{{ [__here, page | default('artifacts/status.html') | expanduser] | path_join }}"
+        page: "{{ [__run.here, page | default('artifacts/status.html') | expanduser] | path_join }}"

@@ -5,18 +5,17 @@
   vars:
     survey_reads_stack: true
 
+# On the controller, with the variables of the first node: the controller itself is in no group of the inventory.
 - name: Check the inventory
-  hosts: localhost
-  connection: local
+  hosts: managers:workers
   gather_facts: false
-  vars_files: ["{{ lookup('monsterstack.swarm.common_vars') }}"]
-  vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  vars_files: [vars/common.yml]
   tasks:
-    - name: Refuse what cannot work, before any host is touched
+    - name: Validate it before any host is contacted
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
         tasks_from: controller.yml
+        rolespec_validate: false  # it would be a task of each host; command_line.yml has validated the inputs
       tags: [always]
 
 # One that answers is not dead: what is on its disk is there.
@@ -41,16 +40,14 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Look at each host once, refuse what cannot work, and plan the rest
+    - name: Gather facts, validate the hosts and plan the run
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
-        rolespec_validate: false  # it would be a task of each host; command_line.yml has judged the inputs
+        rolespec_validate: false
       tags: [always]
 
 - name: The same where engines are stopped, or managers wait for their key
-  # --syntax-check and --list-tasks have no hostvars.
-  hosts: "{{ lookup('ansible.builtin.vars', '__seen') | map(attribute='inventory_hostname')
-    if hostvars is defined and 'swarm_primary' not in groups and lookup('ansible.builtin.vars', '__asleep') else 'all:!all' }}"
+  hosts: "{{ 'to_wake' if 'to_wake' in groups and 'swarm_primary' not in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -14,6 +14,9 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
+  module_defaults:
+    # Only the definition says which of them exist nowhere else.
+    monsterstack.swarm.stack_absent: {keep_secrets: "{{ __inputs.unread != '' }}"}
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

@@ -21,7 +21,7 @@
       vars:
         stack_name: "{{ __stack }}"
         stack_volumes: "{{ __inputs.volumes }}"
-        stack_nodes: "{{ __nodes_by_hostname }}"
+        stack_nodes: "{{ __cluster.by_hostname }}"
         stack_move:
           volume: "{{ volume | string }}"
           to: "{{ hostvars[to].survey_host.hostname | default(to) }}"

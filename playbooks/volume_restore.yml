@@ -16,10 +16,10 @@
   vars_files: [vars/common.yml]
   vars:
     __own: "{{ __plan.hosts[inventory_hostname] | default([]) }}"
-    __unpacked: "{{ __backup_folder }}/.restored"
+    __unpacked: "{{ __run.folders.backups }}/.restored"
     __archives: &archives
       stack: "{{ __stack }}"
-      folder: "{{ __backup_folder }}"
+      folder: "{{ __run.folders.backups }}"
       local_dir: "{{ __unpacked }}"
       credentials_dir: "{{ credentials_folder }}"
       keys: "{{ __backup_keys }}"

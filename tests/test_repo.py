@@ -389,6 +389,8 @@ def test_no_playbook_reads_what_another_sets() -> None:
         listed = files.get(f"roles/{role}/vars/main.yml", ())
         private[role] = set_in(parts[role]) | {name for name in listed if name.startswith("__")}
     parts["vars/common.yml"] = [load("playbooks/vars/common.yml")]
+    # Preflight replaces some of these with their values.
+    private["survey"] -= set(parts["vars/common.yml"][0])
     read = {name: variables(part) - private.get(name, set()) for name, part in parts.items()}
     crossing = [
         f"{reader} reads {name} of {owner}"
@@ -610,6 +612,15 @@ def judged_for(playbook: str) -> set[str]:
     return set(re.findall(r'"(\w+)"', rule[0])) if rule else set()
 
 
+def read_by_context() -> set[str]:
+    """The variables that Python reads for the values of common.yml, and for preflight."""
+    files = ("action/_preflight", "plugin_utils/context", "module_utils/model/run")
+    source = "".join(
+        text_of(Path(f"plugins/{name}.py")) for name in (*files, "module_utils/cluster/context")
+    )
+    return set(re.findall(r'(?:values\.get\(|flag\((?:context\.)?values, |path\()"(\w+)"', source))
+
+
 def read_by(playbook: str) -> set[str]:
     """The variables that a playbook and all it imports and includes read, common.yml among it."""
     common = load("playbooks/vars/common.yml")
@@ -630,6 +641,8 @@ def read_by(playbook: str) -> set[str]:
                     names |= variables(load(str(tasks)))
                 if (own := ROOT / "roles" / role / "vars/main.yml").is_file():
                     common |= load(str(own))
+    if names & set(common):
+        names |= read_by_context()
     rest = sorted(names)
     while rest:
         more = variables(common.get(rest.pop())) - names

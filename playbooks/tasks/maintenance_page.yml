@@ -5,13 +5,13 @@
     lines: >-
       The edge leads nobody to the stack {{ __stack }}, so there is nobody to show a page to. Give the stack a route in its
       definition.yml, write `stacks: [{{ __stack }}, edge]` to the inventory, and run site.yml.
-  when: state | bool and not (__inputs.routes and __edge_runs)
+  when: state | bool and not (__inputs.routes and __endpoint.edge_runs)
 
 # A service without tasks: Traefik reads its labels, and the edge's service `pages` answers. So a release or a stop of the
 # stack changes nothing of it.
 - name: Lead the visitors to the page, or to the stack again
   community.docker.docker_swarm_service:
-    name: "{{ __maintenance_page }}"
+    name: "{{ __stack }}-maintenance"
     image: maintenance-page  # nobody runs it
     resolve_image: false
     replicas: 0

@@ -17,6 +17,6 @@
     folder: "{{ credentials_folder }}"
     stack: "{{ __stack }}"
     instance: "{{ __instance }}"
-    names: "{{ __renewable }}"
-    given: "{{ __stack_secrets_given | list }}"
+    names: "{{ __inputs.renewable }}"
+    given: "{{ __inputs.given_secrets }}"
     state: begun

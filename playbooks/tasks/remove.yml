@@ -13,8 +13,8 @@
     name: monsterstack.swarm.virtual_address
     tasks_from: leave.yml
     apply:
-      delegate_to: "{{ __named_nodes[0] }}"
-  when: __alive | length > 0 and hostvars[__named_nodes[0]].survey_host.files['/etc/monsterstack-swarm-address'] is defined
+      delegate_to: "{{ __run.named_nodes[0] }}"
+  when: __alive | length > 0 and hostvars[__run.named_nodes[0]].survey_host.files['/etc/monsterstack-swarm-address'] is defined
 
 - name: Remove it from the list
   ansible.builtin.import_role:
@@ -22,8 +22,8 @@
     tasks_from: forget.yml
   vars:
     swarm_plan: "{{ survey_plan }}"
-    swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __named_nodes) | list
-      | select('in', survey_plan.already) | list, __pins) }}"
+    swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __run.named_nodes) | list
+      | select('in', survey_plan.already) | list, __cluster.pins) }}"
 
 - name: Say what is left to do
   monsterstack.swarm.say:
@@ -38,4 +38,4 @@
         if __gone and virtual_address | default('', true) else []) }}"
   vars:
     __gone: "{{ dead | default(false) | bool }}"
-    __ours: "{{ __named_nodes | select('in', __nodes) }}"
+    __ours: "{{ __run.named_nodes | select('in', __nodes) }}"

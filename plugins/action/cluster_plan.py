@@ -75,7 +75,11 @@ class ActionModule(ActionBase):
         for name in unread:
             text = f"{name} cannot be read, so its pins are not known."
             # These could part a stack from its data; nothing else moves another stack's label.
-            if isinstance(plan, Plan) and (wishes.remove or plan.replace or purges):
+            if (
+                isinstance(plan, Plan)
+                and wishes.labels
+                and (wishes.remove or plan.replace or purges)
+            ):
                 plan.errors.append(
                     f"{text} They say which nodes' disks are needed, and nothing has been touched. "
                     "Correct the file, or make it readable for the user of this run."

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -136,7 +137,10 @@ class ActionModule(ActionBase):
         unknown = sorted(set(typed) - set(words) - set(others))
         try:
             listed = [one.name for one in listed_stacks(task_vars, self._templar)]
-            if args["reads_stack"] and "stack" not in task_vars:
+            # A run from the cluster's record goes on without a definition; preflight says so.
+            recorded = bool(task_vars.get("survey_from_record"))
+            judging = args["reads_stack"] and not recorded
+            if judging and "stack" not in task_vars:
                 self._stack_file().run([""], task_vars, all=True)  # judges the file of each
             inherited = "stack" in task_vars and "stack" not in typed
             of_all = of_all_stacks()
@@ -144,8 +148,9 @@ class ActionModule(ActionBase):
                 return printing.refuse(self, [str(finding) for finding in findings])
             reading = bool(unknown) or operation in READING_THE_STACK or tags_services(typed)
             asked = asked_stack(task_vars, words["stack"].default, self._templar)
-            tag = typed.get("tag")
-            stack = self._stack(asked.name, task_vars, args["reads_stack"], reading, tag)
+            stack = Stack(asked.name)
+            with contextlib.suppress(*([AnsibleError] if recorded else [])):
+                stack = self._stack(asked.name, task_vars, judging, reading, typed.get("tag"))
         except AnsibleOptionsError as problem:
             return printing.refuse(self, [str(problem)])
         if unknown:

@@ -12,12 +12,16 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.monsterstack.swarm.plugins.filter.htpasswd import htpasswd
+from ansible_collections.monsterstack.swarm.plugins.filter.secret_names import secret_names
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import credentials
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
     ABSENT,
     CLUSTER_FILE,
     HOSTS_FILE,
     KEY,
+    LOGIN,
+    PASSWORD,
     PREVIOUS,
     REGISTRY,
     Here,
@@ -32,12 +36,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses
     reached_at,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import Context
 
-# Variables of playbooks/vars: the full names of secrets by stack and short name, the secrets that
-# are made from others, and the values of those.
-NAMES = "__credential_names"
-DERIVED = "__stack_derived"
-SECRETS = "secret"
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
 
 SPEC: dict[str, Any] = {
@@ -135,7 +135,7 @@ class ActionModule(ActionBase):
         unseen = [n for n, of in given.items() if n not in here.files and of not in here.given]
         if not unseen:
             return here
-        values = self._quietly(SECRETS, credentials.Plan(), here, wanted, task_vars)
+        values = self._quietly(credentials.Plan(), here, wanted, task_vars).own_secrets
         stated = {given[n] for n in unseen if ABSENT not in str(values.get(n, ABSENT))}
         return dataclasses.replace(here, given=here.given | stated)
 
@@ -150,17 +150,36 @@ class ActionModule(ActionBase):
         there = here.files | set(plan.given)
         if KEY not in there:
             return {}
-        found = self._quietly(NAMES, plan, here, wanted, task_vars)
+        context = self._quietly(plan, here, wanted, task_vars)
+        key = context.values.strictly("__secret_key")
+        own = secret_names(context.own_secrets, wanted.stack, key)
         names = {
             wanted.stack: {
                 short: [full]
-                for short, full in found[wanted.stack].items()
+                for short, full in own.items()
                 if short in there and short in wanted.secrets
             }
         }
-        if REGISTRY in found:
-            names[REGISTRY] = {short: [full] for short, full in found[REGISTRY].items()}
+        if registry := self._of_registry(context.values, Path(here.folder), key):
+            found = secret_names(registry, REGISTRY, key)
+            names[REGISTRY] = {short: [full] for short, full in found.items()}
         return names
+
+    def _of_registry(self, values: Mapping[str, Any], folder: Path, key: str) -> dict[str, str]:
+        """Those of the registry's secrets that this controller has, as its role makes them."""
+
+        def given(variable: str, file: str) -> str:
+            return str(values[variable] if variable in values else _text(folder / file)).strip()
+
+        found = {}
+        if pem := given("registry_key", "registry.key"):
+            found["key"] = f"{pem}\n"
+        if password := given(PASSWORD, PASSWORD):
+            # The play has not called the role, so its defaults are not among the variables.
+            defaults = self._loader.load_from_file(str(REGISTRY_DEFAULTS))
+            user, host = (values.get(n, defaults[n]) for n in ("registry_user", "registry_host"))
+            found[LOGIN] = htpasswd(user, password, f"{key}{host}")
+        return found
 
     def _check_derived(
         self,
@@ -173,26 +192,25 @@ class ActionModule(ActionBase):
         if not plan.kept:
             return
         one, other = (
-            self._quietly(DERIVED, plan, here, wanted, task_vars, stand_in)
+            self._quietly(plan, here, wanted, task_vars, stand_in).derived_secrets
             for stand_in in ("one", "other")
         )
         if names := credentials.needing(one, other):
             # What is another thing each time needs none of them.
-            again = self._quietly(DERIVED, plan, here, wanted, task_vars, "one")
+            again = self._quietly(plan, here, wanted, task_vars, "one").derived_secrets
             random = credentials.needing(one, again)
             names = [name for name in names if name not in random]
         credentials.refuse_derived(plan, names, wanted.stack)
 
     def _quietly(
         self,
-        variable: str,
         plan: credentials.Plan,
         here: Here,
         wanted: Wanted,
         task_vars: Mapping[str, Any],
         stand_in: str = "",
-    ) -> dict[str, Any]:
-        """A variable's value while the lookup `credential` makes nothing."""
+    ) -> Context:
+        """The run's context, in which the lookup `credential` makes nothing."""
         absent = [name for name in wanted.secrets if name not in here.files]
         state = {
             "folder": here.folder,
@@ -200,14 +218,7 @@ class ActionModule(ActionBase):
             "kept": plan.kept,
             "stand_in": stand_in,
         }
-        # The play has not called the role, so its defaults are not among the variables.
-        defaults = self._loader.load_from_file(str(REGISTRY_DEFAULTS))
-        login = {name: defaults[name] for name in ("registry_user", "registry_host")}
-        apart = self._templar.copy_with_new_env(
-            available_variables={**login, **task_vars, "survey_credentials_plan": state}
-        )
-        value: dict[str, Any] = apart.template(task_vars[variable])
-        return dict(value)
+        return Context(self._loader, self._templar, {**task_vars, "survey_credentials_plan": state})
 
 
 def _folder(args: Mapping[str, Any], use: InUse, check_mode: bool) -> tuple[Path, list[str]]:

@@ -235,7 +235,7 @@ class ActionModule(ActionBase):
     def _template(self, task_vars: Mapping[str, Any]) -> str:
         """The path of the stack's template, where the play has one."""
         with suppress(AnsibleError):
-            return str(self._evaluated("__stack_template", task_vars))
+            return str(self._evaluated("__inputs", task_vars)["template"])
         return ""
 
     def _hosts(self, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> list[InventoryHost]:

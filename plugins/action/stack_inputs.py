@@ -59,9 +59,6 @@ class ActionModule(ActionBase):
             return printing.refuse(self, str(problem))
         except DefinitionError as problem:
             return printing.refuse(self, problem.message)
-        for one in stacks.values():
-            if recorded := one["recorded"]:
-                text = f"back to release {recorded['number']} ({one['tag']}, {recorded['when']})"
-                printing.say(self._display, text)
+        stack_inputs.announce(self._display, stacks)
         # The callbacks minimal and oneline would print all of it, passwords of an environment too.
         return {"changed": False, "stacks": stacks, "_ansible_no_log": True}

@@ -14,6 +14,9 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
 
 SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required": True}}
 
+# Results that are the same for all hosts, and that the calling task may not have stored yet.
+SHARED = ("__cluster", "__run", "survey_credentials_plan", "survey_plan")
+
 KEPT = (
     "The engines of {} keep the settings that somebody else gave them. "
     "ansible-playbook playbooks/maintenance.yml -e do=engine gives them those of the inventory: it "
@@ -33,10 +36,11 @@ class ActionModule(ActionBase):
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
         task_vars = task_vars or {}
         roles = [role for role in args["roles"] if self._runs(role, task_vars)]
+        shared = {name: task_vars[name] for name in SHARED if name in task_vars}
         needs = [
             (host, role, self._needs(role, variables))
             for host in task_vars["ansible_play_hosts"]
-            for variables in [_compat.task_variables(self._task, host)]
+            for variables in [_compat.task_variables(self._task, host) | shared]
             for role in roles
         ]
         if refusals := [line for *_of, one in needs for line in one.get("refusals", ())]:

@@ -134,19 +134,13 @@ class LookupModule(LookupBase):
         """What browsers get, or what is wrong with it where that alone is asked for."""
         judge = self.get_option("judge")
         try:
-            entries = self.get_option("given")
-            if not isinstance(entries, list) or not all(isinstance(x, Mapping) for x in entries):
-                raise CertificateError("it is no list whose entries have certificate and key")
-            given = enumerate(entries, start=1)
-            read = [self._check(number, one) for number, one in given]
-            pairs = [pair for pair, _names in read]
+            pairs, every = certificates.read_given(self.get_option("given"), self._now)
             if self.get_option("authority"):
                 # As they are: who signed them may be the company's own.
                 return "".join(pair.certificate for pair in pairs)
-            every = [name for _pair, names in read for name in names]
             if self.get_option("lacking"):
                 return " ".join(name for name in terms if not certificates.covers(every, name))
-            _cover(every, terms)
+            certificates.check_covered(every, terms)
         except CertificateError as problem:
             if judge:
                 return str(problem)
@@ -157,7 +151,7 @@ class LookupModule(LookupBase):
         """What is wrong with the CA of the inventory, or nothing."""
         ca = Pair(self.get_option("ca_key"), self.get_option("ca_certificate"))
         try:
-            certificates.issue(ca, ["edge.invalid"], self._now)
+            certificates.issue(ca, [certificates.NO_NAME], self._now)
         except CertificateError as problem:
             return str(problem)
         return ""
@@ -182,16 +176,6 @@ class LookupModule(LookupBase):
         with open(folder / f".{CA}.lock", "w", encoding="ascii", opener=private) as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
-
-    def _check(self, number: int, given: Mapping[str, Any]) -> tuple[Pair, list[str]]:
-        """(the pair, the names that it is for). Raises CertificateError."""
-        if missing := [key for key in ("certificate", "key") if not given.get(key)]:
-            raise CertificateError(f"entry {number} has no {missing[0]}")
-        try:
-            pair = certificates.given(str(given["certificate"]), str(given["key"]))
-            return pair, certificates.names_of(certificates.read(pair, self._now))
-        except CertificateError as problem:
-            raise CertificateError(f"entry {number}: {problem}") from problem
 
     def _own(self, names: Sequence[str]) -> Pair:
         """The certificate that this controller has or makes."""
@@ -246,12 +230,3 @@ class LookupModule(LookupBase):
             write(folder / f"{name}.key", pair.key)
             write(folder / f"{name}.pem", pair.certificate)
         return pair
-
-
-def _cover(names: Sequence[str], hosts: Sequence[str]) -> None:
-    """Raises CertificateError for a host that none of the certificates' names is right for."""
-    # No visitor types a name that ends so (RFC 6761).
-    typed = [host for host in hosts if not host.endswith(".invalid")]
-    if bare := [host for host in typed if not certificates.covers(names, host)]:
-        text = f"none is for {', '.join(bare)}, which a route leads to a stack"
-        raise CertificateError(f"{text}: they are for {', '.join(names)}")

@@ -10,9 +10,7 @@ author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
 short_description: The file of variables that the playbooks share
 description:
-  - Ansible parses each file of C(vars_files) anew for each task and host, unless its loader holds
-    what is in it. After this lookup it does, for all plays of the run.
-  - For the first play that names the file.
+  - Is the path of C(playbooks/vars/common.yml). Plays can name that file directly.
 options:
   _terms:
     description: None.
@@ -38,8 +36,6 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import content_of
-
 
 class LookupModule(LookupBase):
     """See DOCUMENTATION."""
@@ -47,6 +43,4 @@ class LookupModule(LookupBase):
     def run(
         self, _terms: list[Any], variables: Mapping[str, Any] | None = None, **_kwargs: Any
     ) -> list[str]:
-        file = f"{(variables or {})['playbook_dir']}/vars/common.yml"
-        content_of(self._loader, file)
-        return [file]
+        return [f"{(variables or {})['playbook_dir']}/vars/common.yml"]

@@ -78,6 +78,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, as_typed
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    NO_DEFINITION,
     asked_stack,
     content_of,
     has_definition,
@@ -86,7 +87,6 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files imp
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
 
-NO_DEFINITION = COLLECTION / "playbooks/vars/no_definition.yml"
 WORD = {"stacks_dir": Word("path", inventory=True)}
 # Asked for with every task and host: {path: what stat said of a file that was right}.
 _judged: dict[str, tuple[int, ...]] = {}

@@ -47,6 +47,10 @@ options:
       - With O(scope=swarm), keep the node labels that tell where they are.
     type: bool
     default: false
+  keep_secrets:
+    description: With O(scope=swarm), leave the stack's secrets in the swarm.
+    type: bool
+    default: false
   timeout:
     description: Seconds to wait for the containers' end, and for the networks to be free.
     type: int
@@ -183,7 +187,7 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     services = engine.get("/services", filters=mine)
     rest = {
         "network": engine.get("/networks", filters=mine),
-        "secret": engine.get("/secrets", filters=mine),
+        "secret": [] if module.params.get("keep_secrets") else engine.get("/secrets", filters=mine),
         "config": engine.get("/configs", filters=mine),
     }
     refuse_guests(engine, stack, rest["network"])
@@ -278,6 +282,7 @@ def main() -> None:
             "alone": {"type": "bool", "default": False},
             "gone": {"type": "bool", "default": True},
             "keep": {"type": "bool", "default": False},
+            "keep_secrets": {"type": "bool", "default": False},
             "timeout": {"type": "int", "default": 120},
             **ENGINE_OPTIONS,
         },

@@ -196,6 +196,25 @@ stacks:
       description: Networks that this stack or another listed one shares with all stacks.
       type: list
       elements: str
+    folder:
+      description: The stack's folder.
+      type: str
+    file:
+      description: Its C(definition.yml), or the file that stands in for one.
+      type: str
+    template:
+      description: The path that its template has, if it has one.
+      type: str
+    hook_files:
+      description: The whole paths of the hooks that exist.
+      type: dict
+    given_secrets:
+      description: Names of the secrets that the inventory gives.
+      type: list
+      elements: str
+    unread:
+      description: Why a run from the cluster's record does without the definition; else empty.
+      type: str
     errors:
       description: What is wrong, each with C(where), C(problem) and C(remedy).
       type: list

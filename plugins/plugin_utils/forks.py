@@ -16,7 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 
 def load_once() -> None:
     """Loads what most tasks use: filters, lookups, and what these import."""
-    for name in ("credential", "stack_file", "stack_name"):
+    for name in ("_context", "credential", "stack_file", "stack_name"):
         lookup_loader.get(f"monsterstack.swarm.{name}")
     lookup_loader.get("ansible.builtin.vars")
     filter_loader.get("monsterstack.swarm.node_set")

@@ -37,6 +37,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definitio
     is_stack_file,
 )
 
+NO_DEFINITION = Path(__file__).resolve().parents[2] / "playbooks/vars/no_definition.yml"
 WORD = {"stack": Word("name")}
 
 
@@ -103,6 +104,14 @@ def has_definition(file: Path) -> bool:
         return f"\n{VARIABLE}:".encode() in b"\n" + file.read_bytes()
     except OSError:
         return False
+
+
+def definition_text(folder: Path) -> str:
+    """The text of a stack's definition, whatever is wrong with it; empty if it cannot be read."""
+    for file in (folder / FILE, folder / FORMER_FILE):
+        with contextlib.suppress(OSError):
+            return bytes_of(file).decode("utf-8", errors="replace").replace("\0", "")
+    return ""
 
 
 def bytes_of(file: Path) -> bytes:

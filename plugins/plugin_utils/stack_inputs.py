@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, fields
 from typing import Any
@@ -38,6 +39,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     error,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import TEMPLATE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
     from_record,
 )
@@ -54,8 +56,10 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
     _compat,
     as_typed,
     plain_stacks,
+    printing,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    NO_DEFINITION,
     content_of,
     defined,
     listed_stacks,
@@ -93,36 +97,88 @@ def take(
     stacks: Iterable[Mapping[str, str]],
     asked: Mapping[str, Any],
     running: Mapping[str, Any],
+    lenient: bool = False,
 ) -> dict[str, dict[str, Any]]:
     """{name: what this run means by the stack}, of [{name, file, folder}].
 
     The keys are those of Inputs; `files` and `passed_over`, the names of plain stack files;
     `errors`: [{where, problem, remedy}]; and `remarks` for the lint, with `level` and `rule` too.
-    `asked` and `running` are the options of the action
-    stack_inputs. Raises MissingReleaseError.
+    The module stack_inputs documents the others, and its options `asked` and `running`.
+
+    A stack with a `problem` instead of a `file` is taken without its definition. With `lenient` so
+    is one whose definition cannot be evaluated. Raises DefinitionError and MissingReleaseError.
     """
     asked = dict(asked)
     replicas = typed_replicas(_compat.extra_variables()) if asked.pop("scaled", False) else {}
     edge = any(one.name == EDGE for one in listed_stacks(variables, templar))
-    taken = {
-        one["name"]: _take_one(
-            loader,
-            templar.copy_with_new_env(
-                available_variables={**variables, "stack": one["name"], "__stack": one["name"]}
-            ),
-            one,
-            Asked(replicas=replicas, **asked),
-            running.get(one["name"]) or {},
-            edge,
+    wished = Asked(replicas=replicas, **asked)
+    taken = {}
+    for stack in stacks:
+        name, problem = stack["name"], stack.get("problem", "")
+        own = templar.copy_with_new_env(
+            available_variables={**variables, "stack": name, "__stack": name}
         )
-        for one in stacks
-    }
+        state = running.get(name) or {}
+        try:
+            found = {} if problem else _take_one(loader, own, stack, wished, state, edge)
+        except AnsibleError as failure:
+            if not lenient:
+                raise
+            problem = failure.message
+        if problem:
+            found = _without_definition(name, problem, wished, state)
+        taken[name] = {**found, **_places(own, stack, found["hooks"]), "unread": problem}
+        if problem:
+            taken[name]["file"] = str(NO_DEFINITION)
     shared = shared_networks(loader, variables, templar)
     for one in taken.values():
         one["shared_networks"] = sorted({*one["shared_networks"], *shared})
     for name, findings in check_pins({name: one["pins"] for name, one in taken.items()}).items():
-        taken[name]["errors"] += _as_data(findings)
+        taken[name]["errors"] += as_data(findings)
     return taken
+
+
+def announce(display: Any, stacks: Mapping[str, Mapping[str, Any]]) -> None:
+    """Print which recorded release a rollback leads to."""
+    for one in stacks.values():
+        if recorded := one["recorded"]:
+            text = f"back to release {recorded['number']} ({one['tag']}, {recorded['when']})"
+            printing.say(display, text)
+
+
+def _places(templar: Templar, stack: Mapping[str, str], hooks: Mapping[str, str]) -> dict[str, Any]:
+    """Where a stack's files are, and the names of the secrets that the inventory gives."""
+    folder = stack["folder"]
+    given = templar.available_variables.get(inventory_variable(stack["name"], "secrets"))
+    if isinstance(given, str):
+        given = templar.template(given, fail_on_undefined=False)
+    paths = {name: os.path.join(folder, path) for name, path in hooks.items()}
+    return {
+        "folder": folder,
+        "file": stack.get("file"),
+        "template": os.path.join(folder, TEMPLATE),
+        "hook_files": {name: path for name, path in paths.items() if os.path.exists(path)},
+        "given_secrets": list(given) if isinstance(given, Mapping) else [],
+    }
+
+
+def _without_definition(
+    name: str, problem: str, asked: Asked, running: Mapping[str, Any]
+) -> dict[str, Any]:
+    """A stack as far as the cluster knows it."""
+    before = (running.get("current") or {}).get("tag_from")
+    # As if the files said what they said last: the next site.yml must not undo a rollback.
+    tag_from = variable_tag(name, asked, running, before["files"]) if before else {}
+    inputs = stack_inputs(name, {}, {}, asked, running, tag_from)
+    finding = error(f"stack {name}", " ".join(problem.split()), "Its hooks do not run.")
+    return {
+        **{one.name: getattr(inputs, one.name) for one in fields(inputs)},
+        "files": [],
+        "passed_over": [],
+        "errors": as_data([finding]),
+        "remarks": [],
+        **(from_record(name, running) if asked.recorded else {}),
+    }
 
 
 def describe(
@@ -237,10 +293,10 @@ def _take_one(
     for key in SECRET:
         values = content.get(key) or {}
         definition[key] = list(values if isinstance(values, Mapping) else templar.template(values))
-    if wrong_routes := check_evaluated(stack["file"], definition):
-        definition.pop("routes")
+    misshapen = check_evaluated(stack["file"], definition)
+    definition = {key: value for key, value in definition.items() if key not in misshapen}
     described = describe(templar, stack, definition, asked, running)
-    described.findings += wrong_routes
+    described.findings += [one for found in misshapen.values() for one in found]
     given = templar.available_variables.get(inventory_variable(name, "secrets"), {})
     if not isinstance(given, Mapping | str) or (isinstance(given, str) and "{{" not in given):
         remedy = "Write NAME: value below it, or take it out."
@@ -278,13 +334,14 @@ def _take_one(
         **{one.name: getattr(inputs, one.name) for one in fields(inputs)},
         "files": described.files,
         "passed_over": described.passed_over,
-        "errors": _as_data(findings),
-        "remarks": _as_data(remarks, "level", "rule"),
+        "errors": as_data(findings),
+        "remarks": as_data(remarks, "level", "rule"),
         **(from_record(name, running) if asked.recorded and findings else {}),
     }
 
 
-def _as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
+def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
+    """Findings as preflight takes them, with `more` of their fields."""
     keys = ("where", "problem", "remedy", *more)
     return [{key: getattr(one, key) for key in keys} for one in findings]
 

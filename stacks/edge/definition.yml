@@ -6,17 +6,20 @@ stack_definition:
   lint:
     ignore:
       health-missing: each look costs every node; what the other services run ends by itself where it cannot work
-  profiles: "{{ ['acme'] if __edge_acme else [] }}"
+  profiles: "{{ [] if stack_env.ACME_EMAIL in ['', 'false'] else ['acme'] }}"
   secrets:
     # By which the nodes of the edge know each other.
     peers: "{{ lookup('monsterstack.swarm.credential', 'peers', folder=credentials_folder) }}"
   renewable: [peers]
   # An ACME server gives only a few certificates a week for the same names.
-  backup: "{{ [{'name': 'edge_files', 'service': 'edge_files'}] + ([{'name': 'edge_acme', 'service': 'edge_acme'}] if __edge_acme else []) }}"
+  backup: "{{ [{'name': 'edge_files', 'service': 'edge_files'}] + ([] if stack_env.ACME_EMAIL in ['', 'false']
+    else [{'name': 'edge_acme', 'service': 'edge_acme'}]) }}"
   derived_secrets:
-    names: "{{ __edge_ordered | join(' ') }} "
+    names: "{{ query('monsterstack.swarm.route_names', 'ordered') | join(' ') }} "
     # The credentials for ACME_DNS_PROVIDER or ACME_DNS_HOOK; a secret cannot be empty.
     dns_token: "{{ edge_dns_token | default('none', true) }}"
-    certificates: "{{ lookup('monsterstack.swarm.certificates', *__edge_signed, folder=credentials_folder,
-      given=edge_certificates | default([]), ca_key=edge_ca_key | default(''), ca_certificate=edge_ca_certificate | default(''),
-      running=__edge_running) }}"
+    # Browsers know the CA of a running edge, so no other one is made unless new_credentials says so.
+    certificates: "{{ lookup('monsterstack.swarm.certificates', *query('monsterstack.swarm.route_names', 'signed'),
+      folder=credentials_folder, given=edge_certificates | default([]),
+      ca_key=edge_ca_key | default(''), ca_certificate=edge_ca_certificate | default(''),
+      running=[] if new_credentials | default(false) | bool else query('monsterstack.swarm.deployed_secrets', 'certificates')) }}"

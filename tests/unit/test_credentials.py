@@ -5,7 +5,6 @@ The survey's own task runs here in a real playbook, on what host_info said of a 
 
 from __future__ import annotations
 
-import copy
 import datetime
 import json
 import re
@@ -81,11 +80,9 @@ STACKS = {
 
 
 def survey_task() -> dict[str, Any]:
-    """The task of the role survey as it runs, without the remark that reads a PEM."""
-    (task,) = yaml.safe_load((PROJECT / "roles/survey/tasks/credentials.yml").read_text())
-    task = copy.deepcopy(task)
-    task["monsterstack.swarm.credentials_plan"]["remarks"] = "{{ __survey_remark_on_rotation }}"
-    return dict(task)
+    """The step of the role survey as it runs."""
+    file = str(PROJECT / "roles/survey/tasks/steps.yml")
+    return {"ansible.builtin.import_tasks": file, "vars": {"__survey_steps": ["credentials"]}}
 
 
 ROTATE = "ansible-playbook playbooks/rotate_secrets.yml"
@@ -144,10 +141,7 @@ class Controller:
         play = {
             "hosts": "managers",
             "gather_facts": False,
-            "vars_files": [
-                str(PROJECT / "playbooks/vars/common.yml"),
-                str(PROJECT / "roles/survey/vars/main.yml"),
-            ],
+            "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
             "vars": {
                 "survey_restore": False,
                 "survey_credentials": not ending,
@@ -259,10 +253,8 @@ def rotate(
     known = {
         "credentials_folder": str(folder),
         "__stack": "shop",
-        "__renewable": ["p", "q"],
         "__instance": False,
-        "__stack_secrets_given": given,
-        "__inputs": {"unknown": unknown},
+        "__inputs": {"unknown": unknown, "renewable": ["p", "q"], "given_secrets": list(given)},
         "__stack_running": {"running": {name: {} for name in unknown}},
         "__force": False,
     }
@@ -628,7 +620,6 @@ def test_teardown_asks_for_that() -> None:
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (survey,) = [p for p in plays if p.get("ansible.builtin.import_playbook") == "survey.yml"]
     assert survey["vars"]["survey_ending"] is True
-    assert survey_task()["monsterstack.swarm.credentials_plan"]["ending"] == "{{ survey_ending }}"
 
 
 # Each row: a file of the credentials folder, what is in it, what the refusal says of it.

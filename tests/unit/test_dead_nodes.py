@@ -69,10 +69,8 @@ def test_who_is_in_no_swarm_is_asked_for_nothing(tmp_path: Path) -> None:
     (tmp_path / "hosts.ini").write_text("[managers]\nm1\n[workers]\nw1\nw2\n")
     done = ansible_playbook("-i", tmp_path / "hosts.ini", tmp_path / "play.yml")
     assert "present=['m1']" in done.stdout.replace('"', ""), done.stdout
-    decide = yaml.safe_load((PROJECT / "roles/survey/tasks/decide.yml").read_text())
-    assert decide[0]["monsterstack.swarm.cluster_plan"]["joins"] == "{{ survey_join }}"
     maintenance = yaml.safe_load((PROJECT / "playbooks/maintenance.yml").read_text())
     (wanted,) = [
         one["vars"]["__wanted"] for one in maintenance if "__wanted" in one.get("vars", {})
     ]
-    assert wanted == "{{ inventory_hostname in (__named_nodes or __present) }}"
+    assert wanted == "{{ inventory_hostname in (__run.named_nodes or __present) }}"

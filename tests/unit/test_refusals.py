@@ -519,7 +519,7 @@ def test_folders_are_taken_as_they_are(tmp_path: Path, word: str, value: str) ->
     given = {word: value.replace("MADE", str(made))}
     done = run(tmp_path, "site.yml", "-e", json.dumps(given))
     assert done.returncode != 0
-    assert "Look at each host once" not in done.stdout
+    assert "Gather facts" not in done.stdout
     what = "its value has braces" if value else "it was given without a value"
     assert f"{word}: {what}" in " ".join(done.stdout.split())
     assert not made.exists()
@@ -567,4 +567,4 @@ def test_every_fault_of_a_template_is_named_before_a_host_is_asked(tmp_path: Pat
         "'later' is no duration",
     ):
         assert fault in said
-    assert "Look at each host once" not in said
+    assert "Gather facts" not in said

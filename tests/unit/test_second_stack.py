@@ -66,9 +66,9 @@ def test_a_stacks_file_sets_no_variable_but_its_own(
     tmp_path: Path, more: str, pieces: list[str]
 ) -> None:
     """Ansible takes what stands beside stack_definition for a word of the command line."""
-    done = run(tmp_path, "teardown.yml", *second_stack(tmp_path, more), "-e", "confirm=shop")
+    done = run(tmp_path, "site.yml", *second_stack(tmp_path, more))
     assert done.returncode != 0
-    assert "Look at each host once" not in done.stdout
+    assert "Gather facts" not in done.stdout
     said = " ".join(done.stdout.split())
     for piece in pieces:
         assert piece in said, done.stdout
@@ -183,8 +183,8 @@ def test_a_relative_folder_is_one_of_the_working_directory(tmp_path: Path, inher
     inventory.parent.mkdir()
     hosts = {"m1": {"ansible_host": "192.0.2.1", **(given if inherited else {})}}
     inventory.write_text(json.dumps({"managers": {"hosts": hosts}}))
-    folders = "__stacks_dir, __stack_template, credentials_folder, __backup_folder"
-    shown = f"{{{{ [{folders}, __backup_key_file] }}}}"
+    folders = "__inputs.folder | dirname, __inputs.template, credentials_folder"
+    shown = f"{{{{ [{folders}, __run.folders.backups, __backup_keys.key_file] }}}}"
     play = {
         "hosts": "managers",
         "gather_facts": False,
@@ -231,7 +231,7 @@ def test_a_plain_stack_file(tmp_path: Path) -> None:
     refused_first(done, ["my_shop_env: it cannot be evaluated: 'nope' is undefined."])
     assert "WEB has no value" not in done.stdout
     done = run(tmp_path, "site.yml", *words, my_shop_env={"WEB": "1.0"})
-    assert "Look at each host once" in done.stdout, done.stdout
+    assert "Gather facts" in done.stdout, done.stdout
 
 
 def test_services_get_a_tag_by_its_variable(tmp_path: Path) -> None:
@@ -246,7 +246,7 @@ def test_services_get_a_tag_by_its_variable(tmp_path: Path) -> None:
         ["services=db: a tag can be given to web, not to db"],
     )
     done = run(tmp_path, "rolling_update.yml", *words, "-e", "services=web")
-    assert "Look at each host once" in done.stdout, done.stdout
+    assert "Gather facts" in done.stdout, done.stdout
 
 
 def test_no_service_gets_a_tag_without_being_named(tmp_path: Path) -> None:
@@ -289,10 +289,10 @@ def test_what_an_inventory_says_of_the_edge(tmp_path: Path) -> None:
         "edge_env": {"ACME_EMAIL": "ops@example.com", "ACME_DNS_HOOK": "/x"},
     }
     done = run(tmp_path, "site.yml", *words, **given)
-    assert "Look at each host once" in done.stdout, done.stdout
+    assert "Gather facts" in done.stdout, done.stdout
     given["edge_env"] = {"ACME_EMAIL": "ops@example.com", "ACME_DNS_PROVIDER": "hetzner"}
     done = run(tmp_path, "site.yml", *words, **given)
-    assert "Look at each host once" in done.stdout, done.stdout
+    assert "Gather facts" in done.stdout, done.stdout
 
 
 # Each row: a variable for secrets, and a value of a shape that it cannot have.
@@ -313,7 +313,7 @@ def test_a_secret_in_the_wrong_shape_is_not_shown(tmp_path: Path, name: str, val
     words = second_stack(tmp_path)
     done = run(tmp_path, "site.yml", *words, stacks=["shop", "edge"], **{name: value})
     assert "WELLHIDDEN" not in done.stdout, done.stdout
-    assert "Look at each host once" not in done.stdout, done.stdout
+    assert "Gather facts" not in done.stdout, done.stdout
 
 
 def test_a_private_ca_that_could_sign_nothing(tmp_path: Path) -> None:

@@ -10,7 +10,9 @@ from typing import Any
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import machine
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
 from tests.unit.playing import PROJECT, ansible_playbook
+from tests.unit.stand_ins import OURS, Stage
 from tests.unit.test_refusals import refused_first, run
 from tests.unit.test_second_stack import second_stack
 
@@ -100,3 +102,19 @@ def test_who_asked_is_a_machine() -> None:
     for name, expected in (("stack shop", "m1"), ("w1", "w1")):
         action: Any = SimpleNamespace(_task=SimpleNamespace(delegate_to=None))
         assert machine(action, {"inventory_hostname": name, "groups": groups}) == expected
+
+
+def test_each_stack_is_validated_with_its_own_context(tmp_path: Path) -> None:
+    """The first two plays of site.yml, for a new cluster."""
+    plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    plays[0]["vars"]["survey_roles"] = ["swarm", "virtual_address"]
+    text = "{{ __run.stack }} has {{ survey_fits.services | sort | first }} on {{ __present }}."
+    plays[1]["tasks"].append({f"{OURS}.say": {"lines": text}})
+    facts = info("m1", files={}, memory_bytes=2**33, disk_free_bytes=2**35, cpus=8)
+    done = Stage(tmp_path, {f"{OURS}.host_info": [({}, facts)]}).play(
+        plays, hosts={"m1": {"ansible_host": "192.0.2.1"}}, stacks=["monsterstack", "edge"]
+    )
+    assert done.code == 0, done.output
+    assert "monsterstack has frontend on ['m1']." in done.output
+    assert "edge has files on ['m1']." in done.output
+    assert not (tmp_path / "inventory/credentials").exists(), "no secret was needed yet"

@@ -90,10 +90,10 @@ def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: 
         "community.docker.docker_swarm_service",
     )
     stage = Stage(tmp_path, {module: [({}, {})] for module in modules})
-    done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="shop")
+    done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="map")
     assert done.code == 0, done.output
     assert [call["args"] for call in done.of("stack_absent")] == [
-        {"stack": "shop", "alone": ends, "keep": True}
+        {"stack": "map", "alone": ends, "keep": True, "keep_secrets": False}
     ]
 
 

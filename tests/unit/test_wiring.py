@@ -46,7 +46,7 @@ def test_the_firewall_and_the_visitor_know_every_address(tmp_path: Path) -> None
     ]
     given = {k: v for k, v in engine.items() if k.startswith("docker_engine_")}
     (include,) = role("docker_engine", "firewall.yml", **given)[0]["tasks"]
-    at = "asked at={{ __stack_smoke.addresses | join('+') }}"
+    at = "asked at={{ __endpoint.smoke.addresses | join('+') }}"
     asked: list[dict[str, Any]] = [
         {"ansible.builtin.debug": {"msg": f"from here {at}"}},
         {"ansible.builtin.debug": {"msg": f"a manager {at}"}, "vars": {"probe_from": "manager"}},

@@ -157,6 +157,10 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
         text = f"{labels!r} is no dictionary"
         remedy = "Write one, for example node_labels: {ssd: 'true'}."
         findings.append(error(f"{name}/node_labels", text, remedy))
+    for label, value in labels.items() if isinstance(labels, Mapping) else ():
+        if isinstance(value, (Mapping, list, tuple)):
+            where, remedy = f"{name}/node_labels.{label}", "Write one value, or several labels."
+            findings.append(error(where, f"{value!r} is no text", remedy))
     for variable in ("zone", "node_availability", "ansible_host", "swarm_advertise_address"):
         value = variables.get(variable)
         if isinstance(value, (Mapping, list, tuple)):

@@ -60,6 +60,7 @@ RESULTS = (
     "recovery_twins",
     "survey_command_line",
     "survey_credentials_plan",
+    "survey_fits",
     "survey_host",
     "survey_inputs",
     "survey_plan",

@@ -10,11 +10,13 @@ import ipaddress
 import json
 import re
 import textwrap
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import is_ip
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import typed
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import listed_in
 
 try:
     from cryptography import x509
@@ -42,6 +44,8 @@ PRIVATE_DOMAINS = (
     *("alt", "arpa", "example", "internal", "invalid", "local", "localhost", "onion", "test"),
     *("corp", "home", "intranet", "lan", "localdomain", "private"),
 )
+# What clients that name no host get a certificate for. Nobody types such a name (RFC 6761).
+NO_NAME = "edge.invalid"
 _BORDER = re.compile(r"^-----(?:BEGIN|END) [^-]+-----$", re.MULTILINE)
 _BLOCK = re.compile(r"-----BEGIN ([^-]+)-----(.*?)-----END \1-----", re.DOTALL)
 
@@ -56,6 +60,15 @@ class Pair:
 
     key: str
     certificate: str
+
+
+@dataclass(frozen=True)
+class RouteNames:
+    """The names that clients type. The lookup route_names explains the three."""
+
+    all: list[str]
+    ordered: list[str]
+    signed: list[str]
 
 
 def make_ca(name: str, now: datetime.datetime) -> Pair:
@@ -124,11 +137,10 @@ def _sealed(unsigned: Any, signer: Any) -> Any:
     return unsigned.sign(signer, None if isinstance(signer, EDWARDS) else hashes.SHA256())
 
 
-def read(pair: Pair, now: datetime.datetime) -> Any:
+def load(pair: Pair) -> Any:
     """The first certificate of a pair, as a x509.Certificate.
 
-    Raises CertificateError for what is no PEM, a key of another certificate, and one that is not
-    valid now.
+    Raises CertificateError for what is no PEM, and for a key of another certificate.
     """
     try:
         certificate = x509.load_pem_x509_certificates(pair.certificate.encode())[0]
@@ -140,6 +152,12 @@ def read(pair: Pair, now: datetime.datetime) -> Any:
         raise CertificateError("the key is no PEM text without a password") from problem
     if _public(key.public_key()) != _public(certificate.public_key()):
         raise CertificateError("the key belongs to another certificate")
+    return certificate
+
+
+def read(pair: Pair, now: datetime.datetime) -> Any:
+    """As load, and raises CertificateError for a certificate that is not valid now."""
+    certificate = load(pair)
     if now > certificate.not_valid_after_utc:
         raise CertificateError(
             f"the certificate ended on {certificate.not_valid_after_utc:%Y-%m-%d}"
@@ -166,6 +184,54 @@ def given(certificate: str, key: str) -> Pair:
     if others and not any(_signed(first, one) for one in others):
         raise CertificateError("none of the certificates behind the first one has signed it")
     return pair
+
+
+def read_given(entries: Any, now: datetime.datetime) -> tuple[list[Pair], list[str]]:
+    """(the pairs of a list of {certificate, key}, the names that they are for).
+
+    Raises CertificateError.
+    """
+    if not isinstance(entries, list) or not all(isinstance(one, Mapping) for one in entries):
+        raise CertificateError("it is no list whose entries have certificate and key")
+    pairs, names = [], []
+    for number, entry in enumerate(entries, start=1):
+        if missing := [key for key in ("certificate", "key") if not entry.get(key)]:
+            raise CertificateError(f"entry {number} has no {missing[0]}")
+        try:
+            pairs.append(given(str(entry["certificate"]), str(entry["key"])))
+            names += names_of(read(pairs[-1], now))
+        except CertificateError as problem:
+            raise CertificateError(f"entry {number}: {problem}") from problem
+    return pairs, names
+
+
+def check_covered(names: Sequence[str], hosts: Sequence[str]) -> None:
+    """Raises CertificateError for a host that none of the certificates' names is right for."""
+    if bare := [one for one in hosts if not (one.endswith(".invalid") or covers(names, one))]:
+        text = f"none is for {', '.join(bare)}, which a route leads to a stack"
+        raise CertificateError(f"{text}: they are for {', '.join(names)}")
+
+
+def route_names(
+    hosts: Sequence[str], more: Any, entries: Any, env: Mapping[str, Any], now: datetime.datetime
+) -> RouteNames:
+    """Which certificate each name gets. `hosts` are the routes', `more` is edge_names, `entries`
+    edge_certificates, and `env` has the edge's variables. Raises CertificateError.
+
+    The edge's secrets are made of these lists: another order would restart it.
+    """
+    unique: dict[str, str] = {}
+    for name in map(str, (*hosts, *listed_in(more))):
+        unique.setdefault(name.lower(), name)
+    names = lacking = list(unique.values())
+    if entries:
+        covered = read_given(entries, now)[1]
+        lacking = [name for name in map(typed, names) if not covers(covered, name)]
+    if not env.get("ACME_EMAIL"):
+        return RouteNames(names, lacking, names)
+    ordered = acme_names(lacking, private_ca=bool(env.get("ACME_ROOT")))
+    rest = [] if entries else [name for name in names if name not in ordered]
+    return RouteNames(names, ordered, [NO_NAME, *rest])
 
 
 def _lines(text: str) -> str:

@@ -118,6 +118,17 @@ def doubled_pins(
     return found
 
 
+def guessed(stack: str, bound: Bound, text: str) -> list[str]:
+    """The pins of a stack whose definition cannot be used: labels that its services are bound to,
+    and that the definition's `text` mentions. Without a text all of them count."""
+    return [
+        label
+        for label, entry in bound.items()
+        if any(name.startswith(f"{stack}_") for name in entry["services"])
+        and (label in text or not text)
+    ]
+
+
 def holders(label: str, nodes: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """The nodes, as host_info lists them, that carry a pin's label, up or down."""
     return [node for node in nodes if (node.get("labels") or {}).get(label) == "true"]

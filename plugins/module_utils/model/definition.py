@@ -7,7 +7,7 @@ from __future__ import annotations
 import datetime
 import difflib
 import re
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -420,17 +420,26 @@ def check_definition(file: str, content: Any) -> list[Finding]:
     return findings + _check(f"{file}: {VARIABLE}", SCHEMA, content[VARIABLE])
 
 
-def check_evaluated(file: str, definition: Mapping[str, Any]) -> list[Finding]:
-    """What is wrong with the routes after their templates were evaluated, and twice in them.
+def check_evaluated(file: str, definition: Mapping[str, Any]) -> dict[str, list[Finding]]:
+    """{key: what is wrong with it} after the templates were evaluated.
 
-    A number or a truth may be a text by then, as Ansible makes it.
+    A number or a truth may be a text by then, as Ansible makes it. Of `secrets` and
+    `derived_secrets` a definition has only the names here.
     """
-    where = f"{file}: {VARIABLE}.routes"
-    routes = definition.get("routes")
-    if routes is None:
-        return []
-    if found := _check(where, SCHEMA.keys["routes"], routes, evaluated=True):
-        return found
+    found = {}
+    for name, value in definition.items():
+        where, key = f"{file}: {VARIABLE}.{name}", SCHEMA.keys[name]
+        if name == "routes" and value is not None:
+            found[name] = _check(where, key, value, evaluated=True) or _routes_twice(where, value)
+        elif name == "backup" and value:
+            found[name] = _check(where, key, value, evaluated=True)
+        elif value and key.kind in ("list", "dictionary") and not name.endswith("secrets"):
+            found[name] = _check(where, Key(key.kind), value, evaluated=True)
+    return {name: findings for name, findings in found.items() if findings}
+
+
+def _routes_twice(where: str, routes: Sequence[Mapping[str, Any]]) -> list[Finding]:
+    found: list[Finding] = []
     owners: dict[tuple[str, str], int] = {}
     for number, route in enumerate(routes):
         place = (typed(str(route["host"])).lower(), str(route.get("path") or "/").rstrip("/"))

@@ -8,20 +8,23 @@ Values of secrets are never in it, only their names.
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
     parse_reference,
+    registry_of,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import host_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
     ANY,
     labels_of,
     open_host,
     typed,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import REGISTRY_HOST
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import kept_scale
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
     kept_images,
@@ -210,6 +213,17 @@ def stack_inputs(
         shared_networks=list(definition.get("shared_networks") or ()),
         volumes=dict(definition.get("volumes") or {}),
     )
+
+
+def needs_login(inputs: Mapping[str, Any], registries: Iterable[str]) -> bool:
+    """Whether a release may need a login at one of these registries. `inputs` are a stack's, with
+    `files`: only of a plain stack file are all images known before it is rendered."""
+    if not inputs["files"] or inputs["build"] or inputs["recorded"]:
+        return True
+    # Without their ports: earlier releases may name the same registry with another one.
+    hosts = {one.partition(":")[0] for one in (*registries, REGISTRY_HOST)}
+    images = map(str, (*inputs["images"].values(), *inputs["known"].values()))
+    return any(host_of(registry_of(image)).partition(":")[0] in hosts for image in images)
 
 
 def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:

@@ -11,12 +11,12 @@
     lines: >-
       The stack {{ __stack }} is stopped, so nothing of it is released.
       'ansible-playbook playbooks/start.yml -e stack={{ __stack }}' starts it; then run this again.
-  when: __stack_stopped
+  when: __stack in __cluster.stopped
   tags: [images, stack]
 
 - name: Go no further with a stopped stack
   ansible.builtin.meta: end_host
-  when: __stack_stopped
+  when: __stack in __cluster.stopped
   tags: [images, stack]
 
 # Stacks are released side by side, and none could be without it.
@@ -52,7 +52,7 @@
     file: missing.yml
     apply:
       tags: [images, stack]
-  when: not (build | default(true) | bool or __inputs_asked.load or release_recorded)
+  when: not (build | default(true) | bool or __run.loads or release_recorded)
   tags: [images, stack]
 
 - name: Close compose files that earlier versions left open to all
@@ -60,7 +60,7 @@
     path: "{{ item.1 }}"
     mode: "0600"
   delegate_to: "{{ item.0.key }}"
-  loop: "{{ __exposed_files | subelements('value') }}"
+  loop: "{{ __cluster.exposed_files | subelements('value') }}"
   loop_control:
     label: "{{ item.0.key }}: {{ item.1 }}"
   tags: [stack]
@@ -78,4 +78,4 @@
     guard_probe: "{{ __probe | combine({'new_port': __release_new_port})
       if __release_probed and __stack_running.running | default({}, true) | length > 0 else {} }}"
     guard_work: {name: monsterstack.swarm.release, tasks_from: release.yml}
-    guard_refusal: "{{ 'The release converged, but %s requests failed (fail_on_loss).' if __fail_on_loss else '' }}"
+    guard_refusal: "{{ 'The release converged, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"

@@ -1,10 +1,10 @@
 ---
-# After waiting for others: what the survey saw is what was there before them.
-- name: Look at each host again
+# After waiting for another run: the facts are older than its changes.
+- name: Gather facts again
   ansible.builtin.import_tasks: look_again.yml
 
-- name: Decide again who makes and who joins the cluster
-  ansible.builtin.import_tasks: decide.yml
-
-- name: Find the hosts with work again
-  ansible.builtin.import_tasks: work.yml
+- name: Plan again
+  ansible.builtin.import_tasks: steps.yml
+  vars:
+    __survey_steps: [plan, work, groups]
+  run_once: true

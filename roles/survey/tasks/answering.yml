@@ -1,6 +1,6 @@
 ---
 # Called by name, where some hosts may be silent: the others go on, and the run does not end with an error for them.
-- name: Look at each host once
+- name: Gather facts
   ansible.builtin.import_tasks: look.yml
   vars:
     survey_services: false

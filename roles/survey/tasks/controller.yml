@@ -1,7 +1,7 @@
 ---
-# Called by name, on the controller.
-- name: Take together what this run means by the stack
-  ansible.builtin.import_tasks: inputs.yml
-
-- name: Refuse what cannot work, before any host is touched
-  ansible.builtin.import_tasks: inventory.yml
+# Called by name, before any host is contacted.
+- name: Validate the inventory and the stack
+  monsterstack.swarm._preflight:
+    steps: [inputs, inventory]
+  register: survey_inputs
+  run_once: true

@@ -4,7 +4,7 @@
   ansible.builtin.import_tasks: look.yml
   vars:
     survey_services: false
-  when: inventory_hostname in __named_nodes
+  when: inventory_hostname in __run.named_nodes
 
 # It is expected not to answer: the plays that follow leave it out.
 - name: Go on without it

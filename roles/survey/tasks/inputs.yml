@@ -1,8 +1,6 @@
 ---
-# In the survey, and again by whoever has taken the stack's lock: what runs may have changed meanwhile.
-- name: Take together what this run means by the stack
-  monsterstack.swarm.stack_inputs:
-    stacks: "{{ __inputs_stacks }}"
-    asked: "{{ __inputs_asked }}"
-    running: "{{ __inputs_running }}"
+# Called by name, by a run that has taken the stack's lock: what runs may have changed meanwhile.
+- name: Resolve the stack configuration
+  monsterstack.swarm._preflight:
+    steps: [inputs]
   register: survey_inputs

@@ -10,7 +10,7 @@
   register: __survey_locked
 
 # Included, because a skipped task would overwrite what was registered before.
-- name: Look again at what others changed meanwhile
+- name: Plan again if another run has worked meanwhile
   ansible.builtin.include_tasks:
     file: again.yml
     apply:
@@ -21,7 +21,7 @@
 # Only now: what others have done meanwhile takes no node out of work.
 - name: Group the hosts with work
   ansible.builtin.add_host:
-    name: "{{ item.0 }}"
-    groups: "{{ item.1 }}"
-  loop: "{{ survey_work.turns | default([]) | product([['wants_turn']]) + __survey_address_work }}"
+    name: "{{ item.key }}"
+    groups: "{{ item.value }}"
+  loop: "{{ __survey_result.locked_groups | dict2items }}"
   changed_when: false

@@ -1,9 +1,10 @@
 ---
 # Also called by name, by whoever has changed a host: later plays read what is there now.
-- name: Look at each host once
+- name: Gather facts
   monsterstack.swarm.host_info:
     services: "{{ survey_services }}"
-    releases: "{{ __survey_releases }}"
+    # site.yml evaluates these stacks before it locks anything.
+    releases: "{{ survey_inputs.stacks | default({}) | list if survey_lock == 'changes' else [] }}"
     # A new server's name, users and packages are still changing.
     cloud_init_within: "{{ 900 if survey_join else 0 }}"
   register: survey_host

@@ -1,5 +1,5 @@
 ---
-- name: Look at each host again
+- name: Gather facts again
   ansible.builtin.import_tasks: look.yml
 
 # As a machine that cannot be reached: this host fails, and the others go on without it.

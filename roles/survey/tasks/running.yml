@@ -7,5 +7,5 @@
   vars:
     guard_stack: "{{ __stack }}"
 
-- name: Take together what this run means by the stack
+- name: Resolve the stack configuration
   ansible.builtin.import_tasks: inputs.yml

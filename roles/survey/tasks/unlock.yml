@@ -5,8 +5,8 @@
     tasks_from: unlock.yml
   vars:
     # Before the survey could take over what an earlier version kept elsewhere.
-    swarm_credentials_dir: "{{ __credentials_earlier if __credentials_folder is not directory and __credentials_earlier is directory
-      else credentials_folder }}"
+    swarm_credentials_dir: "{{ __run.folders.earlier_credentials
+      if __run.folders.own_credentials is not directory and __run.folders.earlier_credentials is directory else credentials_folder }}"
 
-- name: Look at it again
+- name: Gather its facts again
   ansible.builtin.import_tasks: look.yml

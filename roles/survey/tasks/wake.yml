@@ -9,7 +9,7 @@
   when: survey_start and survey_host.engine.installed and not survey_host.engine.running
   tags: [always]
 
-- name: Look again where one was silent
+- name: Gather facts again if an engine was started
   ansible.builtin.include_tasks:
     file: look_again.yml
     apply:
@@ -25,5 +25,7 @@
   when: survey_unlock and survey_host.swarm.state == 'locked'
   tags: [always]
 
-- name: Refuse what cannot work, and plan the rest
+- name: Validate the hosts and plan the run
   ansible.builtin.import_tasks: plan.yml
+  vars:
+    __survey_steps: [hosts, plan, credentials, work, groups]

@@ -90,7 +90,7 @@ UNFIT: dict[str, tuple[dict[str, Any], str]] = {
 
 @pytest.mark.parametrize(("more", "wrong"), UNFIT.values(), ids=UNFIT)
 def test_what_templates_may_make_of_a_route(more: dict[str, Any], wrong: str) -> None:
-    (found,) = check_evaluated("f", {"routes": [{**WEB, **more}]})
+    (found,) = check_evaluated("f", {"routes": [{**WEB, **more}]})["routes"]
     assert wrong in str(found)
 
 
@@ -99,10 +99,11 @@ def test_routes_that_are_right_once_evaluated() -> None:
         {**WEB, "port": "80", "sticky": "true"},
         {**WEB, "path": "/a", "users": ["ann:$2y$05$x"], "allow": ["192.0.2.7", "2001:db8::/32"]},
     ]
-    assert check_evaluated("f", {"routes": routes}) == []
-    (found,) = check_evaluated("f", {"routes": [*routes, {**WEB, "host": "Shop.example.com"}]})
+    assert check_evaluated("f", {"routes": routes}) == {}
+    twice = [*routes, {**WEB, "host": "Shop.example.com"}]
+    (found,) = check_evaluated("f", {"routes": twice})["routes"]
     assert "routes[2]: routes[0] has the same host and path" in str(found)
-    assert check_evaluated("f", {}) == []
+    assert check_evaluated("f", {}) == {}
 
 
 def test_who_is_no_visitor_asks_where_everybody_gets_everything() -> None:

@@ -21,11 +21,11 @@
         stack_images: "{{ __inputs.known | combine(__inputs.build | monsterstack.swarm.wanted_images(upstream=__inputs.upstream,
           known=__inputs.known, registry=images_registry, tag=__inputs.tag, sources=images_sources_dir) | monsterstack.swarm.image_references([])) }}"
         stack_lint: true
-        stack_lint_report: "{{ __lint_report }}"
+        stack_lint_report: "{{ __run.lint_report }}"
   always:
     - name: Write the stack file that would be deployed
       monsterstack.swarm._stack_render:
         path: "{{ render }}"
-        folder: "{{ __stack_folder }}"
+        folder: "{{ __inputs.folder }}"
         text: "{{ stack_plan.text }}"
       when: render is defined and (stack_plan | default({})).text is defined

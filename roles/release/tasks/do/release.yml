@@ -6,12 +6,12 @@
     apply:
       tags: [images, stack]
   # Who waits for others, or is refused for them, does that with the lock.
-  when: release_judges_first and not __stack_stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
+  when: release_judges_first and __stack not in __cluster.stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
   tags: [images, stack]
 
 - name: End here where that was all
   ansible.builtin.meta: end_role
-  when: __release_judged and __exposed_files | length == 0
+  when: __release_judged and __cluster.exposed_files | length == 0
   tags: [always]
 
 - name: Do what else there is to do

@@ -1,0 +1,389 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""_preflight: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+import datetime
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+from ansible.errors import AnsibleError, AnsibleOptionsError
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.action import (
+    cluster_plan,
+    credentials_plan,
+    preflight,
+    work_plan,
+)
+from ansible_collections.monsterstack.swarm.plugins.filter.registry_logins import registry_logins
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import conditions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
+    certificates,
+    credentials,
+    pins,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import lacking
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import (
+    primary_groups,
+    to_wake,
+    work_groups,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    FILE,
+    inventory_variable,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    error,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import flag
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
+    MissingReleaseError,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    _compat,
+    printing,
+    stack_inputs,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import (
+    OURS,
+    Context,
+    as_variable,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    DefinitionError,
+    definition_text,
+)
+
+STEPS = (
+    "inputs",
+    "inventory",
+    "awake",
+    "hosts",
+    "plan",
+    "credentials",
+    "work",
+    "groups",
+    "together",
+)
+SPEC: dict[str, Any] = {
+    "steps": {"type": "list", "elements": "str", "choices": list(STEPS), "required": True}
+}
+
+
+class RejectedError(Exception):
+    """A step has failed; its argument is the task's result."""
+
+
+class ActionModule(ActionBase):
+    """Works on the controller alone. Each step is a method, and sees the earlier results."""
+
+    _requires_connection = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        self._context = Context(self._loader, self._templar, task_vars or {})
+        self._variables: dict[str, Any] = {}
+        self._result: dict[str, Any] = {"groups": {}, "done": True}
+        self._warnings: list[str] = []
+        self._ended = False
+        try:
+            for step in args["steps"]:
+                if not self._ended:
+                    getattr(self, f"_{step}")()
+        except RejectedError as rejection:
+            return {**rejection.args[0], "warnings": self._warnings}
+        except (AnsibleOptionsError, DefinitionError, MissingReleaseError) as problem:
+            return printing.refuse(self, str(getattr(problem, "message", problem)))
+        result = {"changed": False, "warnings": self._warnings}
+        if "inputs" in args["steps"]:
+            # The callbacks minimal and oneline would print the passwords of an environment.
+            return {**result, "stacks": self._context.stacks, "_ansible_no_log": True}
+        return {**result, **self._result, "variables": {**self._variables, **self._snapshot()}}
+
+    def _inputs(self) -> None:
+        stacks = self._context.resolve()
+        stack_inputs.announce(self._display, stacks)
+        self._register(survey_inputs={"stacks": stacks})
+
+    def _inventory(self) -> None:
+        context = self._context
+        run, inputs, values = context.run, context.inputs, context.values
+        logins = registry_logins(values.get("registries") or [], run.registry)
+        if flag(values, "survey_release"):
+            logins["errors"] += registry_logins(context.logins)["ending"]
+        file, prefix = f"{inputs['folder']}/{FILE}", f"{run.stack}_"
+        errors = [one for stack in context.stacks.values() for one in stack["errors"]]
+        self._validate(
+            "inventory",
+            stack=run.stack,
+            compose_variable=None if inputs["unread"] else "__compose_draft",
+            services_named={
+                f"{file}: before": inputs["before"],
+                f"{file}: routes": list(inputs["routes"] or ()),
+                f"{file}: backup": [
+                    one["service"].removeprefix(prefix) for one in inputs["backup"]
+                ],
+            },
+            published_ports=run.node_ports,
+            data_port=context.cluster.data_port,
+            stack_errors=errors + stack_inputs.as_data(conditions.check_definition(inputs)),
+            from_record=flag(values, "survey_from_record"),
+            errors=logins["errors"],
+            conditions=[{**one, "holds": False} for one in stack_inputs.as_data(self._broken())],
+            edge={"addresses": run.virtual_addresses, "nodes": context.edge_env.get("NODES") or ""},
+            ignore=_ignored(inputs),
+            force=run.force,
+            stack_folders=[
+                f"{values['playbook_dir']}/../stacks",
+                os.path.dirname(inputs["folder"]),
+            ],
+            known_variables=[*(values.get("other_variables") or ()), *inputs["scalable"]],
+        )
+
+    def _broken(self) -> Iterator[Finding]:
+        """The conditions that do not hold."""
+        context, now = self._context, datetime.datetime.now(datetime.UTC)
+        values, inputs = context.values, context.inputs
+        deploys = bool(values.get("survey_parts")) or inputs["name"] == EDGE
+        deploys = deploys and not flag(values, "survey_from_record")
+        yield from conditions.check_credentials(values, inputs["name"])
+        yield from conditions.check_edge_names(values)
+        yield from conditions.check_archives(values)
+        yield from conditions.check_probing(values, inputs, len(context.stacks))
+        yield from conditions.check_stack(values, inputs, _compat.extra_variables())
+        if not certificates.HAS_CRYPTOGRAPHY:
+            given = ("registry_certificate", "edge_ca_certificate", "edge_certificates")
+            for name in filter(values.get, given):
+                yield error(name, lacking("certificates", "cryptography"), "")
+            return
+        yield from conditions.check_certificates(values, now, deploys)
+        # A run from the record reads no other stack's files, which may be broken.
+        if not context.from_record and conditions.needs_route_names(
+            values, context.edge_env, deploys
+        ):
+            hosts = context.route_hosts()
+            yield from conditions.check_route_names(values, context.edge_env, hosts, now, deploys)
+
+    def _awake(self) -> None:
+        context = self._context
+        if names := to_wake(context.run, context.values, context.hosts):
+            self._result["groups"] = {name: ["to_wake"] for name in names}
+            self._ended = True
+
+    def _hosts(self) -> None:
+        context = self._context
+        run, inputs, values = context.run, context.inputs, context.values
+        releases, lints = flag(values, "survey_release"), flag(values, "survey_lint")
+        # Only a release has to fit: nobody is kept from stopping a stack because nodes are gone.
+        # A recorded release is linted with its plan.
+        fits = lints or (releases and not flag(values, "survey_from_record"))
+        found = self._validate(
+            "hosts",
+            stack=run.stack,
+            compose=context.draft if fits else None,
+            published_ports=run.node_ports,
+            edge={"names": inputs["hosts"] if releases else []},
+            pins=context.cluster.pins,
+            address_pool=values.get("swarm_address_pool", ["10.201.0.0/16"]),
+            subnet_size=values.get("swarm_subnet_size", 24),
+            ignore=_ignored(inputs),
+            fail=not (run.force or lints),
+        )
+        self._register(survey_fits=found)
+        self._ended = flag(values, "survey_restore")  # a backup brings its own plan
+
+    def _plan(self) -> None:
+        context = self._context
+        run, values = context.run, context.values
+        joins, removes = flag(values, "survey_join"), flag(values, "survey_remove")
+        plan = self._call(
+            cluster_plan,
+            managers=run.managers,
+            workers=run.workers,
+            pins=[*context.cluster.pins, *self._unread_pins()],
+            stacks_dir=os.path.dirname(context.inputs["folder"]),
+            labels=joins or removes,
+            remove=run.named_nodes if removes else [],
+            replace=run.named_nodes if flag(values, "survey_replace") else [],
+            dead=flag(values, "dead"),
+            lose_data=values.get("data") == "lost",
+            joins=joins,
+            needs_cluster=flag(values, "survey_cluster"),
+            works_on=run.named_nodes if flag(values, "survey_turns") else None,
+            unlocks=flag(values, "survey_unlock") and flag(values, "ansible_check_mode"),
+        )
+        self._register(survey_plan=plan)
+
+    def _unread_pins(self) -> list[str]:
+        """The pins of a definition that cannot be used, from the services' constraints."""
+        context = self._context
+        if not context.inputs["unread"]:
+            return []
+        seen = (context.hosts.facts(name).get("bound_labels") for name in context.run.managers)
+        text = definition_text(Path(context.inputs["folder"]))
+        return pins.guessed(context.run.stack, next(filter(None, seen), {}), text)
+
+    def _credentials(self) -> None:
+        context = self._context
+        running = context.hosts.facts(context.hosts.plan["primary"]).get("stacks") or {}
+        try:
+            self._check_credentials()
+            releases = flag(context.values, "survey_release")
+            if context.from_record and releases and context.run.stack in running:
+                # Now, while the rollback can still choose the recorded ones.
+                _derived = self._context.derived_secrets
+        except AnsibleError as problem:
+            if not context.from_record:
+                raise
+            stacks = context.resolve(problem=problem.message)
+            self._register(survey_inputs={"stacks": stacks})
+            self._warnings.append(
+                f"{problem.message} This run goes on from what the cluster has recorded."
+            )
+            self._check_credentials()
+
+    def _check_credentials(self) -> None:
+        context = self._context
+        run, inputs, values, plan = context.run, context.inputs, context.values, context.hosts.plan
+        ending = flag(values, "survey_ending")
+        if ending and inputs["unread"]:
+            self._protect_secrets()
+        named = (*credentials.VARIABLES.values(), credentials.OTHERS)
+        variable = inventory_variable(run.stack, "secrets")
+        found = self._call(
+            credentials_plan,
+            folder=run.folders.own_credentials,
+            earlier_folder=run.folders.earlier_credentials or None,
+            stack=run.stack,
+            instance=run.stack != os.path.basename(inputs["folder"]),
+            secrets=inputs["secrets"],
+            renewable=inputs["renewable"],
+            given=[
+                *filter(values.get, named),
+                *(f"{variable}.{n}" for n in inputs["given_secrets"]),
+            ],
+            managed=run.managed_registry,
+            new_credentials=flag(values, "new_credentials"),
+            ending=ending,
+            cluster_id=plan["cluster_id"] if plan["exists"] else "",
+            primary=plan["primary"],
+            remarks=list(self._remarks()),
+            # A run that only reads, or moves nodes, needs none of them.
+            fail=ending or flag(values, "survey_credentials"),
+        )
+        self._register(survey_credentials_plan=found)
+
+    def _protect_secrets(self) -> None:
+        """Only the definition says which secrets must never be lost, so teardown.yml keeps all."""
+        context = self._context
+        stack = context.run.stack
+        stored = context.hosts.facts(context.hosts.plan["primary"]).get("secrets") or ()
+        if not credentials.in_swarm({}, stack, stored):
+            return
+        text = f"without its {FILE}, nobody can tell which secrets of {stack} exist only in Swarm."
+        if flag(context.values, "swarm"):
+            remedy = "Nothing has been touched. Correct the file, or leave swarm=true out."
+            raise RejectedError(printing.refuse(self, f"swarm: {text} {remedy}"))
+        remedy = "They all stay. Correct the file and run this again to remove them."
+        self._warnings.append(f"secrets: {text} {remedy}")
+
+    def _remarks(self) -> Iterator[str]:
+        """What people have to renew or finish themselves."""
+        context = self._context
+        yield from conditions.expiry_remarks(context.values, datetime.datetime.now(datetime.UTC))
+        options = {"folder": context.run.folders.credentials, "outgoing": True}
+        if outgoing := context.lookup(f"{OURS}credential", *context.inputs["renewable"], **options):
+            yield (
+                "rotate_secrets.yml has not come to its end: the earlier value of "
+                f"{', '.join(one['name'] for one in outgoing)} is right as well "
+                f"({outgoing[0]['file']}). This goes on from there: "
+                "ansible-playbook playbooks/rotate_secrets.yml"
+            )
+
+    def _work(self) -> None:
+        context = self._context
+        # Before there is a cluster the registry has work anyway.
+        exists = context.hosts.plan["exists"]
+        roles = [
+            one for one in context.values.get("survey_roles", ()) if exists or one != "registry"
+        ]
+        if roles:
+            self._register(**self._snapshot())  # the roles' inputs are made of it
+        self._register(survey_work=self._call(work_plan, roles=roles) if roles else {})
+
+    def _groups(self) -> None:
+        context = self._context
+        run, values, hosts = context.run, context.values, context.hosts
+        if flag(values, "survey_started") and run.stack in context.cluster.stopped:
+            text = f"The stack {run.stack} is stopped. Start it first: "
+            text += f"ansible-playbook playbooks/start.yml -e stack={run.stack}"
+            raise RejectedError(printing.refuse(self, text))
+        if flag(values, "survey_lint") and not hosts.plan["exists"]:
+            return  # the lint works through nobody then: it takes the inventory
+        work = values["survey_work"]
+        groups, locked = work_groups(values, hosts, work), work_groups(values, hosts, work)
+        own = primary_groups(values, hosts, context.cluster, work)
+        groups.setdefault(hosts.plan["primary"], []).extend(own)
+        for name in run.named_nodes if flag(values, "survey_remove") else ():
+            if hosts.facts(name).get("backups"):
+                groups.setdefault(name, []).append("leaves_backups")
+        for name in work.get("turns", ()):
+            locked.setdefault(name, []).append("wants_turn")
+        stacks = list(context.stacks) if run.several_stacks else []
+        done = not stacks and "needs_lock" not in (*own, *hosts.groups)
+        self._result = {
+            "groups": groups,
+            "locked_groups": locked,
+            "stack_hosts": stacks,
+            "done": done,
+        }
+
+    def _together(self) -> None:
+        context = self._context
+        stacks = map(context.values.of_host, context.values["ansible_play_hosts"])
+        self._validate(
+            "together",
+            stacks={one["stack"]: one["survey_fits"]["services"] for one in stacks},
+            pins=context.cluster.pins,
+            ignore=[rule for inputs in context.stacks.values() for rule in _ignored(inputs)],
+            fail=not context.run.force,
+        )
+
+    def _validate(self, stage: str, **args: Any) -> dict[str, Any]:
+        run = self._context.run
+        return self._call(
+            preflight, stage=stage, managers=run.managers, workers=run.workers, **args
+        )
+
+    def _call(self, action: ModuleType, **args: Any) -> dict[str, Any]:
+        """The result of one of our actions, with the options that are not None."""
+        name = OURS + action.__name__.rpartition(".")[2]
+        given = {key: value for key, value in args.items() if value is not None}
+        result = _compat.run_action(self, name, given, self._context.values.templar)
+        self._warnings += result.pop("warnings", ())
+        if result.get("failed"):
+            raise RejectedError(result)
+        return result
+
+    def _register(self, **results: Any) -> None:
+        self._variables |= results
+        self._context = self._context.beside(**results)
+
+    def _snapshot(self) -> dict[str, Any]:
+        context = self._context
+        return {"__run": as_variable(context.run), "__cluster": as_variable(context.cluster)}
+
+
+def _ignored(inputs: dict[str, Any]) -> list[str]:
+    """The lint rules that a stack may break."""
+    return list(inputs["lint"].get("ignore") or ())

@@ -1,0 +1,164 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a run is about before any host is asked: the inventory and the extra variables."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import (
+    OWN_PORT,
+    address_of,
+)
+
+# Ansible's variables by name, each evaluated when it is read.
+Values = Mapping[str, Any]
+
+REGISTRY_HOST = "registry.swarm.internal"
+
+
+@dataclass(frozen=True)
+class Folders:
+    """Where the controller keeps what belongs to one inventory.
+
+    `credentials` is the folder in use. It differs from `own_credentials` in a dry run that has not
+    copied `earlier_credentials`, where an earlier version kept them ("" with credentials_dir).
+    """
+
+    credentials: str
+    own_credentials: str
+    earlier_credentials: str
+    backups: str
+
+
+@dataclass(frozen=True)
+class RunContext:
+    """The values that plays read as `__run`. Paths are absolute, and nothing here is secret.
+
+    `here` is the working directory. `stack` is the stack that the run is about; with
+    `several_stacks` it is about all of the inventory's list. `registry` is the address for built
+    images and `image_prefix` the same with its namespace; `loads` says that images come from
+    archives. `node_ports` are published ports that are for the nodes alone. Probes and smoke tests
+    are sent from `asked_from` (controller or host), to the addresses that `asked_by` (controller or
+    nodes) knows.
+    """
+
+    here: str
+    managers: list[str]
+    workers: list[str]
+    nodes: list[str]
+    named_nodes: list[str]
+    stack: str
+    several_stacks: bool
+    services: list[str]
+    force: bool
+    lock_wait: int
+    fail_on_loss: bool
+    loads: bool
+    registry: str
+    image_prefix: str
+    managed_registry: bool
+    node_ports: list[int]
+    virtual_addresses: list[str]
+    asked_from: str
+    asked_by: str
+    folders: Folders
+    lint_report: str
+    backup_keep: int
+    backup_identity_file: str
+    backup_key_file: str
+
+
+def folders(values: Values, here: str, inventory_dir: str) -> Folders:
+    """They lie beside the inventory's folder, because Ansible would read whatever is in it."""
+    source = str(next(iter(values.get("ansible_inventory_sources") or ()), ""))
+    beside, earlier = os.path.split(inventory_dir)
+    # A file (prod.ini) goes by its own name, because its folder may hold other inventories.
+    stem = Path(source).stem
+    name = stem if os.path.isfile(source) and stem not in ("hosts", "inventory") else earlier
+    own = path_of(here, values.get("credentials_dir", f"{beside}/credentials/{name}"))
+    return Folders(
+        credentials=str(values.get("survey_credentials_plan", {}).get("folder", own)),
+        own_credentials=own,
+        earlier_credentials=(
+            "" if "credentials_dir" in values else f"{beside}/credentials/{earlier}"
+        ),
+        backups=f"{beside}/backups/{name}",
+    )
+
+
+def run_context(
+    values: Values, here: str, kept: Folders, stack: str, listed: int, probe_from: str
+) -> RunContext:
+    """`listed` counts the inventory's stacks; `probe_from` is the managers' value or ""."""
+    managers, workers = (list(values["groups"].get(name, ())) for name in ("managers", "workers"))
+    port, namespace = values.get("registry_port"), values.get("registry_path") or ""
+    registry = address_of(values.get("registry_host", REGISTRY_HOST), port, namespace)
+    managed = values.get("registry_mode", "managed") == "managed"
+    from_manager = values.get("probe_from", probe_from) == "manager"
+
+    def path(variable: str, default: str) -> str:
+        return path_of(here, values.get(variable, default))
+
+    return RunContext(
+        here=here,
+        managers=managers,
+        workers=workers,
+        nodes=managers + workers,
+        named_nodes=names_in(values.get("node", "")),
+        stack=stack,
+        several_stacks=flag(values, "survey_stacks") and "stack" not in values and listed > 1,
+        services=names_in(values.get("services", "")),
+        force=flag(values, "force"),
+        lock_wait=whole(values.get("lock_wait", 0)),
+        fail_on_loss=flag(values, "fail_on_loss"),
+        loads=values.get("images_mode") == "load",
+        registry=registry,
+        image_prefix=f"{registry}/{namespace}" if namespace else registry,
+        managed_registry=managed,
+        node_ports=[whole(values.get("registry_port", OWN_PORT))] if managed else [],
+        virtual_addresses=[str(one) for one in listed_in(values.get("virtual_address"))],
+        asked_from="host" if from_manager else "controller",
+        asked_by="nodes" if from_manager else "controller",
+        folders=replace(kept, backups=path("backup_dir", kept.backups)),
+        lint_report=path("report", "artifacts/lint.json"),
+        backup_keep=whole(values.get("backup_keep", 7)),
+        backup_identity_file=path("backup_identity_file", f"{kept.credentials}/backup_identity"),
+        backup_key_file=path("backup_key_file", f"{kept.credentials}/backup_key"),
+    )
+
+
+def path_of(here: str, path: Any) -> str:
+    """A relative path begins in the working directory; Ansible has another rule for each plugin."""
+    return os.path.join(here, os.path.expanduser(str(path)))
+
+
+def flag(values: Values, name: str, default: bool = False) -> bool:
+    """A variable that is true or false, also as a text."""
+    return bool(boolean(values.get(name, default), strict=False))
+
+
+def whole(value: Any) -> int:
+    """A number as people write it; 0 for what is none."""
+    try:
+        return int(float(value))
+    except (TypeError, ValueError, OverflowError):
+        return 0
+
+
+def names_in(text: Any) -> list[str]:
+    """The names of `w1,w2`."""
+    return [name for part in str(text).split(",") if (name := part.strip())]
+
+
+def listed_in(value: Any) -> list[Any]:
+    """The entries of a variable that takes one value or a list of them."""
+    if isinstance(value, (list, tuple)):
+        return [entry for one in value for entry in listed_in(one)]
+    return [value] if value else []

@@ -1,0 +1,70 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _preflight
+short_description: "[PRIVATE] Run steps of the role survey in one task"
+version_added: 0.1.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Reads the inventory, the extra variables and the role's inputs, and passes them to
+    M(monsterstack.swarm.preflight), M(monsterstack.swarm.cluster_plan),
+    M(monsterstack.swarm.credentials_plan) and M(monsterstack.swarm.work_plan).
+  - Runs on the controller and contacts no host.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.attributes.controller
+options:
+  steps:
+    description:
+      - The steps in their order. The first one that rejects something fails the task.
+      - V(inputs) resolves the stacks. V(inventory), V(hosts) and V(together) validate.
+      - V(awake) skips the rest if an engine has to be started or unlocked first.
+      - V(plan), V(credentials) and V(work) call the modules of these names.
+      - V(groups) decides which hosts the later plays have.
+    type: list
+    elements: str
+    choices: [inputs, inventory, awake, hosts, plan, credentials, work, groups, together]
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Resolve the stack configuration
+  monsterstack.swarm._preflight:
+    steps: [inputs]
+  register: survey_inputs
+"""
+
+RETURN = r"""
+stacks:
+  description: The result of M(monsterstack.swarm.stack_inputs).
+  returned: with the step V(inputs)
+  type: dict
+variables:
+  description: The results of the other steps and the run's context, by their variables' names.
+  returned: without the step V(inputs)
+  type: dict
+groups:
+  description: The groups to add hosts to, by host.
+  returned: without the step V(inputs)
+  type: dict
+locked_groups:
+  description: The same for the time when the cluster is locked.
+  returned: with the step V(groups)
+  type: dict
+stack_hosts:
+  description: The stacks that get a host of their own.
+  returned: with the step V(groups)
+  type: list
+  elements: str
+done:
+  description: Whether the run needs neither such hosts nor the cluster's lock.
+  returned: without the step V(inputs)
+  type: bool
+"""

@@ -1,0 +1,330 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The context of a run, read from a task's variables: what the lookup `_context` returns."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import datetime
+import os
+from collections.abc import Mapping
+from functools import cached_property
+from typing import Any
+
+from ansible.errors import AnsibleError, AnsibleOptionsError
+from ansible.parsing.dataloader import DataLoader
+from ansible.plugins.loader import lookup_loader
+from ansible.template import Templar
+
+from ansible_collections.monsterstack.swarm.plugins.filter.complete_stack import complete_stack
+from ansible_collections.monsterstack.swarm.plugins.filter.compose_document import compose_document
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import definition_names
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import (
+    ClusterContext,
+    Endpoint,
+    Hosts,
+    cluster_context,
+    endpoint,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    inventory_variable,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import read_logins
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
+    RunContext,
+    flag,
+    folders,
+    run_context,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import needs_login
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import stack_inputs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+    asked_stack,
+    defined,
+    listed_stacks,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.variables import Variables
+
+DEFAULT_STACK = "monsterstack"
+OURS = "monsterstack.swarm."
+LOGIN = {"username": "registry_user", "password": "registry_password"}
+
+Stacks = dict[str, dict[str, Any]]
+
+
+class Context:
+    """Computes each part when it is first asked for, and nothing that the part does not need.
+
+    `plain` and `logins` have secret values. So have `own_secrets`, `derived_secrets` and `secrets`,
+    which may create them.
+    """
+
+    def __init__(self, loader: DataLoader, templar: Templar, variables: Mapping[str, Any]) -> None:
+        self._loader = loader
+        given = variables if isinstance(variables, Variables) else Variables(templar, variables)
+        self._here = os.path.realpath(".")
+        # The controller itself is in no inventory.
+        managers = given["groups"].get("managers") or ()
+        folder = given.get("inventory_dir")
+        folder = folder or (managers and given.of_host(managers[0]).get("inventory_dir"))
+        self._folders = folders(given, self._here, str(folder or f"{self._here}/inventory"))
+        # Variables and definitions may use it, and as a template it would need this context.
+        self.values = given.beside(credentials_folder=self._folders.credentials)
+
+    def beside(self, **more: Any) -> Context:
+        """The context after a task has registered these results."""
+        return Context(self._loader, self.values.templar, self.values.beside(**more))
+
+    def lookup(self, plugin: str, /, *terms: Any, **options: Any) -> list[Any]:
+        """The values of a lookup plugin."""
+        found = lookup_loader.get(plugin, loader=self._loader, templar=self.values.templar)
+        return list(found.run(list(terms), self.values.raw, **options))
+
+    @cached_property
+    def listed(self) -> list[str]:
+        """The names in the inventory's list `stacks`."""
+        return [one.name for one in listed_stacks(self.values.raw, self.values.templar)]
+
+    @cached_property
+    def run(self) -> RunContext:
+        values = self.values
+        stack = asked_stack(values.raw, DEFAULT_STACK, values.templar).name
+        managers = () if "probe_from" in values else values["groups"].get("managers", ())
+        said = (values.of_host(name).get("probe_from") for name in managers)
+        probe_from = str(next(filter(None, said), ""))
+        return run_context(values, self._here, self._folders, stack, len(self.listed), probe_from)
+
+    @cached_property
+    def hosts(self) -> Hosts:
+        groups = self.values["groups"]
+        names = [*self.run.nodes, *groups.get(EDGE, ()), *groups.get("swarm_primary", ())]
+        variables = {name: self.values.of_host(name) for name in dict.fromkeys(names)}
+        return Hosts(variables, groups, self.values.get("survey_plan", {}))
+
+    @cached_property
+    def cluster(self) -> ClusterContext:
+        return cluster_context(self.run, self.values, self.hosts, self.stacks)
+
+    @cached_property
+    def endpoint(self) -> Endpoint:
+        ca = self._edge_ca() if self.inputs["routes"] else ""
+        return endpoint(self.run, self.values, self.hosts, self.inputs, ca)
+
+    @cached_property
+    def stacks(self) -> Stacks:
+        """The inputs of the run's stacks by name, as preflight has registered them if it has."""
+        return self._registered or self.resolve()
+
+    @property
+    def inputs(self) -> dict[str, Any]:
+        """Those of the stack that the run is about."""
+        return self.stacks[self.run.stack]
+
+    @property
+    def from_record(self) -> bool:
+        """Whether the run can do without a stack's definition.yml. Removing a node cannot: the pins
+        say where its labels go."""
+        values = self.values
+        recorded = flag(values, "survey_from_record") or flag(values, "release_recorded")
+        return recorded and not flag(values, "survey_remove")
+
+    def locate(self, name: str) -> dict[str, str]:
+        """{name, folder, file} of a stack, with `problem` where the run does without the file.
+
+        Raises AnsibleOptionsError for a stack that is not there, or a file that is not right.
+        """
+        of_stack = self.beside(stack=name)
+        (folder,) = of_stack.lookup(f"{OURS}stack_file", name, folder=True)
+        found = {"name": name, "folder": folder}
+        try:
+            return {**found, "file": of_stack.lookup(f"{OURS}stack_file", name)[0]}
+        except AnsibleOptionsError as problem:
+            if not (self.from_record and os.path.isdir(folder)):
+                raise
+            return {**found, "problem": problem.message}
+
+    @cached_property
+    def located(self) -> list[dict[str, str]]:
+        """`locate` of each stack of the run."""
+        names = self.listed if self.run.several_stacks else [self.run.stack]
+        return [self.locate(name) for name in names]
+
+    def resolve(self, running: Mapping[str, Any] | None = None, problem: str = "") -> Stacks:
+        """The inputs of the run's stacks, read anew; `running` is what the stack's lock returned.
+
+        With a `problem` the definition is not used. Raises AnsibleOptionsError, DefinitionError and
+        MissingReleaseError.
+        """
+        run, values = self.run, self.values
+        located = self.located
+        if problem := problem or self._problem:
+            located = [{**one, "problem": problem} for one in located]
+        asked = {
+            "tag": values.get("tag"),
+            "services": run.services,
+            "scaled": flag(values, "release_scaled"),
+            "load": run.loads,
+            "pull": flag(values, "pull", flag(values, "release_pull")),
+            "recorded": flag(values, "release_recorded"),
+            "release": values.get("release"),
+        }
+        state = {run.stack: values.get("__stack_running", {}) if running is None else running}
+        stacks = stack_inputs.take(
+            self._loader, values.templar, values.raw, located, asked, state, self.from_record
+        )
+        logins = read_logins(values.get("registries") or [])[0]
+        registries = [run.registry, *(one["address"] for one in logins)]
+        for inputs in stacks.values():
+            inputs["needs_login"] = run.loads or needs_login(inputs, registries)
+        if flag(values, "survey_lint") or values.get("release_do") == "lint":
+            self.beside(survey_inputs={"stacks": stacks})._lint_template()
+        return stacks
+
+    @cached_property
+    def plain(self) -> dict[str, Any]:
+        """A plain stack file with its secrets and configs; empty for a template, and for a
+        rollback while the files have errors."""
+        inputs = self.inputs
+        if "recorded_secrets" in inputs or inputs["unread"]:
+            return {}
+        tag = inputs["tag_from"].get("value")
+        options = {"name": inputs["name"], "file": inputs["file"], "tag": tag}
+        return dict(self.lookup(f"{OURS}plain_stack", inputs["folder"], **options)[0])
+
+    @cached_property
+    def draft(self) -> Any:
+        """The stack file as it will be, but for digests and the names of secrets."""
+        inputs, cluster = self.inputs, self.cluster
+        if self.plain:
+            return complete_stack(
+                self.plain["document"],
+                inputs["images"],
+                inputs["settings"],
+                routes=inputs["routes"],
+                encryption=cluster.encryption,
+            )
+        given = {
+            "stack_name": inputs["name"],
+            "settings": inputs["settings"],
+            "cluster": self.for_template,
+            "secret_names": {name: name for name in inputs["secrets"] + inputs["derived_secrets"]},
+            "release": {"tag": inputs["tag"]},
+            "image": inputs["images"],
+        }
+        (text,) = self.lookup("ansible.builtin.template", inputs["template"], template_vars=given)
+        return compose_document(text)
+
+    @property
+    def for_template(self) -> dict[str, Any]:
+        """What a stack's template reads as `cluster`."""
+        return {
+            **{key: getattr(self.cluster, key) for key in ("encryption", "workers", "zones")},
+            **{key: self.inputs[key] for key in ("routes", "shared_networks")},
+        }
+
+    @property
+    def own_secrets(self) -> dict[str, Any]:
+        """The definition's `secrets`, with the inventory's over them."""
+        variable = inventory_variable(self.run.stack, "secrets")
+        given = self.values.strictly(variable) if variable in self.values.raw else {}
+        return {**self._defined("secrets"), **(given if isinstance(given, Mapping) else {})}
+
+    @property
+    def derived_secrets(self) -> dict[str, Any]:
+        return self._defined("derived_secrets")
+
+    @property
+    def kept_secrets(self) -> dict[str, str]:
+        """The full names of secrets that stay in Swarm as they are, by their short ones."""
+        kept = self.values.get("survey_credentials_plan", {}).get("kept", {})
+        return {**kept, **self.inputs.get("recorded_secrets", {})}
+
+    @property
+    def secrets(self) -> dict[str, Any]:
+        """The values that a release stores: all but the kept ones."""
+        every = {**self.plain.get("secrets", {}), **self.own_secrets, **self.derived_secrets}
+        kept = self.kept_secrets
+        return {name: value for name, value in every.items() if name not in kept}
+
+    @property
+    def logins(self) -> list[dict[str, Any]]:
+        """Those of `registries`, and that at an external registry for built images."""
+        values, address = self.values, self.run.registry
+        logins = read_logins(values.get("registries") or [], address)[0]
+        if self.run.managed_registry or not all(name in values for name in LOGIN.values()):
+            return logins
+        return [*logins, {"address": address, **{key: values[n] for key, n in LOGIN.items()}}]
+
+    @cached_property
+    def edge_env(self) -> Mapping[str, Any]:
+        """What the inventory sets of the edge's variables."""
+        env = stack_inputs.of_inventory(self.values.templar, EDGE, ("env",))[0].get("env")
+        return env if isinstance(env, Mapping) else {}
+
+    def route_hosts(self) -> list[str]:
+        """Those of all stacks in the inventory's list. Raises AnsibleError for a broken one."""
+        stacks = self._registered
+        if list(stacks) != self.listed or any(one["unread"] for one in stacks.values()):
+            located = self.lookup(f"{OURS}stack_file", self.run.stack, all=True)
+            templar, raw = self.values.templar, self.values.raw
+            stacks = stack_inputs.take(self._loader, templar, raw, located, {}, {})
+        return [host for inputs in stacks.values() for host in inputs["hosts"]]
+
+    def route_names(self) -> certificates.RouteNames:
+        """Raises AnsibleError, and CertificateError for edge_certificates."""
+        more, given = self.values.get("edge_names"), self.values.get("edge_certificates")
+        now = datetime.datetime.now(datetime.UTC)
+        return certificates.route_names(self.route_hosts(), more, given, self.edge_env, now)
+
+    @property
+    def _registered(self) -> Stacks:
+        """Empty before preflight, and where an earlier playbook of the run had another stack."""
+        stacks: Stacks = self.values.get("survey_inputs", {}).get("stacks", {})
+        return stacks if self.run.stack in stacks else {}
+
+    @property
+    def _problem(self) -> str:
+        """Why preflight has found the definition unusable, where this run can do without it."""
+        inputs = self._registered.get(self.run.stack, {}) if self.from_record else {}
+        return str(inputs.get("unread", ""))
+
+    def _defined(self, key: str) -> dict[str, Any]:
+        # Not by `inputs`: the other keys of a definition may use a secret.
+        stack = self._registered.get(self.run.stack) or self.locate(self.run.stack)
+        if stack.get("unread") or stack.get("problem"):
+            return {}
+        return dict(defined(self._loader, self.values.templar, stack["file"], [key]).get(key) or {})
+
+    def _edge_ca(self) -> str:
+        """Empty with ACME, whose first certificate comes later, and for certificates with errors,
+        which preflight reports to those who deploy them."""
+        if self.edge_env.get("ACME_EMAIL"):
+            return ""
+        options = {
+            "folder": self._folders.credentials,
+            "given": self.values.get("edge_certificates", []),
+            "ca_key": self.values.get("edge_ca_key", ""),
+            "ca_certificate": self.values.get("edge_ca_certificate", ""),
+        }
+        with contextlib.suppress(AnsibleError):
+            return str(self.lookup(f"{OURS}certificates", authority=True, **options)[0])
+        return ""
+
+    def _lint_template(self) -> None:
+        """Adds the remarks that need the rendered template. Preflight reports one with errors."""
+        inputs = self.inputs
+        if inputs["files"] or inputs["errors"] or not inputs["backup"]:
+            return
+        with contextlib.suppress(AnsibleError, ComposeError):
+            found = definition_names.unknown_volumes(inputs["name"], self.draft, inputs["backup"])
+            inputs["remarks"] += stack_inputs.as_data(found, "level", "rule")
+
+
+def as_variable(value: Any) -> Any:
+    """A part of the context as templates take it."""
+    is_instance = dataclasses.is_dataclass(value) and not isinstance(value, type)
+    return dataclasses.asdict(value) if is_instance else value

@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Ansible's variables as a mapping for typed code."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible.errors import AnsibleOptionsError, AnsibleUndefinedVariable
+from ansible.template import Templar
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import is_result
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
+
+# Large, and without templates: evaluating them would only copy them.
+PLAIN = ("groups", "hostvars")
+
+
+class Variables(Mapping[str, Any]):
+    """Evaluates each variable when it is first read, so that no unread secret is created.
+
+    As with the filter `default`, a template of an undefined variable counts as absent. Within a
+    list or a dictionary it raises AnsibleOptionsError.
+    """
+
+    def __init__(self, templar: Templar, raw: Mapping[str, Any]) -> None:
+        self.raw = dict(raw)
+        self.templar = templar.copy_with_new_env(available_variables=self.raw)
+        self._values: dict[str, Any] = {}
+        self._hosts: dict[str, Variables] = {}
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._values:
+            try:
+                self._values[name] = self.strictly(name)
+            except AnsibleUndefinedVariable as problem:
+                if isinstance(self.raw[name], str):
+                    raise KeyError(name) from None
+                text = f"{name}: it cannot be evaluated: {problem.message.rstrip('.')}."
+                raise AnsibleOptionsError(f"{text} Correct it, or define what it needs.") from None
+        return self._values[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.raw)
+
+    def __len__(self) -> int:
+        return len(self.raw)
+
+    def strictly(self, name: str) -> Any:
+        """Raises AnsibleUndefinedVariable for what it needs, and KeyError for the name itself."""
+        value = self.raw[name]
+        if name in PLAIN or (is_result(name) and not isinstance(value, str)):
+            return value
+        return self.templar.template(value)
+
+    def beside(self, **more: Any) -> Variables:
+        """The same with further variables."""
+        other = Variables(self.templar, {**self.raw, **more})
+        other._hosts = self._hosts
+        return other
+
+    def of_host(self, name: str) -> Variables:
+        """The variables of a host of the inventory, without those of the play."""
+        if name not in self._hosts:
+            hostvars = self.raw["hostvars"]
+            own = _compat.host_variables(hostvars, name)
+            self._hosts[name] = Variables(self.templar, {**own, "hostvars": hostvars})
+        return self._hosts[name]
