@@ -5,6 +5,8 @@ requires_ansible: ">=2.19.0"
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
     - _registry_prune
+    - _release_finish
+    - _release_plan
     - _stack_data
     - _stack_obstacles
     - _task_cause_info
@@ -104,8 +106,6 @@ plugin_routing:
     _volume_copy:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_move_plan:
-      action_plugin: monsterstack.swarm.stack_absent
-    _volume_probe:
       action_plugin: monsterstack.swarm.stack_absent
     # Old names; docs/upgrading.md lists them.
     image_digests:

@@ -59,18 +59,24 @@
       | map('regex_replace', '/.*', '') | list }}"
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
     stack_nodes: "{{ __cluster.by_hostname }}"
-  roles:
+  tasks:
     # What a playbook means with it are inputs of the role, given where it imports this one.
-    - role: monsterstack.swarm.release
+    - name: Release the stack
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.release
+        rolespec_validate: false  # a task of its own, for inputs that only these playbooks give
 
 # After a good release. An image that a container still uses goes after a later one.
 - name: Remove images that no release names any more
-  hosts: "{{ 'old_images' if 'old_images' in groups else 'all:!all' }}"
+  # --syntax-check and --list-tasks have no hostvars.
+  hosts: "{{ lookup('ansible.builtin.vars', '__old_images') | list or 'all:!all' if hostvars is defined else 'all:!all' }}"
   become: true
   gather_facts: false
-  vars_files: [vars/common.yml]
+  vars:
+    __old_images: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([]))
+      | map('extract', hostvars, ['release_summary', 'old_images']) | select('defined') | combine(list_merge='append_rp') }}"
   tasks:
-    - name: Remove them
+    - name: Remove old images
       monsterstack.swarm.images_absent:
-        images: "{{ survey_host.images | select('in', __retired_images) | list }}"
+        images: "{{ __old_images[inventory_hostname] }}"
       tags: [stack]

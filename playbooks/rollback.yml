@@ -4,6 +4,7 @@
 - name: Check and look before anything is touched
   ansible.builtin.import_playbook: survey.yml
   vars:
+    survey_cluster: true
     survey_from_record: true
     survey_credentials: true
     survey_release: true

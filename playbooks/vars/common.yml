@@ -55,7 +55,3 @@ __backup_keys:
   identity_file: "{{ __run.backup_identity_file }}"
   key: "{{ backup_key | default('', true) }}"
   key_file: "{{ __run.backup_key_file }}"
-
-# Images that no release names any more, as each release of this run has written them down.
-__retired_images: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([])) | map('extract', hostvars, 'stack_record')
-  | select('defined') | map(attribute='retired') | flatten }}"

@@ -27,7 +27,7 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        given = _compat.role_call_variables(self._task)
+        given = [*self._task.get_play().vars, *_compat.role_call_variables(self._task)]
         if findings := check_inputs(args["role"], given, inputs_of(args["role"])):
             return printing.refuse(self, [str(finding) for finding in findings])
         return {"changed": False}

@@ -4,19 +4,19 @@
 
 from __future__ import annotations
 
-import json
-import time
-from collections.abc import Mapping, Sequence
-from pathlib import Path
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, definition
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    deprecated,
+    lint_report,
+    printing,
+)
 
 
 class ActionModule(printing.Speaking):
@@ -30,16 +30,9 @@ class ActionModule(printing.Speaking):
         result = self._planned(task_vars or {}) if planned else super().run(tmp, task_vars)
         if result.get("failed"):
             return result
-        if given.get("report"):
-            try:
-                _write(Path(given["report"]), given["stack"], planned, result["findings"])
-            except OSError as problem:
-                text = f"{given['report']} cannot be written: {problem.strerror}."
-                return printing.refuse(self, text)
-            printing.say(self._display, _headline(given, planned, result["summary"]))
+        if problem := lint_report.publish(self._display, given, planned, result):
+            return printing.refuse(self, problem)
         result["findings"] = deprecated.with_old_keys(result["findings"])
-        if result["notices"]:
-            printing.say(self._display, [f"Notice: {text}" for text in result["notices"]])
         if result["errors"] and boolean(given.get("fail", True), strict=False):
             # Nothing but what Ansible prints itself: people have read the rest.
             refusal = printing.refuse(self, result["errors"], warnings=result.get("warnings", []))
@@ -74,30 +67,3 @@ def _subnet_size(task_vars: Mapping[str, Any]) -> int | None:
     """The prefix length that the inventory gives new networks; None where it is no plain one."""
     size = str(task_vars.get("swarm_subnet_size", 24))
     return int(size) if size.isdecimal() and int(size) <= 32 else None
-
-
-def _headline(given: Mapping[str, Any], planned: bool, summary: str) -> str:
-    """What was looked at and how much was found, in one line."""
-    services = len(given["compose"].get("services") or ())
-    about = f"The stack {given['stack']} with {services} service{'' if services == 1 else 's'}"
-    if not planned:
-        return f"{about}: {summary}."
-    return (
-        f"{about}, compared with the inventory alone: {summary}. Images, networks, "
-        "secrets and the memory of the nodes were not looked at."
-    )
-
-
-def _write(path: Path, stack: str, planned: bool, findings: Sequence[Mapping[str, str]]) -> None:
-    """The findings as JSON, also when there are none."""
-    report = {
-        "when": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
-        "stack": stack,
-        "compared_with": "inventory" if planned else "cluster",
-        "counts": {
-            level: sum(finding["severity"] == level for finding in findings) for level in LEVELS
-        },
-        "findings": findings,
-    }
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleActionFail
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import controller_pid
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import (
     OwnedAction,
@@ -37,7 +38,7 @@ class ActionModule(OwnedAction):
         super(OwnedAction, self).run(tmp, task_vars)
         args = {k: v for k, v in self._task.args.items() if k not in ("owner", "replace")}
         # The parent of this worker is ansible-playbook, which lives as long as the lock is meant.
-        self._run_locks = RunLocks(os.getppid())
+        self._run_locks = RunLocks(controller_pid())
         args["owner"] = self._run_locks.owner()
         cluster = args.get("scope") == "cluster"
         name = lock.config_name(None if cluster else str(args.get("stack") or "?"))

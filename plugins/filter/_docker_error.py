@@ -37,24 +37,14 @@ _value:
   type: str
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import redaction
-
-
-def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
-    """See DOCUMENTATION."""
-    text = str(result.get("stderr") or "").strip() or "\n".join(result.get("findings") or ())
-    text = text or str(result.get("msg") or "no reason given")
-    files = [plan.get("compose"), (plan.get("release") or {}).get("compose")]
-    files.append({"services": plan.get("jobs")})
-    variables = [one for file in files for one in redaction.variables_of(file or {})]
-    return redaction.redacted(text, variables)
 
 
 class FilterModule:
     """What Ansible looks for in a file of filters."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_docker_error": docker_error}
+        return {"_docker_error": redaction.docker_error}

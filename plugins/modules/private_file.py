@@ -50,7 +50,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import write
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import ensure
 
 
 def main() -> None:
@@ -63,11 +63,7 @@ def main() -> None:
     )
     path, text = Path(module.params["path"]), module.params["text"]
     try:
-        same = path.is_file() and path.read_bytes() == text.encode()
-        changed = not same or bool(path.stat().st_mode & 0o077)
-        if changed and not module.check_mode:
-            path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
-            write(path, text)
+        changed = ensure(path, text, module.check_mode)
     except OSError as problem:
         module.fail_json(msg=f"{path} cannot be written: {problem.strerror}")
     module.exit_json(changed=changed)

@@ -210,12 +210,12 @@ def take_lock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     others, over = judge(module, engine, stack, owner)
     if over and not module.check_mode:
         for one in over:
-            remove(engine, one.id)
+            lock.remove(engine, one.id)
         recovered = [one.describe(time.time()) for one in over if one.id not in replaced(module)]
         made = create(engine, stack, owner) or made
         others, _over = judge(module, engine, stack, owner, watch=0)
     if others and made:
-        give_back(engine, stack, owner)
+        lock.give_back(engine, stack, owner)
     missing = not (others or made or module.check_mode or have(engine, stack, owner))
     # Its owner gave it back between the two questions; or it is no lock at all.
     if missing and not create(engine, stack, owner):
@@ -290,21 +290,10 @@ def have(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
     return any(one.name == name and lock.same(one.content, owner) for one in lock.find_all(engine))
 
 
-def give_back(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
-    """Remove one's own lock."""
-    name = lock.config_name(stack)
-    mine = [one for one in lock.find_all(engine) if one.name == name]
-    for one in mine:
-        if lock.same(one.content, owner):
-            remove(engine, one.id)
-            return True
-    return False
-
-
 def unlock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """Give one's own lock back."""
     if not module.check_mode:
-        give_back(engine, wanted(module), module.params["owner"])
+        lock.give_back(engine, wanted(module), module.params["owner"])
     return {"changed": False, "held": False}
 
 
@@ -321,7 +310,7 @@ def free(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     locks = lock.find_all(engine)
     if not name:
         for one in locks:
-            remove(engine, one.id)
+            lock.remove(engine, one.id)
         return {"changed": bool(locks), "lines": [f"freed {one.name}" for one in locks]}
     found = next((one for one in locks if one.name == name), None)
     if found is None:
@@ -341,22 +330,13 @@ def free(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             "at work. Wait until it is over, or end it on its controller (Ctrl-C): its lock is "
             "then gone after two minutes at the latest."
         )
-    remove(engine, found.id)
+    lock.remove(engine, found.id)
     return {"changed": True, "lines": [f"freed {name}: {said}"]}
 
 
 def renewed(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """Renew all of the owner's locks."""
     return {"changed": False, "names": lock.renew(engine, module.params["owner"])}
-
-
-def remove(engine: Engine, object_id: str) -> None:
-    """Delete a config that somebody else may have deleted already."""
-    try:
-        engine.delete(f"/configs/{object_id}")
-    except EngineError as error:
-        if error.status != 404:
-            raise
 
 
 WORK = {"taken": take, "released": unlock, "read": read, "freed": free, "renewed": renewed}

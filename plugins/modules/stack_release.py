@@ -414,279 +414,46 @@ retired:
   elements: str
 """
 
-import hashlib
-import time
-from itertools import takewhile
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    rehearsal,
-    stack_client,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
     EngineError,
-    stack_filter,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    references,
-    stopped,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transient import retried
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    adoption,
-    deployable,
-    history,
-    jobs,
-    obstacles,
     pipelines,
-    plan,
-    timing,
-    verdict,
-    volumes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-    look_at_releases,
-    record,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    look,
-    look_at_obstacles,
-    look_at_volumes,
+    records,
+    staging,
 )
 
-
-def read(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """What is recorded, what runs, and what a deployment would change."""
-    stack, document, number = (module.params[key] for key in ("stack", "compose", "release"))
-    records, _ids, running = look_at_releases(engine, stack)
-    result = {"changed": False, **history.summary(records, running, engine.get("/secrets"))}
-    wishes, ignored = module.params["volumes"], module.params["ignore"]
-    cluster = volumes.Cluster() if wishes is None else look_at_volumes(engine, stack)
-    if number is not None:
-        whole = next((record for record in records if record["number"] == number), None)
-        if not whole:
-            known = ", ".join(str(record["number"]) for record in records) or "none"
-            module.fail_json(
-                msg=f"the stack {stack} has no release {number}. Recorded are: {known}."
-            )
-        elif not whole.get("compose"):
-            module.fail_json(msg=f"the release {number} of {stack} was recorded without its file.")
-        else:
-            names, replicas = module.params["secret_names"], module.params["replicas"]
-            result["release"] = whole
-            # A release from before a pin must not take the service from its data.
-            kept = whole["compose"]
-            kept = kept if wishes is None else volumes.pinned(stack, kept, cluster, new=False)
-            again = deployable.redeployable(kept, names, replicas)
-            every = {name: {"action": "changed"} for name in again["services"]}
-            result["seconds_needed"] = timing.seconds_needed(again, every)
-            result["services"] = sorted(again["services"])
-            result["redeployable"] = again
-            result["redeployable_text"] = compose.dump(again)
-            then = plan.entries_of(whole["compose"], running, whole)
-            result["obstacles"] = in_the_way(module, engine, kept, then).work()
-            waiting = left_waiting(stack, then, look_once(engine, stack))
-            working = deployable.without_jobs(again, then, waiting)
-            result["handed_over"] = compose.dump(working)
-            result["jobs_again"] = deployable.jobs_in(working)
-    steps: list[dict[str, Any]] = []
-    if (text := module.params["compose_text"]) is not None:
-        docker = module.get_bin_path("docker", required=True)
-        written, result["client_warnings"] = stack_client.normalised(docker, text)
-        given = written
-        if wishes is not None:
-            given = volumes.pinned(stack, volumes.prepared(stack, given, wishes, ignored), cluster)
-        document, result["jobs"] = jobs.split(given, module.params["jobs"])
-        result["text"] = text
-        if document != written:
-            head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
-            result["text"] = "".join(head) + compose.dump(deployable.redeployable(document))
-        if result["jobs"] and jobs.is_new(document, result["jobs"], records):
-            # Not by what runs: a first try may have left a database that does not start.
-            good = (history.current_record(records) or {}).get("images", ())
-            steps = jobs.steps(stack, document, given, result["jobs"], set(good))
-        images = (references.parse_reference(one["image"]) for one in given["services"].values())
-        result["registries"] = sorted({references.registry_of(image.name) for image in images})
-        result["steps"] = steps
-        result["compose"] = document
-        result["given_sha256"] = history.given_sha256(text, module.params["jobs"], wishes, ignored)
-        result["compose_sha256"] = hashlib.sha256(result["text"].encode()).hexdigest()
-    if document is not None:
-        good = history.current_record(records)
-        entries = plan.entries_of(document, running, good)
-        found = in_the_way(module, engine, document, entries)
-        result["obstacles"], result["rejections"] = found.work(), found.rejections
-        result["unrecorded_jobs"] = jobs.unrecorded(running, document, good)
-        if text is not None and wishes is not None:
-            result |= of_data(stack, given, entries, steps, cluster)
-        snapshot = look_once(engine, stack)
-        if text is not None and good and snapshot:
-            for name, lines in by_hand(docker, engine, stack, good, entries, snapshot).items():
-                entries[name]["by_hand"] = lines
-        blocked = bool(found.work()) and not found.harmless
-        steps = result["steps"] = jobs.new_first(stack, document, entries, steps, blocked)
-        result["plan"] = entries
-        result["plan_lines"] = jobs.lines(steps) + plan.lines(entries) + found.lines
-        seconds, serial = module.params["canary_seconds"], module.params["serial"]
-        pace = timing.pace(document, entries, seconds, serial)
-        result["pace"] = pace
-        needed = any(e["action"] != "unchanged" for e in entries.values())
-        result["deploy_needed"] = needed
-        result["ill"] = left_ill(stack, entries, snapshot) if needed else {}
-        waiting = left_waiting(stack, entries, snapshot)
-        working = deployable.without_jobs(document, entries, waiting)
-        differs = pace or working["services"] != document["services"]
-        result["handed_over"] = deployable.handed_over(working, pace) if differs else None
-        lasting = deployable.without_jobs(document, waiting=waiting)
-        result["lasting"] = deployable.handed_over(lasting) if pace else None
-        result["services"] = sorted(n for n, e in entries.items() if e["action"] != "removed")
-        nodes = len(snapshot.nodes) if snapshot else 1
-        result["seconds_needed"] = timing.seconds_needed(document, entries, pace, nodes)
-        result["first_seconds"] = timing.first_seconds(document, entries)
-        result["settled"] = (
-            settled(stack, module.params["before"], snapshot) if snapshot and not needed else None
-        )
-    return result
+STATES = ["read", "recorded", "labelled", "admitted", "marked"]
 
 
-def in_the_way(
-    module: AnsibleModule, engine: Engine, document: dict[str, Any], entries: dict[str, Any]
-) -> obstacles.Obstacles:
-    """The obstacles of a deployment. A service that is recreated becomes a changed one."""
-    if all(entry["action"] == "unchanged" for entry in entries.values()):
-        return obstacles.Obstacles()
-    found = look_at_obstacles(engine, module.params["stack"], document, module.params["recreate"])
-    for name in found.services:
-        if entries.get(name, {}).get("action") == "unchanged":
-            entries[name]["action"] = "changed"
-    return found
-
-
-def of_data(
-    stack: str,
-    given: dict[str, Any],
-    entries: dict[str, Any],
-    steps: list[dict[str, Any]],
-    cluster: volumes.Cluster,
-) -> dict[str, Any]:
-    """`touched` and `data_questions`. A service whose pin no node has becomes a changed one."""
-    for name in volumes.unplaced(given, cluster):
-        if entries.get(name, {}).get("action") == "unchanged":
-            entries[name] |= {"action": "changed", "reasons": ["config"], "changes": ["pin"]}
-    touched = {name for name, one in entries.items() if one["action"] in ("new", "changed")}
-    touched.update(name for step in steps for name in step["services"])
-    release = data.Release(stack, compose.parse(given), touched, cluster)
-    return {"touched": sorted(touched), "data_questions": data.questions(release)}
-
-
-def by_hand(
-    docker: str,
-    engine: Engine,
-    stack: str,
-    good: dict[str, Any],
-    entries: dict[str, Any],
-    snapshot: verdict.Snapshot,
-) -> dict[str, list[str]]:
-    """What was changed since the last good release, by short name of the services that drifted."""
-    drifted = [n for n, e in entries.items() if "drift" in e["reasons"] and not e["unjudged"]]
-    if not drifted or not good.get("compose"):
-        return {}
-    text = compose.dump(deployable.redeployable(good["compose"]))
-    try:
-        wanted = rehearsal.rehearsed(docker, engine, stack, text)
-    except ComposeError:
-        return {}  # what it used is gone, so it cannot be compared
-    networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
-    running = {one["Spec"]["Name"]: one["Spec"] for one in snapshot.services}
-    return {
-        name: adoption.differences(wanted[full], running[full], networks)
-        for name in drifted
-        if (full := f"{stack}_{name}") in wanted and full in running
-    }
-
-
-def left_ill(
-    stack: str, entries: dict[str, Any], snapshot: verdict.Snapshot | None
-) -> dict[str, str]:
-    """verdict.ill of the services that a deployment leaves alone, and of those that it removes:
-    where it is put back whole, they are as they were before."""
-    kept = [name for name, e in entries.items() if e["action"] in ("unchanged", "removed")]
-    return verdict.ill(stack, kept, snapshot) if snapshot else {}
-
-
-def left_waiting(
-    stack: str, entries: dict[str, Any], snapshot: verdict.Snapshot | None
-) -> list[str]:
-    """verdict.waiting of the services that a deployment would not change."""
-    waiting = verdict.waiting(stack, snapshot) if snapshot else []
-    return [name for name in waiting if entries.get(name, {}).get("action") == "unchanged"]
-
-
-def look_once(engine: Engine, stack: str) -> verdict.Snapshot | None:
-    """One look; None where the managers do not answer just now: a change of the leader, say, whose
-    end stack_verdict knows how to wait for."""
-    try:
-        return look(engine, stack_filter(stack))
-    except EngineError:
-        return None
-
-
-def settled(
-    stack: str, before: dict[str, Any], snapshot: verdict.Snapshot
-) -> dict[str, Any] | None:
-    """verdict.settled of one look."""
-    versions = {name: int(index) for name, index in before.items()}
-    return verdict.settled(verdict.Watch(stack, versions, started=time.time()), snapshot)
-
-
-def labelled(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Let the client see which images run (docker/cli, cli/command/stack/swarm: deployServices)."""
-
-    def told(spec: dict[str, Any]) -> dict[str, Any]:
-        image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image", "")
-        return {**spec, "Labels": {**(spec.get("Labels") or {}), history.IMAGE_LABEL: image}}
-
-    stack = module.params["stack"]
-    names = {f"{stack}_{name}" for name in module.params["services"]}
-    services = engine.get("/services", filters=stack_filter(stack))
-    chosen = [one for one in services if one["Spec"]["Name"] in names]
-    others = [one for one in chosen if told(one["Spec"]) != one["Spec"]]
-    for service in others if not module.check_mode else ():
-        place = f"/services/{service['ID']}"
-        if stopped.can_stop(service["Spec"]):
-            update(engine, place, told)
-        else:  # any update starts a job, here with the image that is not meant
-            engine.delete(place)
-    return {"changed": bool(others)}
-
-
-def admitted(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Fail for a pipeline that a newer one has overtaken."""
-    if why := pipelines.outdated(engine, module.params["stack"], module.params["pipeline"]):
-        module.fail_json(msg=why)
-    return {"changed": False}
-
-
-def marked(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Store the pipeline's number."""
-    stack, number = module.params["stack"], module.params["pipeline"]
-    return {"changed": pipelines.mark(engine, stack, number, module.check_mode)}
-
-
-WORK = {
-    "read": read,
-    "recorded": lambda module, engine: record(engine, module.params, module.check_mode),
-    "labelled": labelled,
-    "admitted": admitted,
-    "marked": marked,
-}
+def work(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
+    """The result for the state that is wanted."""
+    params, dry = module.params, module.check_mode
+    state, stack = params["state"], params["stack"]
+    if state == "recorded":
+        return retried(lambda: records.record(engine, params, dry))
+    if state == "labelled":
+        return {"changed": retried(lambda: staging.relabel(engine, stack, params["services"], dry))}
+    if state == "marked":
+        return {"changed": retried(lambda: pipelines.mark(engine, stack, params["pipeline"], dry))}
+    if state == "admitted":
+        if why := pipelines.outdated(engine, stack, params["pipeline"]):
+            module.fail_json(msg=why)
+        return {"changed": False}
+    if params["release"] is not None and params["compose_text"] is None:
+        # A rollback must get through a leader election; a report must not wait for one.
+        return {"changed": False, **retried(lambda: comparison.read(engine, params))}
+    docker = "" if params["compose_text"] is None else module.get_bin_path("docker", required=True)
+    return {"changed": False, **comparison.read(engine, params, docker)}
 
 
 def main() -> None:
@@ -694,7 +461,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "stack": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": [*WORK], "default": "read"},
+            "state": {"type": "str", "choices": STATES, "default": "read"},
             "compose": {"type": "dict"},
             "compose_text": {"type": "str"},
             "services": {"type": "list", "elements": "str", "default": []},
@@ -725,8 +492,9 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        work = WORK[module.params["state"]]
         module.exit_json(**work(module, Engine(module.params["docker_host"])))
+    except comparison.NoRecordError as error:
+        module.fail_json(msg=str(error))
     except (EngineError, ComposeError) as error:
         module.fail_json(msg=f"the releases of the stack {module.params['stack']}: {error}")
 

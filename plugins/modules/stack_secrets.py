@@ -108,7 +108,6 @@ removed:
   elements: str
 """
 
-import base64
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -117,11 +116,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     ENGINE_OPTIONS,
     Engine,
     EngineError,
-    stack_filter,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import cleanup, staging
 
 KINDS = ("secret", "config")
 
@@ -154,36 +152,17 @@ def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             )
         except ValueError as error:
             module.fail_json(msg=f"{kind} of the stack {stack}: {error}")
-        there = {item["Spec"]["Name"] for item in engine.get(f"/{kind}s")}
-        missing = {name: full for name, full in full_names.items() if full not in there}
-        for name, full in missing.items():
-            data = base64.b64encode(objects.content_bytes(values[name])).decode()
-            body = {"Name": full, "Labels": objects.labels(stack, kind, name), "Data": data}
-            if driver := objects.template_driver(values[name]):
-                body["Templating"] = {"Name": driver}
-            if not module.check_mode:
-                engine.post(f"/{kind}s/create", body)
-        created += missing.values()
+        dry = module.check_mode
+        created += staging.create_objects(engine, stack, kind, full_names, values, dry)
         names |= full_names
     return {"changed": bool(created), "names": names, "created": sorted(created)}
 
 
 def prune(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """Remove what nobody needs any more."""
-    # Services of all stacks: a secret may be lent to another one as an external secret.
-    services = engine.get("/services")
-    removed: list[str] = []
-    for kind in kinds(module):
-        mine = engine.get(f"/{kind}s", filters=stack_filter(module.params["stack"]))
-        keep = set(module.params["keep"])
-        if kind == "config":
-            keep |= history.recorded_configs(history.read_records(mine))
-        old = objects.obsolete(mine, objects.used_names(services, kind), kind, keep)
-        for object_id in old:
-            if not module.check_mode:
-                engine.delete(f"/{kind}s/{object_id}")
-        removed += old.values()
-    return {"changed": bool(removed), "removed": sorted(removed)}
+    stack, keep = module.params["stack"], module.params["keep"]
+    removed = cleanup.prune(engine, stack, kinds(module), keep, module.check_mode)
+    return {"changed": bool(removed), "removed": removed}
 
 
 def main() -> None:

@@ -15,13 +15,13 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible import context
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import junit, notifications
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import cli_option
 
 OURS = "monsterstack.swarm."
 
@@ -39,7 +39,7 @@ class CallbackModule(CallbackBase):
         self._failed: list[str] = []
         self._unreachable: list[str] = []
         began = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self._began))
-        self._result = RunResult(name, began, dry_run=bool(context.CLIARGS.get("check")))
+        self._result = RunResult(name, began, dry_run=bool(cli_option("check")))
         self._file = Path("artifacts", Path(name).stem, "result.json").absolute()
         # A run that does not come to its end must not leave the result of the one before.
         self._file.unlink(missing_ok=True)

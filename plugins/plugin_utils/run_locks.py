@@ -18,13 +18,17 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible import constants, context
+from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import (
+    cli_option,
+    controller_pid,
+    detach_display,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import told
 
 LOOK_SECONDS = 0.5
@@ -51,7 +55,7 @@ class RunLocks:
         self._lost = self.tmp / "monsterstack-locks.lost"
 
     def owner(self) -> dict[str, Any]:
-        played = ", ".join(Path(name).name for name in context.CLIARGS.get("args") or ())
+        played = ", ".join(Path(name).name for name in cli_option("args") or ())
         return dataclasses.asdict(lock.this_owner(self.pid, playbook=played))
 
     @property
@@ -117,8 +121,7 @@ class RunLocks:
         self.end_keeper()
 
         def work() -> None:
-            # Ansible's workers hand their words to their parent.
-            Display()._final_q = None
+            detach_display()
             self.keep(renew, give_back)
 
         detach(work)
@@ -175,7 +178,7 @@ class OwnedAction(ActionBase):
 
     def owned(self, args: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module of this name with the owner of the run's locks."""
-        locks = RunLocks(os.getppid())
+        locks = RunLocks(controller_pid())
         if locks.lost() and not self._task.check_mode:
             raise AnsibleActionFail(lock.LOST)
         given = {**args, "lock_owner": locks.owner() if locks.names else None}

@@ -16,6 +16,8 @@ from typing import Any
 
 import yaml
 
+from tests.unit.merged_calls import merged_calls
+
 PROJECT = Path(__file__).resolve().parents[2]
 OURS = "monsterstack.swarm"
 # What stands for a module: rows of (arguments that it has to have, answer). The first row that fits
@@ -117,7 +119,7 @@ class Stage:
             space, _dot, short = name.rpartition(".")
             path = self.collections / "ansible_collections" / space.replace(".", "/")
             self._put(path / f"plugins/action/{short}.py", STAND_IN)
-        for short, text in (modules or {}).items():
+        for short, text in {**merged_calls(PROJECT, answers), **(modules or {})}.items():
             self._put(self.swarm / f"plugins/modules/{short}.py", text)
 
     def _put(self, path: Path, text: str) -> None:

@@ -161,12 +161,12 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
     }
     inputs = {"name": f"{OURS}.survey", "tasks_from": "inputs.yml"}
     survey = {"name": "As the survey does", "ansible.builtin.import_role": inputs}
-    release = str(PROJECT / "roles/release/tasks/release.yml")
+    stack = {"name": f"{OURS}.stack"}
     file = tmp_path / "managers/legacy/compose.yml"
     seen = f"{{{{ lookup('ansible.builtin.file', '{file}', rstrip=false) | hash('sha256') }}}}"
     next_run = {
         **common,
-        "tasks": [{"name": "The next site.yml", "ansible.builtin.import_tasks": release}],
+        "tasks": [{"name": "The next site.yml", "ansible.builtin.import_role": stack}],
         "vars": {
             **wired["vars"],
             "survey_host": {"files": {str(file): seen}},

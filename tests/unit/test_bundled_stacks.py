@@ -46,6 +46,7 @@ def test_a_wrong_value_is_rejected_by_name(tmp_path, values, named):
 
 def test_the_summary_task_prints_the_links_of_a_stack(tmp_path):
     """Through Ansible, which has keyword arguments of its own for every filter."""
+    outcome = {"verdict": "converged", "services": {}}
     play = {
         "hosts": "managers[0]",
         "gather_facts": False,
@@ -55,8 +56,9 @@ def test_the_summary_task_prints_the_links_of_a_stack(tmp_path):
             "stacks": ["edge", "portainer"],
             "stacks_dir": str(Path("stacks").resolve()),
             "credentials_dir": str(tmp_path),
-            "stack_result": {"verdict": "converged", "services": {}},
-            "stack_plan": {"deploy_needed": False},
+            "stack_record": {"outcome": {**outcome, "stack": "portainer", "deployed": False}},
+            "stack_images": {},
+            "images_sources_dir": "",
         },
         "tasks": [
             {"import_role": {"name": "monsterstack.swarm.release", "tasks_from": "summary.yml"}}

@@ -99,6 +99,7 @@ GUARD = {"name": f"{OURS}.guard"}
 CALLS = {
     "included": {"tasks": [{"ansible.builtin.include_role": GUARD, "vars": MISSPELT}]},
     "imported": {"tasks": [{"ansible.builtin.import_role": GUARD, "vars": MISSPELT}]},
+    "of the play": {"roles": [GUARD], "vars": MISSPELT},
     "under roles": {"roles": [{**GUARD, "vars": MISSPELT}]},
 }
 

@@ -10,7 +10,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.notificat
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier
 from tests.unit.receiver import receiver
 from tests.unit.stand_ins import OURS, Stage
-from tests.unit.test_result_file import JUDGED, task
+from tests.unit.test_result_file import JUDGED, OUTCOME, task
 
 WEB = JUDGED["services"]["web"]
 GOOD = {**JUDGED, "stack": "shop", "number": 2, "tag": "2.0", "put_back": None}
@@ -98,12 +98,11 @@ def test_a_wrong_entry_is_rejected_without_its_values(given):
 
 
 def test_a_run_notifies_at_its_end_and_survives_a_broken_receiver(tmp_path):
-    plan = {"current": {"number": 7, "tag": "1.0"}, "deploy_needed": True}
-    answers = {f"{OURS}.stack_release": [({}, plan)], f"{OURS}.stack_verdict": [({}, JUDGED)]}
-    tasks = [
-        task("stack_release", stack="shop", state="read"),
-        task("stack_verdict", stack="shop", before={}),
-    ]
+    answers = {
+        f"{OURS}._release_plan": [({}, {"work": {"stack": "shop", "deploys": True}})],
+        f"{OURS}._release_finish": [({}, {"outcome": OUTCOME})],
+    }
+    tasks = [task("_release_plan"), task("_release_finish")]
     plays = [
         {"import_playbook": "command_line.yml", "vars": {"survey_release": True}},
         {"hosts": "managers", "gather_facts": False, "tasks": tasks},

@@ -60,6 +60,22 @@ def test_a_second_attempt_a_leftover_job_and_a_port_in_mode_host(tmp_path):
         stack_nodes={"one": "m1", "two": "w1"},
     )
     assert done.code == 0, done.output
-    assert "changed: [m1]" in done.output.split("Hand it to Swarm]")[1].split("TASK")[0]
+    assert "changed: [m1]" in done.output.split("Deploy the stack]")[1].split("TASK")[0]
     assert done.of("http_smoke")[0]["args"]["addresses"] == ["192.0.2.2"]
     assert done.order("job_absent", "docker_swarm_service")[0] == "job_absent"
+
+
+def test_a_node_that_ssh_does_not_reach_fails_the_inspection(tmp_path):
+    """As an unreachable host it would end the run before `always` releases the lock."""
+    question = {"node": "far", "volumes": ["shop_data"], "paths": [], "writes": []}
+    far = {"ansible_connection": "ssh", "ansible_ssh_extra_args": "-o ProxyCommand=false"}
+    done = released(
+        tmp_path,
+        plan={"data_questions": [question]},
+        stack_nodes={"far": "w1"},
+        hosts={"m1": {}, "w1": far},
+    )
+    assert done.code == 2, done.output
+    assert "w1: its volumes cannot be inspected" in done.output
+    assert "unreachable=0" in done.output
+    assert not done.of("docker_stack")

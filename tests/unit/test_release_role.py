@@ -36,6 +36,9 @@ LAST = {
     "versions": {"web": 8},
 }
 GOOD = {"verdict": "converged", "report": [], "summary": [], "timeline": [], "ill_before": []}
+SERVICE = dict.fromkeys(
+    ("verdict", "running", "desired", "image", "seconds", "message", "last_error")
+)
 SMOKE = {"addresses": ["192.0.2.1"], "port": 80, "checks": [{"path": "/"}]}
 WORK = ("docker_stack", "stack_verdict", "http_smoke", "stack_release")
 # Where the first good release is put back: it is read, handed over and judged.
@@ -83,6 +86,11 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
     return stage.play(role("stack", **variables), hosts=hosts)
 
 
+def written(tmp_path: Path) -> list[dict[str, Any]]:
+    """The releases of result.json."""
+    return json.loads((tmp_path / "stage/artifacts/staged/result.json").read_text())["releases"]
+
+
 def recorded(done: Played) -> list[str]:
     """The verdicts that were written down."""
     return [c["args"]["verdict"] for c in done.of("stack_release") if "verdict" in c["args"]]
@@ -116,13 +124,13 @@ def test_a_release_renders_its_template_once(tmp_path: Path) -> None:
     assert len(count.read_text()) == 1
 
 
-def test_a_release_asks_for_a_secret_four_times_at_most(tmp_path: Path) -> None:
-    """To check the role's inputs, to name it, to render the compose file, and to store it."""
+def test_a_release_asks_for_a_secret_twice_at_most(tmp_path: Path) -> None:
+    """To check the role's inputs, and for the plan."""
     count = tmp_path / "count"
     value = f"{{{{ lookup('ansible.builtin.pipe', 'echo >>{count}; echo sesame') }}}}"
     done = released(tmp_path, stack_secrets={"door": value})
     assert done.code == 0, done.output
-    assert 0 < len(count.read_text()) <= 4
+    assert 0 < len(count.read_text()) <= 2
 
 
 STEP = {
@@ -139,7 +147,7 @@ HANDED = ("job_absent", "docker_swarm_service", "docker_stack", "stack_verdict",
 
 @pytest.mark.parametrize("failing", ["", "migrate"])
 def test_a_job_before_the_services_change(tmp_path: Path, failing: str) -> None:
-    log: dict[str, Any] = {"verdict": "converged", "report": LOG}
+    log: dict[str, Any] = {"verdict": "converged", "report": LOG, "services": {"migrate": SERVICE}}
     if failing:
         log |= {"failed": True, "msg": "the stack shop is failed"}
     answers: Answers = {
@@ -158,6 +166,12 @@ def test_a_job_before_the_services_change(tmp_path: Path, failing: str) -> None:
     assert texts[2:] == ([] if failing else [plan["text"]])
     assert int(done.of("stack_verdict")[1]["args"]["timeout"]) == 3600
     assert "migrate | 3 tables made" in done.output
+    (release,) = written(tmp_path)
+    ending = ("failed", None) if failing else ("converged", 2)
+    assert (release["verdict"], release["number"], list(release["services"])) == (
+        *ending,
+        ["migrate"],
+    )
     for words in ("No other service was changed.", "left for the next run: service shop_db."):
         assert (words in done.output) == bool(failing)
 
@@ -182,9 +196,9 @@ HOOKS: dict[str, tuple[list[dict[str, Any]], str, list[str], str]] = {
         [BAD, GOOD],
         "",
         ["before shop 2 changed ", "after shop 2 changed failed"],
-        "Release 1 (1) was put back: converged",
+        "Rolled back to release 1 (1): converged",
     ),
-    "one fails before it": ([GOOD], "before", [], "Release 2 was not begun: nothing is changed."),
+    "one fails before it": ([GOOD], "before", [], "Release 2 did not start: nothing is changed."),
     "one fails after it": (
         [GOOD],
         "after",
@@ -226,7 +240,7 @@ def test_a_hook_whose_include_is_missing_says_what_became_of_the_release(tmp_pat
     hook.write_text(json.dumps([{"ansible.builtin.include_tasks": "missing.yml"}]))
     done = released(tmp_path, {}, stack_hooks={"before": str(hook)})
     assert done.code == 2, done.output
-    assert "was not begun: nothing is changed." in done.output
+    assert "did not start: nothing is changed." in done.output
 
 
 REFUSED = "rpc error: code = InvalidArgument desc = invalid memory value 2097152"
@@ -242,7 +256,7 @@ def test_what_swarm_refuses_half_way_is_judged_recorded_and_put_back(tmp_path: P
     assert recorded(done) == ["failed"]
     assert int(done.of("stack_verdict")[0]["args"]["timeout"]) == 0
     assert "web:1" in done.of("docker_stack")[1]["seen"]["compose"][1]
-    for words in ("refused by Swarm", REFUSED, "Release 1 (1) was put back: converged"):
+    for words in ("rejected by Swarm", REFUSED, "Rolled back to release 1 (1): converged"):
         assert words in done.output
 
 
@@ -281,8 +295,8 @@ def test_a_module_that_failed_is_no_word_of_swarm(
     answers: list[Any] = [({}, lost)] * times + [({}, {})]
     done = released(tmp_path, {"community.docker.docker_stack": answers})
     assert (done.code == 0) == (times == 1), done.output
-    assert "refused by Swarm" not in done.output
-    assert ("not handed to Swarm whole" in done.output) == (times == 7)
+    assert "rejected by Swarm" not in done.output
+    assert ("not deployed completely" in done.output) == (times == 7)
     assert recorded(done) == ["converged" if times == 1 else "failed"]
 
 
@@ -294,8 +308,11 @@ def test_what_answers_wrongly_is_no_good_release(tmp_path: Path) -> None:
     expected = ["stack_release", "docker_stack", "stack_verdict", "http_smoke", "stack_release"]
     assert done.order(*WORK) == [*expected, *PUT_BACK]
     assert recorded(done) == ["failed"]
-    assert "was put back" in done.output
+    assert "Rolled back to release 1" in done.output
     assert "The job count ran again" in done.output
+    (release,) = written(tmp_path)
+    assert (release["number"], release["verdict"]) == (2, "failed")
+    assert release["put_back"] == {"number": 1, "tag": "1", "verdict": "converged"}
 
 
 @pytest.mark.fault("C1")
@@ -372,7 +389,7 @@ def test_the_node_that_lacked_an_image_is_asked_why(
     answers: Answers = {"monsterstack.swarm.stack_verdict": [({}, bad)]}
     done = released(tmp_path, answers, stack_nodes={"host1": "m1"})
     assert done.code == 2, done.output
-    assert "Restore | Say why" in done.output
+    assert "Rolled back to release 1" in done.output
     assert ("web on host1: the pull failed: connection refused" in done.output) is logged
 
 

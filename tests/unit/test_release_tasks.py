@@ -80,49 +80,6 @@ def test_a_rollback_chooses_under_the_stacks_lock(
     assert ("enough" in done.output) == (not words), done.output
 
 
-def canary_task() -> Task:
-    (task,) = [
-        task
-        for task in yaml.safe_load((PROJECT / "roles/stack/tasks/plan.yml").read_text())
-        if "canary" in task["name"] and "told" in task["name"]
-    ]
-    return dict(task)
-
-
-CANARY = {"seconds": 30, "probe": {}}
-RUNS = {"current": {"tag": "2.0", "number": 3}}
-# Each host: what it knows, whether the release is refused.
-HOSTS: dict[str, tuple[dict[str, Any], bool]] = {
-    "same": ({}, True),
-    "other": ({"stack_release_tag": "3.0"}, False),
-    "first": ({"stack_running": {"current": None}}, False),
-    "nothing": ({"stack_plan": {"deploy_needed": False}}, False),
-    "plain": ({"stack_canary": {}}, False),
-}
-
-
-@pytest.mark.fault("B4")
-def test_a_canary_that_cannot_be_told_from_the_tasks_that_run(tmp_path: Path) -> None:
-    """All answers had the version that was waited for before the first new task had begun."""
-    given = {
-        "stack_canary": CANARY,
-        "stack_running": RUNS,
-        "stack_release_tag": "2.0",
-        "stack_plan": {"deploy_needed": True},
-        "ansible_connection": "local",
-    }
-    inventory = {
-        "all": {"hosts": {name: {**given, **more} for name, (more, _bad) in HOSTS.items()}}
-    }
-    (tmp_path / "hosts.json").write_text(json.dumps(inventory))
-    play = {"hosts": "all", "gather_facts": False, "tasks": [canary_task()]}
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-    done = ansible_playbook("-i", tmp_path / "hosts.json", tmp_path / "play.yml", timeout=90)
-    refused = {name for name in HOSTS if f"fatal: [{name}]" in done.stdout}
-    assert refused == {name for name, (_more, bad) in HOSTS.items() if bad}, done.stdout
-    assert "2.0 runs already" in " ".join(done.stdout.split())
-
-
 def test_no_run_shows_a_compose_file(tmp_path: Path) -> None:
     """Seen: `--check --diff` printed the passwords of an environment, the old ones and the new."""
     file = tmp_path / "stacks/shop/compose.yml"

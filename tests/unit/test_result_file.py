@@ -14,6 +14,8 @@ JUDGED = {
     "seconds": 2.0,
     "services": {"web": {**SERVICE, "message": "all tasks run", "last_error": None}},
 }
+RECORD = {"number": 7, "tag": "1.0"}
+OUTCOME = {**JUDGED, "stack": "shop", "record": RECORD, "early": {}, "rollback": None}
 FAILED = {"failed": True, "msg": "it failed"}
 
 
@@ -25,8 +27,7 @@ def test_a_run_leaves_its_result(tmp_path: Path) -> None:
     stage = Stage(
         tmp_path / "stage",
         {
-            f"{OURS}.stack_lock": [({}, {"current": {"number": 7, "tag": "1.0"}})],
-            f"{OURS}.stack_verdict": [({}, JUDGED)],
+            f"{OURS}._release_finish": [({}, {"outcome": OUTCOME})],
             f"{OURS}.node_drain": [({}, FAILED)],
         },
     )
@@ -36,8 +37,7 @@ def test_a_run_leaves_its_result(tmp_path: Path) -> None:
             "no_log": True,
             "when": "inventory_hostname == 'm2'",
         },
-        task("stack_lock", stack="shop", state="taken"),
-        task("stack_verdict", stack="{{ 'shop' }}", before={}),
+        task("_release_finish"),
         # What is mended is no failure of the run.
         {"name": "Try", "block": [task("node_drain")], "rescue": [task("say", lines="mended")]},
         task("say", refuse=True, lines=["w1: too old.", "w2: too old."]),

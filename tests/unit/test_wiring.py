@@ -283,13 +283,16 @@ def test_old_images_are_removed_where_there_are_some(tmp_path: Path) -> None:
     answers: Answers = {f"{OURS}.images_absent": [({}, {"changed": True})]}
     nodes = {"m1": ["reg/web@new"], "w1": ["reg/web@old", "redis@mine"], "w2": []}
     record = {"retired": ["reg/web@old", "reg/web@older"]}
-    (find,) = role("release", "old_images.yml", __present=list(nodes))
-    manager = {"name": "m1", "groups": ["swarm_primary"]}
-    find["tasks"].insert(0, {"ansible.builtin.add_host": manager})
-    find["vars_files"] = [str(PROJECT / "playbooks/vars/common.yml")]
+    inputs = {"build": {}, "build_args": {}}
+    summary = {"record": record, "inputs": inputs, "nodes": list(nodes), "summary": {}}
+    tasks = [
+        {"ansible.builtin.add_host": {"name": "m1", "groups": ["swarm_primary"]}},
+        {f"{OURS}._release_summary": summary, "register": "release_summary"},
+    ]
+    find = {"hosts": "managers", "gather_facts": False, "tasks": tasks}
     remove = play("release.yml", "Remove images that no release names any more")
     hosts = {name: {"survey_host": {"images": images}} for name, images in nodes.items()}
-    done = Stage(tmp_path, answers).play([find, remove], hosts=hosts, stack_record=record)
+    done = Stage(tmp_path, answers).play([find, remove], hosts=hosts)
     assert done.code == 0, done.output
     (call,) = done.of("images_absent")
     assert (call["host"], call["args"]["images"]) == ("w1", ["reg/web@old"])
@@ -418,14 +421,8 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
 
 @pytest.mark.fault("C2")
 def test_images_alone_are_no_release(tmp_path: Path) -> None:
-    """In what the role release includes where something is to be released."""
-    tasks = yaml.safe_load((PROJECT / "roles/release/tasks/needed.yml").read_text())
-    (guarded,) = [task for task in tasks if "ansible.builtin.include_role" in task]
-    listed = {
-        "name": guarded["name"],
-        "vars": guarded["vars"],
-        "ansible.builtin.import_role": guarded["ansible.builtin.include_role"],
-    }
+    """In what the role release does where something is to be released."""
+    listed = {"ansible.builtin.import_role": {"name": f"{OURS}.release"}}
     playbook = tmp_path / "release.yml"
     playbook.write_text(json.dumps([{"hosts": "managers", "tasks": [listed]}]))
     done = subprocess.run(
@@ -447,7 +444,7 @@ def test_images_alone_are_no_release(tmp_path: Path) -> None:
     tasks = [line.strip() for line in done.stdout.splitlines() if "TAGS:" in line]
     # What Ansible itself checks of a role's arguments changes nothing.
     tasks = [line for line in tasks if "Validating arguments" not in line]
-    assert [line for line in tasks if line.startswith(f"{OURS}.images :")], done.stdout
+    assert [line for line in tasks if "resolve and build the images" in line], done.stdout
     assert not [line for line in tasks if line.startswith(f"{OURS}.stack :")], done.stdout
 
 

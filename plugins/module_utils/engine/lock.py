@@ -370,6 +370,26 @@ def find_all(engine: Any) -> list[Lock]:
     return sorted((from_config(config) for config in found), key=lambda lock: lock.name)
 
 
+def give_back(engine: Any, stack: str | None, owner: Mapping[str, Any]) -> bool:
+    """Remove one's own lock."""
+    name = config_name(stack)
+    mine = [one for one in find_all(engine) if one.name == name]
+    for one in mine:
+        if same(one.content, owner):
+            remove(engine, one.id)
+            return True
+    return False
+
+
+def remove(engine: Any, object_id: str) -> None:
+    """Delete a config that somebody else may have deleted already."""
+    try:
+        engine.delete(f"/configs/{object_id}")
+    except EngineError as error:
+        if error.status != 404:
+            raise
+
+
 def renew(engine: Any, owner: Mapping[str, Any]) -> list[str]:
     """Renew every lock of this owner; their names. Raises EngineError.
 

@@ -22,3 +22,13 @@ def write(path: Path, text: str) -> None:
         file.flush()
         os.fsync(file.fileno())
     part.replace(path)
+
+
+def ensure(path: Path, text: str, dry: bool = False) -> bool:
+    """Write the file unless it has this text and is private; returns whether it differed."""
+    same = path.is_file() and path.read_bytes() == text.encode()
+    changed = not same or bool(path.stat().st_mode & 0o077)
+    if changed and not dry:
+        path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
+        write(path, text)
+    return changed

@@ -42,3 +42,13 @@ def redacted(text: str, variables: Iterable[str] = ()) -> str:
             if len(value) >= SHORTEST_ALONE:
                 text = text.replace(form, HIDDEN)
     return text
+
+
+def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
+    """Why a task failed, without the environment values of `plan`, a result of stack_release."""
+    text = str(result.get("stderr") or "").strip() or "\n".join(result.get("findings") or ())
+    text = text or str(result.get("msg") or "no reason given")
+    files = [plan.get("compose"), (plan.get("release") or {}).get("compose")]
+    files.append({"services": plan.get("jobs")})
+    variables = [one for file in files for one in variables_of(file or {})]
+    return redacted(text, variables)

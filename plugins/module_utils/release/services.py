@@ -21,7 +21,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import ob
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     events,
     history,
-    obstacles,
     plan,
     timing,
     verdict,
@@ -52,22 +51,6 @@ def look(engine: Engine, filters: Mapping[str, Any] | None = None) -> Snapshot:
         nodes=engine.get("/nodes"),
         now=time.time(),
     )
-
-
-def look_at_volumes(engine: Engine, stack: str) -> volumes.Cluster:
-    """The nodes, and where the services of a stack have their mounts."""
-    mine = stack_filter(stack)
-    services, tasks = engine.get("/services", filters=mine), engine.get("/tasks", filters=mine)
-    return volumes.cluster_of(stack, engine.get("/nodes"), services, tasks)
-
-
-def look_at_obstacles(
-    engine: Engine, stack: str, document: Mapping[str, Any], recreate: Sequence[str]
-) -> obstacles.Obstacles:
-    """What must go before a compose file can be deployed."""
-    mine = stack_filter(stack)
-    tasks, networks = engine.get("/tasks", filters=mine), engine.get("/networks", filters=mine)
-    return obstacles.find(stack, document, engine.get("/services"), tasks, networks, recreate)
 
 
 def standing(

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What a run of a playbook did, for programs: the one owner of the shape of result.json.
 
-docs/command-line.md describes it. It is put together from what the modules answer, so no playbook
-has a task for it.
+docs/command-line.md describes it. A callback collects the outcomes of releases and the probes'
+reports, so no playbook has a task for it.
 """
 
 from __future__ import annotations
@@ -42,6 +42,16 @@ class Release:
     services: dict[str, Service]
     put_back: dict[str, Any] | None = None
 
+    @classmethod
+    def of(cls, outcome: Mapping[str, Any]) -> Release:
+        """From a ReleaseOutcome as JSON, without the application's logs."""
+        services = {
+            name: Service(**{key: one[key] for key in Service.__dataclass_fields__})
+            for name, one in {**outcome["early"], **outcome["services"]}.items()
+        }
+        same = {key: outcome[key] for key in ("stack", "verdict", "seconds")}
+        return cls(**same, **outcome["record"], services=services, put_back=outcome["rollback"])
+
 
 @dataclass
 class Probe:
@@ -66,61 +76,27 @@ class RunResult:
     probes: list[Probe] = field(default_factory=list)
     # Stacks for which the run planned a deployment.
     deploying: set[str] = field(default_factory=set)
-    _current: dict[str, Mapping[str, Any]] = field(default_factory=dict)
-    _early: dict[str, dict[str, Service]] = field(default_factory=dict)
+    # Where the release that is under way stands in `releases`, by stack.
+    _places: dict[str, int] = field(default_factory=dict)
 
     def take(
         self, module: str, host: str, args: Mapping[str, Any], answer: Mapping[str, Any]
     ) -> None:
         """Note what a module (the last part of its name) answered on a host."""
-        stack = str(args.get("stack"))
-        state = args.get("state")
-        if module == "stack_release" and answer.get("deploy_needed"):
-            self.deploying.add(stack)
-        if (module, state) in (("stack_lock", "taken"), ("stack_release", "read")) and (
-            "current" in answer
-        ):
-            self._current[stack] = answer["current"] or {}
-        # The registry has a verdict too, but no releases.
-        elif module == "stack_verdict" and "services" in answer and stack in self._current:
-            self._judged(stack, answer, early="before" not in args)
-        elif module == "stack_release" and "number" in answer and (release := self._last(stack)):
-            release.number, release.tag = answer["number"], args["tag"]
-            release.verdict = args["verdict"]
+        if module == "_release_plan" and "work" in answer:
+            plan = answer["work"]
+            self._places.pop(plan["stack"], None)
+            if plan["deploys"]:
+                self.deploying.add(plan["stack"])
+        elif module == "_release_finish" and "outcome" in answer:
+            release = Release.of(answer["outcome"])
+            place = self._places.setdefault(release.stack, len(self.releases))
+            self.releases[place : place + 1] = [release]
         elif module == "availability_probe" and "report" in answer:
             report = answer["report"]
             counts = {key: report[key] for key in ("requests", "failed", "longest_gap")}
             title = str(args["probe"]["title"])
             self.probes.append(Probe(title, host, seconds=report["duration"], **counts))
-
-    def _last(self, stack: str) -> Release | None:
-        """Of this stack: several are released side by side."""
-        return next((one for one in reversed(self.releases) if one.stack == stack), None)
-
-    def _judged(self, stack: str, answer: Mapping[str, Any], early: bool) -> None:
-        """A verdict; `early`: on a job before a release, or on what a job needs."""
-        current = self._current[stack]
-        now = {"number": current.get("number"), "tag": current.get("tag")}
-        last = self._last(stack)
-        if last and last.verdict != "converged" and not self.dry_run:
-            # After a bad release the role stack puts the last good one back, and ends.
-            last.put_back = {**now, "verdict": answer["verdict"]}
-            return
-        keys = Service.__dataclass_fields__
-        services = {
-            name: Service(**{key: one[key] for key in keys})
-            for name, one in answer["services"].items()
-        }
-        services = self._early[stack] = {**self._early.get(stack, {}), **services}
-        verdict, seconds = answer["verdict"], answer["seconds"]
-        if early and verdict == "converged":
-            return
-        if early:  # the release has ended before it began
-            now = {"number": None, "tag": None}
-        self.releases.append(
-            Release(stack, **now, verdict=verdict, seconds=seconds, services=services)
-        )
-        del self._early[stack]
 
     def document(
         self, seconds: float, changed: bool, errors: Sequence[str], unreachable: Sequence[str]

@@ -5,5 +5,6 @@
     tasks_from: judge.yml
   tags: [stack]
 
-- name: Say what became of it
+- name: Summary
   ansible.builtin.import_tasks: summary.yml
+  when: __release_judged  # else something is to be released, with the lock

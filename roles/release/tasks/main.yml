@@ -1,3 +1,3 @@
 ---
 - name: Do what the playbook means
-  ansible.builtin.import_tasks: do/{{ release_do }}.yml
+  ansible.builtin.import_tasks: do/{{ 'changes' if release_judges_first | bool else release_do }}.yml

@@ -1,11 +1,17 @@
 ---
 - name: Summary
-  monsterstack.swarm.say:
-    lines: "{{ stack_result | monsterstack.swarm.release_summary(stack=__stack,
-      tag=__inputs.tag, asked=tag is defined, running=__stack_running, scale=__inputs.scale, dry=ansible_check_mode,
-      deployed=stack_plan.deploy_needed, files=__inputs,
-      credentials=credentials_folder, given=__inputs.given_secrets, is_instance=__instance,
-      hostvars=hostvars, nodes=__present, port=__inputs.port | int, cluster=__stack_cluster) }}"
+  monsterstack.swarm._release_summary:
+    record: "{{ stack_record | default({}) }}"
+    inputs: "{{ __inputs }}"
+    nodes: "{{ __present }}"
+    summary:
+      asked: "{{ tag is defined }}"
+      running: "{{ __stack_running }}"
+      cluster: "{{ __stack_cluster }}"
+      credentials: "{{ credentials_folder }}"
+      given: "{{ __inputs.given_secrets }}"
+      is_instance: "{{ __instance }}"
+    images: "{{ stack_images }}"
+    sources: "{{ images_sources_dir if __release_builds else '' }}"
+    lost: "{{ __release_probed.report.failed | default(0) if __run.fail_on_loss else 0 }}"
   register: release_summary
-  when: stack_result.verdict is defined  # else it was not judged: something is to be released, with the lock
-  tags: [stack]

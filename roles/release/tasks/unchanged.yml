@@ -8,7 +8,3 @@
 - name: Judge it
   ansible.builtin.include_tasks: judge.yml
   when: __inputs.unknown | length == 0
-
-- name: Compare the sources with what runs
-  ansible.builtin.import_tasks: sources.yml
-  when: __release_judged

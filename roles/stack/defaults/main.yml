@@ -12,7 +12,8 @@ stack_document: {}
 stack_settings: {}
 stack_images: {}
 
-# With `tasks_from: adopt.yml`: the services whose images are built.
+# With `tasks_from: adopt.yml`: the services whose images are built. With `stack_lint`: images that may be missing,
+# because a release would build them.
 stack_built: []
 
 # With `tasks_from: restart.yml` or `spread.yml`: the services that are meant; none: all.
@@ -98,6 +99,10 @@ stack_serial: 0
 
 # The number of the CI pipeline that releases; 0: none. It is rejected after a release by a higher one.
 stack_pipeline: 0
+
+# This run has taken the stack's lock for this release alone: a stopped stack is rejected, and the call that records a
+# good release also releases the lock.
+stack_locked: false
 
 # Refuse a release that would give a running service another image: for a run that is about something else.
 stack_keep_images: false

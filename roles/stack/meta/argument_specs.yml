@@ -34,7 +34,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: With C(tasks_from=adopt.yml), the services whose images are built.
+        description: With C(tasks_from=adopt.yml), the services whose images are built. With O(stack_lint), images that may be missing.
       stack_services:
         type: list
         elements: str
@@ -153,6 +153,10 @@ argument_specs:
         type: int
         default: 0
         description: How many tasks this one rollout updates at once; 0 for the compose file's own number.
+      stack_locked:
+        type: bool
+        default: false
+        description: Whether this run has taken the stack's lock for this release alone, and a good release may release it.
       stack_keep_images:
         type: bool
         default: false

@@ -7,8 +7,10 @@
     images: "{{ stack_images }}"
     built: "{{ stack_built }}"
     settings: "{{ stack_settings }}"
-    secret_names: "{{ __stack_secret_names }}"
-    config_names: "{{ __stack_config_names }}"
+    secret_names: "{{ stack_secrets | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}))
+      | combine(stack_secrets_kept) }}"
+    config_names: "{{ stack_configs | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}),
+      kind='config') }}"
     configs: "{{ stack_configs }}"
     tag: "{{ stack_release_tag }}"
     tag_from: "{{ stack_tag_from }}"

@@ -1,6 +1,11 @@
 ---
 # Called by name, for a stack that was adopted: it has no plan.
+- name: Compose file | Render it
+  monsterstack.swarm._release_plan:
+    step: render
+  register: __stack_rendered
+
 - name: Compose file | Leave it on the manager
   monsterstack.swarm.private_file:
-    path: "{{ __stack_compose_file }}"
-    text: "{{ __stack_rendered }}"
+    path: "{{ stack_dir }}/{{ stack_name }}/compose.yml"
+    text: "{{ __stack_rendered.text }}"

@@ -4,7 +4,7 @@
   block:
     - name: Hook | Its tasks
       ansible.builtin.include_tasks:
-        file: "{{ stack_hooks[__stack_hook] }}"
+        file: "{{ stack_plan.work.hooks[__stack_hook] }}"
         apply:
           delegate_to: localhost
           become: false
@@ -13,19 +13,13 @@
             ansible_python_interpreter: "{{ ansible_playbook_python }}"
       vars:
         hook:
-          stack: "{{ stack_name }}"
-          tag: "{{ stack_release_tag }}"
+          stack: "{{ stack_plan.work.stack }}"
+          tag: "{{ stack_plan.work.tag }}"
           plan: "{{ stack_plan.plan }}"
-          verdict: "{{ none if __stack_hook == 'before' else __stack_became }}"
-          services: "{{ {} if __stack_hook == 'before' else stack_result.services | default({}) }}"
+          # A release that ended before its outcome has failed.
+          verdict: "{{ stack_record.outcome.verdict | default('failed' if __stack_begun else none) }}"
+          services: "{{ stack_record.outcome.services | default({}) }}"
   rescue:
-    - name: Hook | Say which failed, and what became of the release
-      monsterstack.swarm.say:
-        refuse: true
-        lines: |-
-          The hook '{{ __stack_hook }}' of the stack {{ stack_name }} failed ({{ stack_hooks[__stack_hook] }}, {{
-            ansible_failed_task.name | default('an include') }}):
-          {{ ansible_failed_result.msg | default('no reason given, or the one above', true) }}
-          Release {{ stack_release_tag }} {{ 'was not begun: nothing is changed.' if __stack_hook == 'before'
-            else 'converged, and stays.' if __stack_became == 'converged'
-            else 'was bad before that (' ~ __stack_became | replace('_', ' ') ~ '): the lines above say what runs now.' }}
+    - name: Hook | Fail the run
+      monsterstack.swarm._release_finish:
+        after: hook

@@ -1,38 +1,40 @@
 ---
-# Called by name, by who has no lock yet: judges what runs, and ends before anything is said or changed where
-# something is to be released.
-- name: Judge | Compare the compose file with what runs
-  ansible.builtin.import_tasks: compare.yml
+# Called by name, without the lock: evaluates what runs. It ends without a verdict if a release is needed.
+# The role ends where it would skip the rest: a no-op run skips no task.
+- name: Judge | Compare the stack file with what runs
+  monsterstack.swarm._release_plan:
+    step: judge
+  register: stack_plan
 
-- name: Judge | Leave what changes something to who has the lock
+- name: Judge | Leave changes to a run with the lock
   ansible.builtin.meta: end_role
-  when:
-    - not stack_plan.stands | default(false)  # first: for the rest all secrets are evaluated
-    - __stack_changes or __stack_secrets_old | length > 0 or not stack_plan.settled
-  vars:
-    __stack_secrets_wanted: "{{ __stack_secret_names.values() | list }}"  # plan.yml has not run
+  when: not stack_plan.work.settled
 
-- name: Judge | Take what was seen for the verdict
+- name: Judge | Take the verdict from the comparison
   monsterstack.swarm.stack_verdict:
-    stack: "{{ stack_name }}"
-    before: "{{ stack_running.versions }}"
+    stack: "{{ stack_plan.work.stack }}"
     settled: "{{ stack_plan.settled }}"
   register: stack_result
 
-# The role ends where it would skip the rest: a run with nothing to do skips no task.
-- name: Judge | End here where nobody asks for a page
-  ansible.builtin.meta: end_role
-  when:
-    - not __stack_smokes
-    - __stack_well
+- name: Judge | Make the outcome
+  monsterstack.swarm._release_finish:
+    after: verdict
+  register: stack_record
 
-- name: Judge | Ask as a visitor does
+- name: Judge | End here without a smoke test
+  ansible.builtin.meta: end_role
+  when: stack_plan.work.smoke | length == 0
+
+- name: Judge | Check the responses
   ansible.builtin.import_tasks: smoke.yml
-  when: __stack_smokes
 
-- name: Judge | End here where all is well
+- name: Judge | Add the smoke test to the outcome
+  monsterstack.swarm._release_finish:
+  register: stack_record
+
+- name: Judge | End here if the stack is healthy
   ansible.builtin.meta: end_role
-  when: __stack_well
+  when: stack_record.next | length == 0
 
-- name: Judge | Say what is wrong, of it or beside it
-  ansible.builtin.include_tasks: unwell.yml
+- name: Judge | Fail the run
+  ansible.builtin.include_tasks: failure.yml

@@ -1,70 +1,73 @@
 ---
-- name: Reject a pipeline that a newer one has overtaken
-  monsterstack.swarm.stack_release:
-    stack: "{{ stack_name }}"
-    state: admitted
-    pipeline: "{{ stack_pipeline }}"
-  when: stack_pipeline | int > 0 and not stack_force
-
-# Each part is entered only where the plan says that something is to be done.
-- name: Render, validate, plan and lint
-  ansible.builtin.import_tasks: plan.yml
-
-- name: Begin with the stack's own tasks
-  ansible.builtin.include_tasks: hook.yml
-  vars:
-    __stack_hook: before
-  when: stack_hooks.before is defined and stack_plan.deploy_needed and not ansible_check_mode
-
-# A run may make several releases.
-- name: Forget the verdict of the release before
-  ansible.builtin.set_fact:
-    stack_result: {}
-  when: stack_hooks.after is defined
+# The order of a release. `stack_plan.work` is its ReleasePlan and `stack_record.outcome` its ReleaseOutcome:
+# module_utils/release decides, and an ordinary release enters none of the includes.
+- name: Plan the release
+  monsterstack.swarm._release_plan:
+  register: stack_plan
 
 - name: Release it
   block:
+    - name: Inspect the nodes, run the hook and the jobs
+      ansible.builtin.include_tasks: prepare.yml
+      when: stack_plan.work.prepares
+
+    # Swarm takes a stack service by service: a failure in between leaves a mix of two releases, which is rolled back.
     - name: Deploy
-      ansible.builtin.include_tasks: deploy.yml
-      when: __stack_changes
+      block:
+        - name: Remove what Swarm cannot update in place
+          ansible.builtin.include_tasks: clear.yml
+          when: stack_plan.work.clears
 
-    - name: Wait for the truth
-      ansible.builtin.import_tasks: verdict.yml
+        - name: Deploy the stack
+          community.docker.docker_stack:
+            name: "{{ stack_plan.work.stack }}"
+            compose: ["{{ stack_plan.work.file }}"]
+            with_registry_auth: "{{ stack_plan.work.registry_auth }}"
+            resolve_image: never  # the digests stand in the file; nobody may choose others
+          register: __stack_deployed
+          # An attempt that seemed to fail may have changed everything, and then the next one changes nothing.
+          changed_when: __stack_deployed is changed or __stack_deployed.attempts | default(1) > 1
+          no_log: true  # Docker's errors quote environment values
+          until: not __stack_deployed | monsterstack.swarm._is_transient
+          retries: "{{ __stack_retries }}"
+          delay: "{{ __stack_pause }}"
+          when: stack_plan.work.deploys
+      rescue:
+        - name: Leave the error to the outcome
+          ansible.builtin.meta: noop
 
-    - name: Ask as a visitor does
-      ansible.builtin.include_tasks: smoke.yml
-      when: __stack_smokes and __stack_converged
+    - name: Watch the canary
+      monsterstack.swarm.availability_probe:
+        state: watched
+        probe: "{{ stack_canary.probe }}"
+        version: "{{ stack_plan.work.tag }}"
+        seconds: "{{ stack_canary.seconds }}"
+        timeout: "{{ stack_plan.work.canary_timeout }}"
+      register: __stack_watched
+      when: stack_plan.work.canary_timeout > 0 and __stack_deployed is not failed
 
-    - name: Write it down
-      ansible.builtin.include_tasks: record.yml
-      when: stack_plan.deploy_needed and not ansible_check_mode
+    - name: Wait for the services to converge
+      monsterstack.swarm.stack_verdict:
+        stack: "{{ stack_plan.work.stack }}"
+        services: "{{ stack_plan.work.services }}"
+        timeout: "{{ 0 if __stack_aborted else stack_plan.work.timeout }}"
+        patience: "{{ stack_patience }}"
+        ill_before: "{{ stack_plan.ill | list }}"
+        before: "{{ stack_plan.request.running.versions }}"
+        settled: "{{ stack_plan.settled or {} }}"
+        fail: false
+      register: stack_result
 
-    # Also when there was nothing to deploy: an older pipeline would still bring other files.
-    - name: Store the pipeline's number
-      monsterstack.swarm.stack_release:
-        stack: "{{ stack_name }}"
-        state: marked
-        pipeline: "{{ stack_pipeline }}"
-      register: __stack_marked
-      until: __stack_marked is success or __stack_marked.msg | default('') is not search(__stack_passes)
-      retries: "{{ __stack_tries }}"
-      delay: "{{ __stack_pause }}"
-      when: stack_pipeline | int > 0 and (ansible_check_mode or __stack_good)
+    # Before the record: a release that responds wrongly must not become the target of a rollback.
+    - name: Check the responses
+      ansible.builtin.import_tasks: smoke.yml
+      when: stack_plan.work.smoke | length > 0 and stack_result.verdict == 'converged' and not __stack_aborted
 
-    - name: Go back if it is bad, and say so
-      ansible.builtin.include_tasks: restore.yml
-      when: not __stack_good and not ansible_check_mode
-
-    # By what is there, not by what this run did: an interrupted one leaves it to the next.
-    - name: Remove what the old release used
-      ansible.builtin.include_tasks: clean.yml
-      when: (not ansible_check_mode) if stack_plan.deploy_needed else __stack_secrets_old | length > 0
+    - name: Finish
+      ansible.builtin.import_tasks: finish.yml
   always:
-    - name: End with the stack's own tasks
+    - name: Run the hook after the release
       ansible.builtin.include_tasks: hook.yml
       vars:
         __stack_hook: after
-      when: stack_hooks.after is defined and stack_plan.deploy_needed and not ansible_check_mode
-
-- name: Say what is not well beside the release
-  ansible.builtin.import_tasks: beside.yml
+      when: stack_plan.work.hooks.after is defined and __stack_begun

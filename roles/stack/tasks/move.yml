@@ -52,7 +52,8 @@
       ansible.builtin.include_tasks: hand_over.yml
       vars:
         __stack_text: "{{ __stack_move.text }}"
-        __stack_needs_login: false  # services keep the login that they have
+        __stack_what: Start the services on the copy
+        __stack_auth: false  # services keep the login that they have
 
     # Before the verdict: the data is there now, and no rollback may lead to the source.
     - name: Move | Record the release

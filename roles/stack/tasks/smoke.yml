@@ -1,20 +1,19 @@
 ---
-# Before the release is written down: what answers wrongly must not become the one that others are
-# put back to.
-- name: Smoke | Ask for the page through every node
+- name: Smoke test
   block:
-    - name: Smoke | Ask
+    - name: Run the smoke test
       monsterstack.swarm.http_smoke:
-        asked_from: "{{ stack_smoke.asked_from | default('controller') }}"
-        addresses: "{{ __stack_smoke_now.addresses }}"
-        inside: "{{ __stack_smoke_now.inside | default([]) }}"
-        # A recorded release may be from before today's port.
-        port: "{{ stack_smoke.port if stack_recorded | int == 0 or stack_smoke.port | string in stack_result.ports | default({}) else 0 }}"
+        asked_from: "{{ stack_plan.work.smoke.asked_from }}"
+        addresses: "{{ __stack_serving.addresses }}"
+        inside: "{{ __stack_serving.inside }}"
+        port: "{{ stack_plan.work.smoke.port }}"
+        edge: "{{ stack_plan.work.smoke.edge | default(omit, true) }}"
         checks: "{{ stack_smoke.checks }}"
-        edge: "{{ stack_smoke.edge | default(omit, true) }}"
+      vars:
+        __stack_serving: "{{ stack_plan.work.smoke | monsterstack.swarm._on_serving_nodes(stack_plan.work.smoke.nodes,
+          stack_plan.request.nodes, stack_result.ports | default({})) }}"
       become: false
       register: __stack_smoked
   rescue:
-    - name: Smoke | What was wrong
-      monsterstack.swarm.say:
-        lines: "{{ __stack_smoked.msg }}"
+    - name: Leave the findings to the outcome
+      ansible.builtin.meta: noop

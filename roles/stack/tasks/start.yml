@@ -5,13 +5,13 @@
     stack: "{{ stack_name }}"
     state: started
 
-- name: Start | Wait for the truth
+- name: Start | Wait for the services to converge
   monsterstack.swarm.stack_verdict:
     stack: "{{ stack_name }}"
     timeout: "{{ stack_timeout | int or omit }}"
     patience: "{{ stack_patience }}"
   register: __stack_started
 
-- name: Start | Say it
+- name: Start | Summary
   monsterstack.swarm.say:
     lines: "{{ __stack_started.summary }}"

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import copy
 import json
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs
-from ansible_collections.monsterstack.swarm.plugins.modules import stack_release
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs, staging
 
 APP, DB = "app:2@sha256:" + "a" * 64, "db:17@sha256:" + "b" * 64
 
@@ -243,8 +241,6 @@ class Manager:
 
 def test_no_job_starts_with_an_image_that_was_set_by_hand() -> None:
     """Any update starts a job again, and the deployment would end it halfway."""
-    params = {"stack": "shop", "services": ["web", "migrate"]}
-    module: Any = SimpleNamespace(check_mode=False, params=params)
     engine: Any = Manager()
-    assert stack_release.labelled(module, engine) == {"changed": True}
+    assert staging.relabel(engine, "shop", ["web", "migrate"], False) is True
     assert engine.log == ["POST /services/web/update", "DELETE /services/migrate"]

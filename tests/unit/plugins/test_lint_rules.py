@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import math
 from dataclasses import replace
-from types import SimpleNamespace
 from typing import Any, ClassVar
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import cluster_lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint import (
     Image,
     Swarm,
@@ -33,7 +33,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules imp
     RULES,
     excused,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules import image_info, stack_lint
+from ansible_collections.monsterstack.swarm.plugins.modules import image_info
 from tests.unit.playing import PROJECT
 
 GIB = 2**30
@@ -772,7 +772,7 @@ def test_what_a_manager_knows() -> None:
     document = compose.parse(
         {"services": {"web": {"image": "web:1"}, "db": {"image": "db:1"}, "none": {"image": "a b"}}}
     )
-    found = stack_lint.look(Manager(), SimpleNamespace(params=params), document)
+    found = cluster_lint.look(Manager(), params, document)
     assert found.taken_ports == {(53, "udp"): "the service a of the stack x"}
     assert found.taken_on_nodes == {(53, "udp"): "the service b of the stack y"}
     assert not found.taken_routes, "nobody reads them"
@@ -794,7 +794,7 @@ def test_routes_count_where_a_traefik_reads_them() -> None:
         "ssh_ports": [],
         "client_warnings": [],
     }
-    found = stack_lint.look(Manager(), SimpleNamespace(params=params), document)
+    found = cluster_lint.look(Manager(), params, document)
     assert found.taken_routes == {"router a": "y_b", "rule Host(`a`)": "y_b"}
 
 

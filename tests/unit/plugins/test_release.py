@@ -5,13 +5,12 @@ from __future__ import annotations
 import base64
 import copy
 import json
-import re
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable, timing
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history as release
@@ -728,9 +727,7 @@ REFUSALS: dict[str, tuple[str, bool]] = {
 @pytest.mark.fault("A9")
 @pytest.mark.parametrize(("text", "passes"), REFUSALS.values(), ids=REFUSALS)
 def test_what_passes_by_itself(text: str, passes: bool) -> None:
-    role = Path(__file__).parents[3] / "roles" / "stack" / "vars" / "main.yml"
-    pattern = yaml.safe_load(role.read_text())["__stack_passes"]
-    assert bool(re.search(pattern, text)) == passes
+    assert transient.is_transient({"failed": True, "rc": 1, "stderr": text}) == passes
 
 
 def test_a_record_of_what_docker_refused_stops_no_later_release() -> None:

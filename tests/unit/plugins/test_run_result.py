@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import Any
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
+    ReleaseOutcome,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
 
@@ -14,70 +18,46 @@ IMAGE = "web:2@sha256:" + "a" * 64
 Event = tuple[str, dict[str, Any], dict[str, Any]]
 
 
-def lock(current: dict[str, Any] | None) -> Event:
-    return "stack_lock", {"stack": "shop", "state": "taken"}, {"held": True, "current": current}
+def plan(stack: str = "shop", deploys: bool = True) -> Event:
+    return "_release_plan", {}, {"work": {"stack": stack, "deploys": deploys}}
 
 
-def judged(word: str, stack: str = "shop") -> Event:
-    """The answer of stack_verdict, made as the module makes it."""
+def finished(number: Any, tag: Any, word: str, stack: str = "shop", **more: Any) -> Event:
+    """With services as stack_verdict makes them."""
     watch = verdict.Watch(stack, _since={"web": (word, 12.5)})
     results = {"web": verdict.Result(word, True, 2, 2, "all tasks run", ("w1", "w2"), IMAGE)}
-    logs = {"web": (["a password"], None)}
-    return (
-        "stack_verdict",
-        {"stack": stack, "before": {}},
-        verdict.outcome(watch, results, logs, [], 13.04),
-    )
+    judged = verdict.outcome(watch, results, {"web": (["a password"], None)}, [], 13.04)
+    record = {"number": number, "tag": tag}
+    seen = judged["seconds"], judged["services"]
+    outcome = ReleaseOutcome(stack, tag, word, True, record, *seen, **more)
+    return "_release_finish", {}, {"outcome": asdict(outcome)}
 
 
-def job(word: str) -> Event:
-    """The same of a job before the release."""
-    _module, _args, answer = judged(word)
-    answer["services"] = {"migrate": answer["services"]["web"]}
-    return "stack_verdict", {"stack": "shop", "logs": True}, answer
-
-
-def recorded(number: int, tag: str, word: str) -> Event:
-    args = {"stack": "shop", "state": "recorded", "tag": tag, "verdict": word}
-    return "stack_release", args, {"changed": True, "number": number}
-
-
-PLANNED: Event = ("stack_release", {"stack": "shop", "state": "read"}, {"plan": {}})
-FIRST = {"number": 1, "tag": "1.0"}
-DONE = (1, "1.0", "converged", None)
-# Each row: what was answered, and of each release the number, tag, verdict and what was put back.
+BACK = {"number": 1, "tag": "1.0", "verdict": "converged"}
+GOOD, BAD = (1, "1.0", "converged"), (2, "2.0", "failed")
+# Each row: what was answered, and of each release the number, tag, verdict and rollback.
 RUNS: dict[str, tuple[list[Event], list[tuple[Any, ...]]]] = {
-    "a first release": (
-        [lock(None), PLANNED, judged("converged"), recorded(1, "1.0", "converged")],
-        [(1, "1.0", "converged", None)],
-    ),
-    "nothing to do": ([(*PLANNED[:2], {"current": FIRST}), judged("converged")], [DONE]),
-    "nothing to do, with the lock": ([lock(FIRST), judged("converged")], [DONE]),
-    "a bad release that was put back": (
-        [lock(FIRST), judged("failed"), recorded(2, "2.0", "failed"), judged("converged")],
-        [(2, "2.0", "failed", {**FIRST, "verdict": "converged"})],
-    ),
-    "a page that answered wrongly": (
-        [lock(FIRST), judged("converged"), recorded(2, "2.0", "failed"), judged("converged")],
-        [(2, "2.0", "failed", {**FIRST, "verdict": "converged"})],
+    "one release": ([plan(), finished(*GOOD)], [(*GOOD, None)]),
+    "a later outcome replaces the earlier one": (
+        [plan(), finished(*BAD), finished(*BAD, rollback=BACK)],
+        [(*BAD, BACK)],
     ),
     "a renewed secret takes two": (
+        [plan(), finished(*GOOD), plan(), finished(2, "1.0", "converged")],
+        [(*GOOD, None), (2, "1.0", "converged", None)],
+    ),
+    "two stacks side by side": (
         [
-            *(lock(FIRST), judged("converged"), recorded(2, "1.0", "converged")),
-            *(lock({"number": 2}), judged("converged"), recorded(3, "1.0", "converged")),
+            *(plan(), plan("blog"), finished(*BAD), finished(*GOOD, "blog")),
+            finished(*BAD, rollback=BACK),
         ],
-        [(2, "1.0", "converged", None), (3, "1.0", "converged", None)],
+        [(*BAD, BACK), (*GOOD, None)],
     ),
-    "a job that failed": ([lock(FIRST), job("failed")], [(None, None, "failed", None)]),
-    "a job before it": (
-        [lock(FIRST), job("converged"), judged("converged"), recorded(2, "2.0", "converged")],
-        [(2, "2.0", "converged", None)],
-    ),
-    "the registry has no releases": ([judged("converged", "registry")], []),
-    "refused by somebody's lock": (
-        [("stack_lock", {"stack": "shop", "state": "taken"}, {"failed": True, "msg": "ann"})],
+    "the registry has a verdict, but no releases": (
+        [("stack_verdict", {"stack": "registry"}, {"verdict": "converged", "services": {}})],
         [],
     ),
+    "a rejected plan": ([("_release_plan", {}, {"failed": True, "msg": "no room"})], []),
 }
 
 
@@ -88,22 +68,13 @@ def test_releases(events: list[Event], releases: list[tuple[Any, ...]]) -> None:
         result.take(module, "m1", args, answer)
     found = [(one.number, one.tag, one.verdict, one.put_back) for one in result.releases]
     assert found == releases
-    jobs = any("logs" in args for _module, args, _answer in events)
-    assert any("migrate" in one.services for one in result.releases) == jobs
 
 
-def test_two_stacks_side_by_side() -> None:
-    """Ansible does each task for all stacks before the next one."""
+def test_only_a_deployment_is_worth_a_notification() -> None:
     result = RunResult("site.yml", "2026-12-18T16:22:13Z")
-    events = [lock(FIRST), job("converged"), judged("converged"), recorded(5, "2.0", "converged")]
-    for module, args, answer in events:
-        for stack, number in (("shop", 5), ("blog", 7)):
-            mine = {**answer, "number": number} if "number" in answer else answer
-            result.take(module, stack, {**args, "stack": stack}, mine)
-    assert [(one.stack, one.number, sorted(one.services)) for one in result.releases] == [
-        ("shop", 5, ["migrate", "web"]),
-        ("blog", 7, ["migrate", "web"]),
-    ]
+    for module, args, answer in (plan(), plan("blog", deploys=False)):
+        result.take(module, "m1", args, answer)
+    assert result.deploying == {"shop"}
 
 
 def test_the_whole_document() -> None:
@@ -113,7 +84,7 @@ def test_the_whole_document() -> None:
     ]
     asked = {"state": "stopped", "probe": {"title": "shop"}}
     report = {"report": probe.summarise(samples), "lines": []}
-    for event in (lock(FIRST), judged("converged"), ("availability_probe", asked, report)):
+    for event in (plan(), finished(*GOOD), ("availability_probe", asked, report)):
         result.take(event[0], "m1", *event[1:])
     assert result.document(61.04, True, ["w2: it failed"], []) == {
         "version": 1,

@@ -1,19 +1,76 @@
 ---
-# Included, because most runs of site.yml end after the first of them.
-- name: Judge what runs, where nothing is to be released
+# One release of one stack. roles/stack/tasks/main.yml has the part between the probe's start and its end.
+- name: Reject missing images before the lock
   ansible.builtin.include_tasks:
-    file: unchanged.yml
+    file: missing.yml
     apply:
       tags: [images, stack]
-  # Who waits for others, or is refused for them, does that with the lock.
-  when: release_judges_first and __stack not in __cluster.stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
+  when: not (build | default(true) | bool or __run.loads or release_recorded)
   tags: [images, stack]
 
-- name: End here where that was all
-  ansible.builtin.meta: end_role
-  when: __release_judged and __cluster.exposed_files | length == 0
-  tags: [always]
+- name: With the stack's lock
+  tags: []  # its tasks have their own
+  block:
+    # Its result is what the cluster has recorded of the stack.
+    - name: Lock the stack
+      monsterstack.swarm.stack_lock:
+        stack: "{{ __stack }}"
+        state: taken
+        wait: "{{ __lock_wait }}"
+      register: guard_running
+      tags: [always]
 
-- name: Do what else there is to do
-  ansible.builtin.include_tasks: needed.yml
+    - name: Resolve the stack configuration
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.survey
+        tasks_from: inputs.yml
+      tags: [images, stack]
+
+    - name: Log in, resolve and build the images
+      ansible.builtin.include_tasks:
+        file: supply.yml
+        apply:
+          tags: [images, stack]
+      when: __inputs.needs_login or __inputs.unknown | length > 0
+      tags: [images, stack]
+
+    - name: With the probe
+      tags: [stack]
+      block:
+        - name: Start the probe
+          monsterstack.swarm.availability_probe:
+            state: started
+            probe: "{{ __probe | combine({'new_port': __release_new_port}) }}"
+          become: false
+          register: __release_probe
+          # Before the first release there is no traffic to lose.
+          when:
+            - probe | default(release_probe or __run.fail_on_loss) | bool
+            - guard_running.running | default({}, true) | length > 0
+            - __endpoint.probe_possible
+
+        - name: Plan, deploy, verify and record
+          ansible.builtin.import_role:
+            name: monsterstack.swarm.stack
+            rolespec_validate: false  # it would evaluate every input once more
+          vars:
+            stack_locked: true
+      always:
+        - name: Stop the probe
+          monsterstack.swarm.availability_probe:
+            state: stopped
+            probe: "{{ __probe }}"
+            print_report: true
+          register: __release_probed
+          when: __release_probe.pid is defined
+  always:
+    # It calls nobody after a good release, which has released the lock with its record.
+    - name: Unlock the stack
+      monsterstack.swarm.stack_lock:
+        stack: "{{ __stack }}"
+        state: released
+      tags: [always]
+
+- name: Summary
+  ansible.builtin.import_tasks: summary.yml
   tags: [always]

@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""_release_summary: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.monsterstack.swarm.plugins.filter.release_summary import summary
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import HOST_INFO
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
+    changed_sources,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+
+SPEC: dict[str, Any] = {
+    **{name: {"type": "dict", "required": True} for name in ("record", "inputs", "summary")},
+    "nodes": {"type": "list", "elements": "str", "required": True},
+    "images": {"type": "dict", "default": {}},
+    "sources": {"type": "str", "default": ""},
+    "lost": {"type": "int", "default": 0},
+}
+
+
+class ActionModule(ActionBase):
+    """Works on the controller alone."""
+
+    _requires_connection = False
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+        record, inputs = args["record"], args["inputs"]
+        hosts = {name: (task_vars or {})["hostvars"][name] for name in args["nodes"]}
+        facts = {name: host.get(HOST_INFO) or {} for name, host in hosts.items()}
+        lines = []
+        if outcome := record.get("outcome"):
+            lines = summary(
+                outcome,
+                outcome["stack"],
+                tag=inputs["tag"],
+                deployed=outcome["deployed"],
+                scale=inputs["scale"],
+                port=inputs["port"],
+                files=inputs,
+                hostvars=hosts,
+                nodes=args["nodes"],
+                dry=self._task.check_mode,
+                **args["summary"],
+            )
+        result = printing.say(self._display, lines + _stale_sources(args, list(facts.values())))
+        if args["lost"]:
+            text = f"The release converged, but {args['lost']} requests failed (fail_on_loss)."
+            return printing.refuse(self, text)
+        retired = record.get("retired") or ()
+        old = {
+            name: [image for image in retired if image in one.get("images", ())]
+            for name, one in facts.items()
+        }
+        return {**result, "old_images": {name: found for name, found in old.items() if found}}
+
+
+def _stale_sources(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) -> list[str]:
+    """A tag never moves, so an edit of the sources alone releases nothing."""
+    inputs = args["inputs"]
+    seeds = [one["sources"] for one in facts if "sources" in one]
+    build = inputs["build"] if args["sources"] else {}
+    changed = changed_sources(build, args["images"], seeds, args["sources"], inputs["build_args"])
+    if not changed:
+        return []
+    return [
+        f"Warning: the sources or build arguments of {', '.join(changed)} differ from what runs. "
+        "A tag is built only once, so release them under a new one: "
+        f"ansible-playbook playbooks/rolling_update.yml -e stack={inputs['name']} -e tag=NEW_TAG"
+    ]

@@ -1,0 +1,195 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lints a stack file against a running swarm, as its manager describes it."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint, swarmkit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import room_lines
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
+    short_name,
+    stack_filter,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    compose,
+    placement,
+    references,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
+    are_read,
+    claims,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
+
+
+def references_of(image: dict[str, Any]) -> list[str]:
+    """What a compose file may call an image that image_info was asked for."""
+    names = [f"{image.get('name')}:{image.get('tag')}", image.get("reference"), image.get("ref")]
+    return [name for name in names if name]
+
+
+def has_health_check(engine: Engine, image: str) -> bool | None:
+    """Whether an image has a health check of its own; None where this node does not have it."""
+    try:
+        found = engine.get(f"/images/{image}/json")
+    except EngineError as problem:
+        # Whatever it says of one image, it answers: that is no reason to refuse a release.
+        if not problem.status:
+            raise
+        return None
+    return bool((found.get("Config") or {}).get("Healthcheck"))
+
+
+def containerd_version(engine: Engine) -> str:
+    """The version of this node's containerd, or an empty text."""
+    parts = engine.get("/version").get("Components") or []
+    return next((part["Version"] for part in parts if part.get("Name") == "containerd"), "")
+
+
+def subnet_size(engine: Engine) -> int | None:
+    """The prefix length of networks that name no subnet; None where the engine does not say."""
+    try:
+        return int(engine.get("/swarm").get("SubnetSize") or 0) or None
+    except EngineError:
+        return None
+
+
+def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -> lint.Swarm:
+    """The swarm as the lint wants it."""
+    stack = params["stack"]
+    services = engine.get("/services")
+    tasks = engine.get("/tasks", filters={"desired-state": ["running"]})
+    reserved = host.summarise_reserved(tasks, services)
+    free: list[placement.Node] = []
+    for entry in engine.get("/nodes"):
+        node = placement.node_from_api(entry)
+        others = [use for name, use in reserved.get(node.node_id, {}).items() if name != stack]
+        free.append(
+            dataclasses.replace(
+                node,
+                cpus=node.cpus - sum(use["cpus"] for use in others),
+                memory=int(node.memory - sum(use["memory_bytes"] for use in others)),
+            )
+        )
+    taken: dict[str, dict[tuple[int, str], str]] = {"ingress": {}, "host": {}}
+    for other, body in host.summarise_services(services).items():
+        for name, service in body["services"].items():
+            if other == stack:
+                continue  # a release frees the ports of its own stack first
+            for port in service["ports"]:
+                owner = f"the service {name} of the stack {other}"
+                taken[port["mode"]][port["published"], port["protocol"]] = owner
+    foreign = [
+        service
+        for service in services
+        if (service["Spec"].get("Labels") or {}).get(host.STACK_LABEL) != stack
+    ]
+    images = {service.image for service in document.services.values()}
+    running = {
+        ((one["Spec"].get("TaskTemplate") or {}).get("ContainerSpec") or {}).get("Image", "")
+        for one in services
+    }
+    read = are_read(images | running)
+    routes = {
+        claim: service["Spec"]["Name"]
+        for service in foreign
+        for claim in claims(service["Spec"].get("Labels") or {})
+        if read
+    }
+    nodes: dict[str, set[str]] = {}
+    for task in tasks:
+        nodes.setdefault(task["ServiceID"], set()).add(task.get("NodeID", ""))
+    # A service that was renamed writes on until this release has converged.
+    leaving = [
+        service
+        for service in services
+        if service not in foreign
+        and short_name(stack, service["Spec"]["Name"]) not in document.services
+    ]
+    data = {
+        (mount["Source"], references.image_name(container["Image"])): (
+            service["Spec"]["Name"],
+            frozenset(nodes.get(service["ID"], ())),
+        )
+        for service in [*foreign, *leaving]
+        if (container := (service["Spec"].get("TaskTemplate") or {}).get("ContainerSpec"))
+        for mount in container.get("Mounts") or ()
+        if mount.get("Type") == "volume" and mount.get("Source")
+    }
+    platforms = {
+        reference: frozenset(image["platforms"])
+        for image in params["images"]
+        if image.get("platforms")
+        for reference in references_of(image)
+    }
+    networks = engine.get("/networks", filters={"scope": ["swarm"]})
+    coming = frozenset(params["to_come"])
+    return lint.Swarm(
+        free=free,
+        taken_ports=taken["ingress"],
+        taken_on_nodes=taken["host"],
+        taken_routes=routes,
+        taken_data=data,
+        leaving=frozenset(service["Spec"]["Name"] for service in leaving),
+        secrets=coming | {item["Spec"]["Name"] for item in engine.get("/secrets")},
+        configs=coming | {item["Spec"]["Name"] for item in engine.get("/configs")},
+        networks={name: {} for name in coming}
+        | {one["Name"]: one for one in networks if one["Name"] not in params["replaced"]},
+        images={
+            reference: image.get("error")
+            for image in params["images"]
+            for reference in references_of(image)
+        },
+        facts={
+            image: lint.Image(platforms.get(image), has_health_check(engine, image))
+            for image in filter(references.REFERENCE.fullmatch, images)
+        },
+        ssh_ports=frozenset(params["ssh_ports"]),
+        containerd=containerd_version(engine),
+        said=params["client_warnings"],
+    )
+
+
+def release_of(
+    engine: Engine, params: Mapping[str, Any], document: compose.Compose
+) -> data.Release:
+    """The stack file with what runs and what the nodes hold."""
+    stack, touched = params["stack"], params["touched"]
+    mine = stack_filter(stack)
+    services, tasks = engine.get("/services", filters=mine), engine.get("/tasks", filters=mine)
+    return data.Release(
+        stack,
+        document,
+        set(document.services if touched is None else touched),
+        volumes.cluster_of(stack, (), services, tasks),
+        {one["node"]: one for one in params["probes"]},
+    )
+
+
+def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
+    """What the module stack_lint returns for its options. Raises ComposeError and EngineError."""
+    stack, given, said, hooked = (params[key] for key in ("stack", "compose", "volumes", "hooked"))
+    document = compose.parse(given)
+    updating = frozenset(params["updating"])
+    swarm = dataclasses.replace(look(engine, params, document), updating=updating)
+    if said is None:
+        found, prepared = lint.lint(document, stack, swarm), data.Outcome(swarm.free)
+    else:
+        found, prepared = lint.with_data(release_of(engine, params, document), swarm, said, hooked)
+    found += swarmkit.check(stack, given, swarm.free, swarm.networks, hooked, subnet_size(engine))
+    has_workers = any(node.role == "worker" for node in swarm.free)
+    wishes = {key: params[key] for key in ("strict", "ignore")}
+    result = lint.outcome(lint.judge(found, wishes, params["remarks"]))
+    result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])
+    result["room"] += prepared.lines
+    if said is not None:
+        steps = {"labels": prepared.labels, "folders": prepared.folders}
+        result["prepare"] = {name: value for name, value in steps.items() if value}
+    return result

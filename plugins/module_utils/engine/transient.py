@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Errors that pass while the managers elect a leader or another client writes too."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Callable, Mapping
+from typing import Any, TypeVar
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+
+T = TypeVar("T")
+
+PATTERN = re.compile(
+    "code = (Unavailable|DeadlineExceeded|Canceled)|[Ll]eader|proposal dropped|out of sequence|"
+    "deadline exceeded|transport is closing|connection reset|Is the docker daemon running"
+)
+RETRIES = 6
+PAUSE = 5.0  # seconds
+
+
+def retried(work: Callable[[], T]) -> T:
+    """The result of `work`, which is repeated after a transient error. Raises EngineError."""
+    for _attempt in range(RETRIES):
+        try:
+            return work()
+        except EngineError as error:
+            if not PATTERN.search(str(error)):
+                raise
+        time.sleep(PAUSE)
+    return work()
+
+
+def is_rejection(result: Mapping[str, Any]) -> bool:
+    """Whether a failed docker_stack has Swarm's own response: an exit code and a reason.
+
+    Otherwise the module itself failed. Seen: Ansible's run_command loses what a slow client prints
+    as it exits, and then there is no code, or the code 0.
+    """
+    return bool(result.get("rc") and str(result.get("stderr") or "").strip())
+
+
+def is_transient(result: Mapping[str, Any]) -> bool:
+    """Whether docker_stack failed in a way that is worth another attempt."""
+    if not result.get("failed"):
+        return False
+    return not is_rejection(result) or bool(PATTERN.search(result["stderr"]))

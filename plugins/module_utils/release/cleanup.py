@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Removes what only earlier releases of a stack used."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    stack_filter,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+
+
+def remove_service(engine: Engine, name: str) -> bool:
+    """Whether the service existed. By name: `docker stack deploy --prune` would run jobs again."""
+    # The engine would also take the name as the beginning of another service's ID.
+    found = [one for one in engine.get("/services") if one["Spec"]["Name"] == name]
+    for one in found:
+        engine.delete(f"/services/{one['ID']}")
+    return bool(found)
+
+
+def prune(
+    engine: Engine, stack: str, kinds: Iterable[str], keep: Iterable[str], dry: bool
+) -> list[str]:
+    """Remove the secrets or configs (`kinds`) that nothing needs; returns their names."""
+    # Services of all stacks: a secret may be lent to another one as an external secret.
+    services = engine.get("/services")
+    removed: list[str] = []
+    for kind in kinds:
+        mine, kept = engine.get(f"/{kind}s", filters=stack_filter(stack)), set(keep)
+        if kind == "config":
+            kept |= history.recorded_configs(history.read_records(mine))
+        old = objects.obsolete(mine, objects.used_names(services, kind), kind, kept)
+        for object_id in () if dry else old:
+            engine.delete(f"/{kind}s/{object_id}")
+        removed += old.values()
+    return sorted(removed)

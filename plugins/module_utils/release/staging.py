@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What must exist on the manager and in Swarm before a stack is deployed."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
+    stack_filter,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, stopped
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+
+
+def create_objects(
+    engine: Engine,
+    stack: str,
+    kind: str,
+    names: Mapping[str, str],
+    values: Mapping[str, Any],
+    dry: bool = False,
+) -> list[str]:
+    """Create the missing secrets or configs (`kind`); returns their full names.
+
+    `names` and `values` are by short name. Raises EngineError.
+    """
+    there = {item["Spec"]["Name"] for item in engine.get(f"/{kind}s")}
+    missing = {name: names[name] for name in values if names[name] not in there}
+    for name, full in missing.items():
+        data = base64.b64encode(objects.content_bytes(values[name])).decode()
+        body = {"Name": full, "Labels": objects.labels(stack, kind, name), "Data": data}
+        if driver := objects.template_driver(values[name]):
+            body["Templating"] = {"Name": driver}
+        if not dry:
+            engine.post(f"/{kind}s/create", body)
+    return list(missing.values())
+
+
+def create_networks(engine: Engine, names: Collection[str], encrypted: bool) -> list[str]:
+    """Create the missing ones of the networks that stacks share; returns their names.
+
+    An existing one is left alone, because a change would disconnect its containers.
+    """
+
+    def missing() -> list[str]:
+        there = {one["Name"] for one in engine.get("/networks")}
+        return [name for name in names if name not in there]
+
+    body = {"Driver": "overlay", "Attachable": True, "CheckDuplicate": True}
+    options = {"encrypted": "true"} if encrypted else {}
+    created = missing()
+    for name in created:
+        try:
+            engine.post("/networks/create", {**body, "Name": name, "Options": options})
+        except EngineError:
+            if name in missing():  # else the release of another stack was faster
+                raise
+    return created
+
+
+def relabel(engine: Engine, stack: str, wanted: Iterable[str], dry: bool) -> bool:
+    """Let the client see which images run (docker/cli, cli/command/stack/swarm: deployServices)."""
+
+    def told(spec: dict[str, Any]) -> dict[str, Any]:
+        image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image", "")
+        return {**spec, "Labels": {**(spec.get("Labels") or {}), history.IMAGE_LABEL: image}}
+
+    names = {f"{stack}_{name}" for name in wanted}
+    services = engine.get("/services", filters=stack_filter(stack))
+    chosen = [one for one in services if one["Spec"]["Name"] in names]
+    others = [one for one in chosen if told(one["Spec"]) != one["Spec"]]
+    for service in others if not dry else ():
+        place = f"/services/{service['ID']}"
+        if stopped.can_stop(service["Spec"]):
+            update(engine, place, told)
+        else:  # any update starts a job, here with the image that is not meant
+            engine.delete(place)
+    return bool(others)

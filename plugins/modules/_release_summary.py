@@ -1,0 +1,70 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _release_summary
+short_description: "[PRIVATE] Print the summary of a release"
+version_added: 0.1.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.attributes.controller
+options:
+  record:
+    description: What the role C(stack) left as C(stack_record); empty if only images were made.
+    type: dict
+    required: true
+  inputs:
+    description: What M(monsterstack.swarm.stack_inputs) says of the stack.
+    type: dict
+    required: true
+  nodes:
+    description: Inventory names of the nodes.
+    type: list
+    elements: str
+    required: true
+  summary:
+    description: Further options of P(monsterstack.swarm.release_summary#filter).
+    type: dict
+    required: true
+  images:
+    description: The release's images by name.
+    type: dict
+    default: {}
+  sources:
+    description: The folder of the sources, to warn of changes that the images do not have.
+    type: str
+    default: ""
+  lost:
+    description: Fail if this number of lost requests is not 0.
+    type: int
+    default: 0
+"""
+
+EXAMPLES = r"""
+- name: Summary
+  monsterstack.swarm._release_summary:
+    record: "{{ stack_record }}"
+    inputs: "{{ survey_inputs.stacks.shop }}"
+    nodes: [m1]
+    summary: {asked: false, running: {}, cluster: {}}
+"""
+
+RETURN = r"""
+lines:
+  description: What was printed.
+  returned: success
+  type: list
+  elements: str
+old_images:
+  description: Images that no release names any more, by the nodes that have some.
+  returned: success
+  type: dict
+"""

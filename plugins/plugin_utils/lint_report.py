@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The lint's report file and notices, on the controller."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+
+
+def publish(
+    display: Any, given: Mapping[str, Any], planned: bool, result: Mapping[str, Any]
+) -> str:
+    """Write the report that stack_lint's options name, and print the notices; returns why the
+    report cannot be written, or "". `planned`: the lint had only the inventory."""
+    if given.get("report"):
+        try:
+            _write(Path(given["report"]), given["stack"], planned, result["findings"])
+        except OSError as problem:
+            return f"{given['report']} cannot be written: {problem.strerror}."
+        printing.say(display, _headline(given, planned, result["summary"]))
+    printing.say(display, [f"Notice: {text}" for text in result["notices"]])
+    return ""
+
+
+def _headline(given: Mapping[str, Any], planned: bool, summary: str) -> str:
+    """What was looked at and how much was found, in one line."""
+    services = len(given["compose"].get("services") or ())
+    about = f"The stack {given['stack']} with {services} service{'' if services == 1 else 's'}"
+    if not planned:
+        return f"{about}: {summary}."
+    return (
+        f"{about}, compared with the inventory alone: {summary}. Images, networks, "
+        "secrets and the memory of the nodes were not looked at."
+    )
+
+
+def _write(path: Path, stack: str, planned: bool, findings: Sequence[Mapping[str, str]]) -> None:
+    """The findings as JSON, also when there are none."""
+    report = {
+        "when": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+        "stack": stack,
+        "compared_with": "inventory" if planned else "cluster",
+        "counts": {
+            level: sum(finding["severity"] == level for finding in findings) for level in LEVELS
+        },
+        "findings": findings,
+    }
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")

@@ -1,0 +1,19 @@
+---
+# Included, because most runs of site.yml end after the first of them.
+- name: Judge what runs, where nothing is to be released
+  ansible.builtin.include_tasks:
+    file: unchanged.yml
+    apply:
+      tags: [images, stack]
+  # Who waits for others, or is refused for them, does that with the lock.
+  when: __stack not in __cluster.stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
+  tags: [images, stack]
+
+- name: End here where that was all
+  ansible.builtin.meta: end_role
+  when: __release_judged and __cluster.exposed_files | length == 0
+  tags: [always]
+
+- name: Do what else there is to do
+  ansible.builtin.include_tasks: needed.yml
+  tags: [always]

@@ -1,0 +1,24 @@
+---
+- name: Failure | Roll back
+  ansible.builtin.include_tasks: rollback.yml
+  when: stack_record.rolls_back
+
+# Only its node knows what a health check said, or why a pull failed: Swarm reports "No such image" for every cause.
+- name: Failure | Ask the nodes why their tasks ended
+  monsterstack.swarm._task_cause_info:
+    container: "{{ item.container | default(omit) }}"
+    task: "{{ item.task | default(omit) }}"
+  loop: "{{ (stack_result.ended | default([]) + stack_result.unpulled | default([])) | selectattr('node', 'in', stack_nodes) }}"
+  loop_control: {label: "{{ item.service }}"}
+  delegate_to: "{{ stack_nodes[item.node] }}"
+  register: __stack_ended
+
+- name: Failure | Complete the outcome
+  monsterstack.swarm._release_finish:
+    after: rollback
+  register: stack_record
+
+- name: Failure | Fail the release
+  monsterstack.swarm.say:
+    refuse: true
+    lines: "{{ stack_record.outcome.failure }}"

@@ -1,0 +1,26 @@
+---
+# A release has just resolved its images.
+- name: Inspect | Look the images up
+  monsterstack.swarm.image_info:
+    references: "{{ stack_plan.work.references }}"
+  register: __stack_images
+  when: stack_plan.work.references | length > 0
+
+- name: Inspect | Volumes and folders on the nodes
+  monsterstack.swarm._volume_probe:
+    node: "{{ item.node }}"
+    volumes: "{{ item.volumes }}"
+    paths: "{{ item.paths }}"
+    writes: "{{ item.writes }}"
+  loop: "{{ stack_plan.work.questions }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ stack_plan.request.nodes[item.node] }}"
+  register: __stack_probes
+
+- name: Inspect | Lint and complete the plan
+  monsterstack.swarm._release_plan:
+    step: inspected
+    inspected:
+      images: "{{ __stack_images.images | default([]) }}"
+      probes: "{{ __stack_probes.results | default([]) }}"
+  register: stack_plan

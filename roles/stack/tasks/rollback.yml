@@ -1,0 +1,56 @@
+---
+# Swarm rolls back services, not releases, and a task without a place waits for ever. So the last good release is
+# deployed whole; what it used is kept until a release converges.
+- name: Rollback | To the last good release
+  block:
+    - name: Rollback | Read its record
+      monsterstack.swarm.stack_release:
+        stack: "{{ stack_plan.work.stack }}"
+        state: read
+        release: "{{ stack_plan.work.current.number }}"
+        volumes: "{{ stack_plan.request.volumes }}"
+        recreate: "{{ stack_plan.obstacles.services | default([]) }}"
+      register: __stack_last
+
+    - name: Rollback | Restore its stack file
+      monsterstack.swarm.private_file:
+        path: "{{ stack_plan.request.folder }}/compose.yml"
+        text: "{{ stack_record.head ~ __stack_last.redeployable_text }}"
+
+    - name: Rollback | Remove what Swarm cannot update in place
+      monsterstack.swarm._stack_obstacles:
+        stack: "{{ stack_plan.work.stack }}"
+        obstacles: "{{ __stack_last.obstacles }}"
+      when: __stack_last.obstacles | default({}) | length > 0
+
+    # Also those that an interrupted run had begun. By name: `docker stack deploy --prune` would run jobs again.
+    - name: Rollback | Remove the services that the bad release added
+      community.docker.docker_swarm_service:
+        name: "{{ stack_plan.work.stack }}_{{ item }}"
+        state: absent
+      loop: "{{ stack_plan.services | reject('in', __stack_last.services) }}"
+      register: __stack_gone
+      until: __stack_gone is success
+      retries: "{{ __stack_retries }}"
+      delay: "{{ __stack_pause }}"
+
+    - name: Rollback | Deploy it
+      ansible.builtin.import_tasks: deploy.yml
+      vars:
+        __stack_what: Roll back to the last good release
+        __stack_text: "{{ __stack_last.handed_over }}"
+
+    - name: Rollback | Wait for the services to converge
+      monsterstack.swarm.stack_verdict:
+        stack: "{{ stack_plan.work.stack }}"
+        # Little patience with a new release is none with the old one.
+        timeout: "{{ [stack_plan.request.timeout, __stack_last.seconds_needed] | max }}"
+        services: "{{ __stack_last.services }}"
+        ill_before: "{{ stack_plan.ill | select('in', __stack_last.services) }}"
+        before: "{{ __stack_last.versions }}"
+        fail: false
+      register: __stack_restored
+  rescue:
+    - name: Rollback | Keep the error for the outcome
+      ansible.builtin.set_fact:
+        __stack_restored: "{{ ansible_failed_result }}"

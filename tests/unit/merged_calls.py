@@ -1,0 +1,109 @@
+"""Stand-ins inside the modules that do the work of several others in one call.
+
+_release_plan and _release_finish run as they are. Where a test has answers for stack_release,
+stack_lint, stack_secrets, private_file or docker_swarm_service, the function that does that
+module's work notes its call and answers from the same table as stand_ins.py.
+"""
+
+from __future__ import annotations
+
+PATCHES = """
+import json
+import os
+from pathlib import Path
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
+    cluster_lint,
+    comparison,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    cleanup,
+    pipelines,
+    records,
+    staging,
+)
+
+FOLDER = Path(os.environ["STAND_INS"])
+TABLE = json.loads((FOLDER / "answers.json").read_text())
+transient.PAUSE = 0
+
+
+def answer(name, args):
+    used = [json.loads(line)["row"] for line in (FOLDER / "calls").read_text().splitlines()]
+    fitting = [
+        (f"{name} {number}", given)
+        for number, (wanted, given) in enumerate(TABLE[name])
+        if all(args.get(key) == value for key, value in wanted.items())
+    ]
+    row, given = next((one for one in fitting if one[0] not in used), fitting[-1])
+    with (FOLDER / "calls").open("a") as file:
+        file.write(json.dumps({"module": name, "args": args, "seen": {}, "row": row}) + "\\n")
+    if given.get("failed"):
+        raise EngineError(500, given["msg"])
+    return {"changed": False, **given}
+
+
+def stand_in(name, owner, function, args, result=lambda given: given):
+    if name in TABLE:
+        setattr(owner, function, lambda _engine, *more: result(answer(name, args(*more))))
+
+
+RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"
+stand_in(RELEASE, comparison, "read", lambda given, *_more: {"state": "read", **given})
+stand_in(RELEASE, records, "record", lambda given, _dry: {"state": "recorded", **given})
+stand_in(RELEASE, pipelines, "mark", lambda *given: {"state": "marked", "pipeline": given[1]})
+stand_in(
+    RELEASE,
+    pipelines,
+    "outdated",
+    lambda *given: {"state": "admitted", "pipeline": given[1]},
+    lambda given: given.get("why"),
+)
+stand_in(
+    "monsterstack.swarm.stack_lint",
+    cluster_lint,
+    "run",
+    dict,
+    lambda given: {"warnings": [], "notices": [], **given},
+)
+stand_in(
+    SECRETS,
+    staging,
+    "create_objects",
+    lambda _stack, kind, _names, values: {"state": "present", f"{kind}s": values},
+    lambda _given: [],
+)
+stand_in(
+    SECRETS, cleanup, "prune", lambda *given: {"state": "pruned", "keep": given[2]}, lambda _one: []
+)
+stand_in(
+    "community.docker.docker_swarm_service",
+    cleanup,
+    "remove_service",
+    lambda name: {"name": name, "state": "absent"},
+)
+if "monsterstack.swarm.private_file" in TABLE:
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
+
+    private_files.ensure = lambda path, text: answer(
+        "monsterstack.swarm.private_file", {"path": str(path), "text": text}
+    )["changed"]
+if RELEASE in TABLE:
+    # Neither this computer's Docker client nor its engine is asked.
+    AnsibleModule.get_bin_path = lambda *_args, **_more: "docker"
+    Engine.raw = None
+    staging.create_networks = lambda *_args: []
+"""
+START = 'if __name__ == "__main__":'
+
+
+def merged_calls(project, answers):
+    """The texts of these modules by name; none for a test that does not concern them."""
+    if not any(name.endswith((".stack_release", ".stack_lint")) for name in answers):
+        return {}
+    texts = {
+        name: (project / f"plugins/modules/{name}.py").read_text(encoding="utf-8")
+        for name in ("_release_plan", "_release_finish")
+    }
+    return {name: text.replace(START, f"{PATCHES}\n{START}") for name, text in texts.items()}

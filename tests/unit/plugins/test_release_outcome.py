@@ -1,0 +1,315 @@
+"""ReleasePlan and ReleaseOutcome: what a release has to do, and how it ended."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
+    DOCTOR,
+    RETRY,
+    ReleaseOutcome,
+    hook_failure,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
+    ReleasePlan,
+    Request,
+    file_head,
+)
+
+TOKEN, OLD = "shop_token_0123456789ab", "shop_token_ba9876543210"
+RUNNING = {
+    "current": {"number": 1, "tag": "1", "images": {}},
+    "secrets": [TOKEN],
+    "versions": {"web": 7},
+    "running": {"web": {"replicas": 2, "stopped": False}},
+}
+WEB = {"image": "web:2", "ports": [{"published": 80, "target": 80}], "environment": {"A": "s3cret"}}
+CHANGED = {
+    "deploy_needed": True,
+    "compose": {"services": {"web": WEB, "db": {"image": "db:1"}}},
+    "plan": {"web": {"action": "changed", "reasons": ["image"]}, "old": {"action": "removed"}},
+    "plan_lines": ["web: changed"],
+    "registries": ["docker.io"],
+    "services": ["db", "web"],
+    "ill": {"db": "db: pending, 0/1"},
+    "pace": None,
+    "handed_over": None,
+    "settled": None,
+    "seconds_needed": 400,
+    "first_seconds": 130,
+}
+SAME = {"deploy_needed": False, "plan": {}, "settled": {"verdict": "converged"}}
+PACED = {"pace": {"services": {}}, "handed_over": "{}"}
+CLEAN = {"errors": [], "room": []}
+BOTH = ["objects", "files"]
+QUESTION = {"node": "n1", "volumes": ["shop_data"]}
+STEP = {"services": ["migrate"], "job": True, "made": ["service shop_db"]}
+SMOKE = {"addresses": ["192.0.2.1"], "port": 80}
+
+
+def planned(asked=None, compared=None, lint=None):
+    """The plan after the lint, or with lint=False before it."""
+    given = {"running": RUNNING, "folder": "/f", "secret_names": {"token": TOKEN}, **(asked or {})}
+    request, found = Request("shop", "2", **given), {**CHANGED, **(compared or {})}
+    first = ReleasePlan.of(request, found)
+    if lint is False or not first.lints:
+        return first
+    return ReleasePlan.of(request, found, {**CLEAN, **(lint or {})})
+
+
+def running(**more):
+    return {"running": {**RUNNING, **more}}
+
+
+# Each row: the request, the comparison, the lint, and what the plan must say.
+PLANS = {
+    "ordinary": (
+        {},
+        {},
+        {},
+        {"deploys": True, "staged": BOTH, "prepares": False, "clears": False, "timeout": 400}
+        | {"file": "/f/compose.yml", "leaving": ["old"], "registry_auth": False},
+    ),
+    "no-op": ({}, SAME, {}, {"settled": True, "staged": [], "prunes": False, "lines": []}),
+    "only a secret is missing": (
+        running(secrets=[]),
+        SAME,
+        {},
+        {"settled": False, "deploys": False, "staged": BOTH},
+    ),
+    "an old secret": (running(secrets=[TOKEN, OLD]), SAME, {}, {"settled": False, "prunes": True}),
+    "a secret of shop_eu": (
+        running(secrets=[TOKEN, "shop_eu_a_0123456789ab"], own_secrets=[TOKEN]),
+        SAME,
+        {},
+        {"settled": True},
+    ),
+    "check mode": (
+        {"dry": True, "smoke": SMOKE, "hooks": {"before": "h"}},
+        {"steps": [STEP]},
+        {},
+        {"changes": True, "deploys": False, "staged": [], "prepares": False, "prunes": False}
+        | {"services": ["web"], "smoke": {}, "steps": []},
+    ),
+    "lint alone": ({"purpose": "lint"}, {}, {}, {"deploys": False, "staged": [], "postponed": []}),
+    "judge": ({"purpose": "judge", "pipeline": 3}, {}, {}, {"staged": [], "pipeline": 0}),
+    "nothing is staged before the lint": ({}, {}, False, {"lints": True, "staged": []}),
+    "volumes to inspect": (
+        {"nodes": {"n1": "m1"}},
+        {"data_questions": [QUESTION, {"node": "far"}]},
+        False,
+        {"questions": [QUESTION], "inspects": True, "prepares": True},
+    ),
+    "an image that a release would build": (
+        {"lint": True, "built": ["web:2"]},
+        SAME,
+        False,
+        {"references": ["db:1"]},
+    ),
+    "a hook before": ({"hooks": {"before": "h"}}, {}, {}, {"staged": [], "postponed": BOTH}),
+    "a hook after keeps the lock": (
+        {"hooks": {"after": "h"}, "locked": True},
+        {},
+        {},
+        {"staged": BOTH, "prepares": True, "unlocks": False},
+    ),
+    "no hook without a change": (
+        {"hooks": {"after": "h"}, "locked": True},
+        SAME,
+        {},
+        {"hooks": {}, "unlocks": True},
+    ),
+    "a job": ({}, {"steps": [STEP]}, {}, {"staged": ["objects"], "postponed": ["files"]}),
+    "a pin": ({}, {}, {"prepare": {"labels": {"a": "n1"}}}, {"prepares": True}),
+    "a harmless obstacle": (
+        {},
+        {"obstacles": {"harmless": True}},
+        {},
+        {"prepares": True, "clears": False},
+    ),
+    "an obstacle": (
+        {},
+        {"obstacles": {"harmless": False}},
+        {},
+        {"prepares": False, "clears": True},
+    ),
+    "a canary": (
+        {"canary_seconds": 30},
+        PACED,
+        {},
+        {"canary_timeout": 160, "paced": True, "file": "/f/rollout.json"},
+    ),
+    "a login": ({"registries": ["docker.io"]}, {}, {}, {"registry_auth": True}),
+    "a login everywhere": ({"registries": ["*"]}, {}, {}, {"registry_auth": True}),
+    "forced": (
+        {"force": True, "keep_images": True},
+        {},
+        {"errors": ["bad"]},
+        {
+            "deploys": True,
+            "lines": ["Plan for release 2 of the stack shop:", "web: changed", "bad"],
+        },
+    ),
+}
+
+
+@pytest.mark.parametrize(("asked", "compared", "lint", "wanted"), PLANS.values(), ids=PLANS)
+def test_the_plan(asked, compared, lint, wanted):
+    plan = asdict(planned(asked, compared, lint))
+    assert {key: plan[key] for key in wanted} == wanted
+    assert not plan["rejections"]
+    assert "s3cret" not in str(plan)
+
+
+CANARY = {"canary_seconds": 30}
+REJECTIONS = {
+    "a lint error": ({}, {}, {"errors": ["no room"]}, "no room"),
+    "an obstacle, even forced": ({"force": True}, {"rejections": ["recreate"]}, {}, "recreate"),
+    "another image": ({"keep_images": True}, {}, {}, "web: what runs is not the image"),
+    "a canary of one task": (CANARY, {}, {}, "no first one"),
+    "a canary of the running tag": (
+        CANARY | running(current={"number": 1, "tag": "2"}),
+        PACED,
+        {},
+        "2 runs already",
+    ),
+    "stopped meanwhile": (
+        {"locked": True} | running(running={"web": {"stopped": True}}),
+        SAME,
+        {},
+        "was stopped",
+    ),
+    "the canary of a first release": (CANARY | running(current=None), PACED, {}, ""),
+    "a canary of nothing": (CANARY | running(current={"number": 1, "tag": "2"}), SAME, {}, ""),
+    "the running tag without a canary": (running(current={"number": 1, "tag": "2"}), {}, {}, ""),
+}
+
+
+@pytest.mark.fault("B4")
+@pytest.mark.parametrize(("asked", "compared", "lint", "why"), REJECTIONS.values(), ids=REJECTIONS)
+def test_a_rejected_plan_changes_nothing(asked, compared, lint, why):
+    plan = planned(asked, compared, lint)
+    assert [why in line for line in plan.rejections] == ([True] if why else [])
+    assert not why or not (plan.deploys or plan.staged or plan.postponed)
+
+
+@pytest.mark.parametrize(("recorded", "port", "asked"), [(1, 80, 80), (1, 81, 0), (0, 81, 81)])
+def test_a_recorded_release_may_be_from_before_todays_port(recorded, port, asked):
+    assert planned({"recorded": recorded, "smoke": {**SMOKE, "port": port}}).smoke["port"] == asked
+
+
+def test_the_head_of_the_file_is_that_of_earlier_versions():
+    """It is part of the hash by which a no-op run knows the file."""
+    assert file_head("shop", "2") == (
+        "# Written by monsterstack.swarm: edits are lost with its next run.\n"
+        "# The release 2 of the stack shop. By hand, on a manager:\n"
+        "#   docker stack deploy --with-registry-auth --resolve-image never -c THIS_FILE shop\n"
+    )
+
+
+JUDGED = {"verdict": "converged", "report": ["web: a line"], "ill_before": [], "services": {}}
+REJECTED = {"failed": True, "rc": 1, "stderr": 'cannot use "A=s3cret"'}
+WRONG = {"failed": True, "wrong": True, "findings": ["n1: status 500"]}
+UNREACHED = {**WRONG, "wrong": False}
+SMOKES, WATCHES = ({"smoke": SMOKE}, {}), (CANARY, PACED)
+
+
+def ended(plan, deployed=(), canary=(), judged=(), smoke=()):
+    results = dict(deployed), dict(canary), {**JUDGED, **dict(judged)}, dict(smoke)
+    return ReleaseOutcome.of(plan, CHANGED, *results)
+
+
+def seen(word):
+    return {"canary": {"verdict": word, "why": "so it was"}}
+
+
+# Each row: the plan, the results; the verdict, the next step, a rollback, a part of the failure.
+FAILED, PENDING = {"judged": {"verdict": "failed"}}, {"judged": {"verdict": "pending"}}
+OUTCOMES = {
+    "good": ((), {}, "converged", "", False, ""),
+    "pending": ((), PENDING, "pending", "failure", True, "web: a line"),
+    "rejected": ((), {"deployed": REJECTED}, "failed", "failure", True, "rejected by Swarm"),
+    "lost": ((), {"deployed": {"failed": True}}, "failed", "failure", True, "not deployed"),
+    "a bad first one": ((running(current=None),), FAILED, "failed", "failure", False, "failed"),
+    "bad before": (({}, SAME), FAILED, "failed", "failure", False, "failed"),
+    "bad in check mode": (({"dry": True},), FAILED, "failed", "", False, ""),
+    "a good canary": (WATCHES, seen("good"), "converged", "usual_pace", False, ""),
+    "an unseen canary": (WATCHES, seen("waiting"), "rolled_back", "failure", True, "so it was"),
+    "wrong responses": (SMOKES, {"smoke": WRONG}, "failed", "failure", True, "status 500"),
+    "a node is cut off": (SMOKES, {"smoke": UNREACHED}, "converged", "failure", False, "n1"),
+    "unhealthy beside it": (
+        (),
+        {"judged": {"ill_before": ["db"]}},
+        *("converged", "failure", False, "db: pending"),
+    ),
+    "a leftover job": (
+        ({}, {"unrecorded_jobs": ["old"]}),
+        {},
+        *("converged", "leftover_jobs", False, ""),
+    ),
+    "results of an earlier release": (
+        ({}, SAME),
+        {"deployed": REJECTED, "smoke": WRONG, **seen("bad")},
+        *("converged", "", False, ""),
+    ),
+}
+
+
+@pytest.mark.parametrize("row", OUTCOMES.values(), ids=OUTCOMES)
+def test_the_outcome(row):
+    given, results, *wanted, why = row
+    plan = planned(*given)
+    outcome = ended(plan, **results)
+    assert [outcome.verdict, outcome.next_step(plan), outcome.rolls_back(plan)] == wanted
+    assert bool(outcome.failure) == bool(why)
+    assert why in " ".join(outcome.failure)
+    assert "s3cret" not in str(outcome)
+
+
+def test_a_job_that_has_ended_is_not_among_what_runs():
+    outcome = ReleaseOutcome.of(
+        planned(), {**CHANGED, "early": {"migrate": {}}}, {}, {}, JUDGED, {}
+    )
+    assert (outcome.services, outcome.early) == ({}, {"migrate": {}})
+
+
+def test_each_later_step_runs_once():
+    plan = planned({}, {**PACED, "unrecorded_jobs": ["old"]})
+    steps = [ended(plan).next_step(plan, after) for after in ("", "usual_pace", "leftover_jobs")]
+    assert steps == ["usual_pace", "leftover_jobs", ""]
+
+
+BACK = {"verdict": "converged", "summary": []}
+ENDINGS = {
+    "rolled back": ((), BACK, "converged", RETRY),
+    "the old one is bad too": ((), {**BACK, "verdict": "pending"}, "pending", DOCTOR),
+    "the rollback fails": ((), REJECTED, None, "rollback.yml -e stack=shop -e release=1"),
+    "a first release": ((running(current=None),), BACK, None, RETRY),
+    "nothing was deployed": (({}, SAME), BACK, None, DOCTOR),
+}
+
+
+@pytest.mark.parametrize(("given", "restored", "verdict", "remedy"), ENDINGS.values(), ids=ENDINGS)
+def test_a_failure_ends_with_its_remedy(given, restored, verdict, remedy):
+    plan, last = planned(*given), {"jobs_again": [], "release": CHANGED}
+    outcome = ended(plan, **FAILED).explained(plan, ["out of memory"], last, restored)
+    assert outcome.rollback == (verdict and {"number": 1, "tag": "1", "verdict": verdict})
+    assert outcome.failure[-1].endswith(remedy)
+    assert outcome.failure.count("out of memory") == outcome.failure.count("web: a line") == 1
+    assert "s3cret" not in str(outcome)
+
+
+@pytest.mark.parametrize(("current", "left"), [(RUNNING["current"], False), (None, True)])
+def test_a_failed_job(current, left):
+    plan = planned(running(current=current))
+    outcome = ReleaseOutcome.of_step(plan, CHANGED, STEP, REJECTED, [TOKEN])
+    assert (outcome.verdict, outcome.rolls_back(plan)) == ("failed", False)
+    assert (TOKEN in str(outcome.failure)) == left
+    assert "s3cret" not in str(outcome)
+
+
+def test_a_hook_after_a_bad_release_does_not_call_it_good():
+    lines = hook_failure(planned({"hooks": {"after": "h"}}), "after", "Tell", "", "rolled_back")
+    assert lines[-1] == "Release 2 had failed before the hook ran (rolled back)."
