@@ -5,7 +5,7 @@
     address: "{{ archive_prune_registry }}"
   when: archive_prune_registry | length > 0 and 'registry_data' in __archive_looked.volumes | map(attribute='name')
 
-- name: Collect | Collect and seal
+- name: Collect | Copy and encrypt
   when: not ansible_check_mode
   block:
     - name: Collect | Copy the volumes
@@ -17,7 +17,7 @@
       when: __archive_looked.volumes | length > 0
 
     # Of a locked state Docker makes no cluster of one (moby/moby#36852), so nobody could restore it.
-    - name: Collect | Take the lock off the managers
+    - name: Collect | Turn autolock off
       ansible.builtin.include_role:
         name: monsterstack.swarm.swarm
         tasks_from: autolock.yml
@@ -35,7 +35,7 @@
       register: __archive_packed_state
       when: inventory_hostname == archive_plan.copied_from
   always:
-    - name: Collect | Put the lock on again
+    - name: Collect | Turn autolock on again
       ansible.builtin.include_role:
         name: monsterstack.swarm.swarm
         tasks_from: "{{ item }}.yml"
@@ -51,7 +51,7 @@
       when: archive_state and (archive_cluster.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool)
 
     # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
-    - name: Collect | Seal what was collected, and remove the copies
+    - name: Collect | Encrypt the archives, and remove the copies
       monsterstack.swarm.sealed_archive:
         state: sealed
         stack: "{{ archive_stack }}"

@@ -1,12 +1,12 @@
 ---
-- name: Make | Look for what is to be kept
+- name: Make | Find the volumes to back up
   monsterstack.swarm.node_archive:
     state: looked
     volumes: "{{ archive_volumes }}"
   register: __archive_looked
   when: archive_cluster.exists
 
-- name: Make | Decide what is copied from where, and say it
+- name: Make | Plan the backup
   monsterstack.swarm.backup_plan:
     looked_variable: __archive_looked
     volumes: "{{ archive_volumes }}"
@@ -18,7 +18,7 @@
   register: archive_plan
   run_once: true
 
-- name: Make | Collect and seal
+- name: Make | Copy and encrypt
   ansible.builtin.import_role:
     name: monsterstack.swarm.guard
   vars:

@@ -1,5 +1,5 @@
 ---
-- name: Open | Read the archives, and put the credentials back where there are none
+- name: Open | Read the archives, and restore missing credentials
   monsterstack.swarm.sealed_archive:
     state: opened
     archives: "{{ archive_files }}"

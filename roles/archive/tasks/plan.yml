@@ -1,5 +1,5 @@
 ---
-- name: Plan | Look for what an archive's volume would meet
+- name: Plan | Inspect the existing volumes
   monsterstack.swarm.node_archive:
     state: found
     volumes: "{{ archive_opened.volumes }}"
@@ -7,7 +7,7 @@
   become: true
   when: archive_host_info.engine.running
 
-- name: Plan | Refuse what would overwrite something, and say what is going to happen
+- name: Plan | Plan the restore
   monsterstack.swarm.backup_plan:
     archives: "{{ archive_opened.archives }}"
     looked_variable: __archive_found

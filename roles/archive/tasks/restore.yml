@@ -2,7 +2,7 @@
 # Before anything can use the volumes: a node without its state starts no service.
 - name: Restore | Volumes, and the state of one manager
   block:
-    - name: Restore | Unpack the archives on this computer
+    - name: Restore | Unpack the archives on the controller
       monsterstack.swarm.sealed_archive:
         state: unpacked
         archives: "{{ archive_opened.archives | map(attribute='path') }}"
@@ -14,7 +14,7 @@
       become: false
       run_once: true
 
-    - name: Restore | Put them where they belong
+    - name: Restore | Restore them on the nodes
       monsterstack.swarm.node_archive:
         state: unpacked
         volumes: "{{ archive_plan.volumes[inventory_hostname] | default([]) }}"
@@ -23,7 +23,7 @@
         local_dir: "{{ __archive_restored }}"
   # They hold the cluster's keys.
   always:
-    - name: Restore | Remove what was unpacked on this computer
+    - name: Restore | Remove the unpacked files from the controller
       ansible.builtin.file:
         path: "{{ __archive_restored }}"
         state: absent

@@ -1,24 +1,24 @@
 ---
 # A tag never moves: sources that changed get a new tag, not the old one once more.
-- name: Build | Ask for what they are built on
+- name: Build | Resolve the base images
   monsterstack.swarm.image_info:
     references: "{{ __images_bases }}"
   register: __images_based
   when: __images_bases | length > 0
 
 # Made or loaded on the builder: no registry has it.
-- name: Build | Look on the builder for what no registry has
+- name: Build | Find local base images on the builder
   community.docker.docker_image_info:
     name: "{{ __images_bases }}"
   register: __images_local
   when: __images_based.images | default([]) | rejectattr('exists') | length > 0
 
-- name: Build | Ask for images that the same gave before
+- name: Build | Find images built from the same sources
   monsterstack.swarm.image_info:
     images: "{{ __images_builds | map(attribute='image') }}"
   register: __images_before
 
-- name: Build | Say what would be built
+- name: Build | Print what would be built
   monsterstack.swarm.say:
     lines: "{{ item.image.name }}:{{ item.image.tag }} is not in the registry: it would be built from {{ item.context }} and pushed."
   loop: "{{ __images_builds }}"
@@ -36,7 +36,7 @@
   when: __images_fresh | length > 0 and not ansible_check_mode
 
 # The same sources, arguments and base images were built before: the image gets one more name.
-- name: Build | One more name for what the same gave before
+- name: Build | Tag the images built from the same sources
   monsterstack.swarm.images_build:
     tags: "{{ dict(__images_again | map(attribute='name') | zip(__images_again | map(attribute='tag')) | map('join', ':')
       | zip(__images_again | map(attribute='name') | zip(__images_again | map(attribute='name') | map('extract', __images_digests)) | map('join', '@'))) }}"
@@ -44,7 +44,7 @@
     login: "{{ images_push_login or omit }}"
   when: __images_again | length > 0 and not ansible_check_mode
 
-- name: Build | Ask for the digests of what was pushed
+- name: Build | Resolve the pushed images
   monsterstack.swarm.image_info:
     images: "{{ __images_missing | map(attribute='image') }}"
   register: __images_pushed

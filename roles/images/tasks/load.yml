@@ -1,5 +1,5 @@
 ---
-- name: Load | Folder on the builder
+- name: Load | Create the folder on the builder
   ansible.builtin.file:
     path: "{{ images_build_dir }}"
     state: directory
@@ -12,13 +12,13 @@
     mode: "0600"
   loop: "{{ images_archives }}"
 
-- name: Load | Into the engine
+- name: Load | Load the archives into the engine
   community.docker.docker_image_load:
     path: "{{ images_build_dir }}/{{ item | basename }}"
   loop: "{{ images_archives }}"
   when: not ansible_check_mode
 
-- name: Load | Upstream images get a name in the cluster's registry
+- name: Load | Tag upstream images for the cluster's registry
   community.docker.docker_image_tag:
     name: "{{ item.source | regex_replace('(:[^:/@]+)@.*$', '\\1') }}"  # an archive has tags, no digests
     repository: ["{{ item.image.name }}:{{ item.image.tag }}"]

@@ -1,5 +1,5 @@
 ---
-- name: Get what is not known yet
+- name: Supply the missing images
   ansible.builtin.include_tasks: supply.yml
   when: __images_wanted | length > 0
 

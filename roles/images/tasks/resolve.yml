@@ -1,11 +1,11 @@
 ---
-- name: Resolve | Which digests the registries have
+- name: Resolve | Resolve the tags to digests
   monsterstack.swarm.image_info:
     images: "{{ __images_wanted | map(attribute='image') }}"
     list_tags: "{{ __images_may_build | length == 0 }}"
   register: __images_found
 
-- name: Resolve | Refuse what cannot be had
+- name: Resolve | Reject unavailable images
   monsterstack.swarm.say:
     lines: "{{ __images_refused }}"
     refuse: true

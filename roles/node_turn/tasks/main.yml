@@ -1,10 +1,10 @@
 ---
 # With a misspelt node_turn_do the node would be drained for nothing.
-- name: Refuse misspelt inputs
+- name: Validate the inputs
   monsterstack.swarm.role_inputs:
     role: node_turn
 
-- name: Refuse work that is not known
+- name: Reject an unknown kind of maintenance
   monsterstack.swarm.say:
     refuse: true
     lines: >-
@@ -35,7 +35,7 @@
 - name: Work on this node
   block:
     # Included, because Ansible reads what is imported also in a run of site.yml that drains no node.
-    - name: While visitors ask the others for the page
+    - name: Probe the other nodes meanwhile
       ansible.builtin.include_role:
         name: monsterstack.swarm.guard
       vars:
@@ -45,7 +45,7 @@
         guard_refusal: "{{ inventory_hostname ~ ': %s requests failed meanwhile (fail_on_loss).' if node_turn_fail_on_loss else '' }}"
         guard_work: {name: monsterstack.swarm.node_turn, tasks_from: turn.yml}
   always:
-    - name: What it cost
+    - name: Record the drain time and lost requests
       ansible.builtin.set_fact:
         node_turn_cost: "{{ inventory_hostname }}: {% if ansible_check_mode %}a dry run did nothing{% else
           %}without work after {{ (__node_turn_drained.seconds | default(0)) }} s,

@@ -1,8 +1,8 @@
 ---
 # The work that the role guard brackets: the probe goes on until the node is back, or put back.
-- name: Without work on this node
+- name: Maintain the drained node
   block:
-    - name: Move the work off
+    - name: Drain the node
       monsterstack.swarm.node_drain:
         node: "{{ node_turn_id }}"
         state: drained
@@ -10,10 +10,10 @@
       delegate_to: "{{ node_turn_through }}"
       register: __node_turn_drained
 
-    - name: Do it
+    - name: Run the maintenance
       ansible.builtin.include_tasks: "{{ node_turn_do if '/' in node_turn_do else 'do/' ~ node_turn_do ~ '.yml' }}"
 
-    - name: Wait until it is a node again
+    - name: Wait for the node to rejoin
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
         tasks_from: member.yml
@@ -22,7 +22,7 @@
       ansible.builtin.include_tasks: unlock.yml
       when: survey_host.swarm.state == 'locked'
 
-    - name: Give the work back
+    - name: Reactivate the node
       monsterstack.swarm.node_drain:
         node: "{{ node_turn_id }}"
         state: restored
@@ -31,7 +31,7 @@
 
     # Seen: for half a minute after its reboot a node that is ready refuses visitors, until it has
     # found the others' gossip again.
-    - name: Wait until the page answers through it again
+    - name: Wait until the endpoint responds through the node
       monsterstack.swarm.http_smoke:
         asked_from: "{{ node_turn_smoke.asked_from }}"
         addresses: "{{ node_turn_smoke.addresses }}"
@@ -46,19 +46,19 @@
       when: node_turn_smoke | length > 0 and not ansible_check_mode
 
   rescue:
-    - name: Keep what went wrong
+    - name: Record the failure
       ansible.builtin.set_fact:
         # Ansible sets neither where a file that is to be included is missing.
         __node_turn_failed: "{{ ansible_failed_task.name | default('Its work') }}: {{ ansible_failed_result.msg | default('failed, as said above.') }}"
 
-    - name: Put it back where that is possible
+    - name: Reactivate the node if possible
       block:
         # Fails where a module would find the host unreachable, which nothing could rescue.
         - name: Wait for the host
           ansible.builtin.wait_for_connection:
             timeout: 15
 
-        - name: Look whether it can be put back
+        - name: Gather the node's facts
           monsterstack.swarm.host_info:
             services: true
           register: __node_turn_seen
@@ -68,7 +68,7 @@
           ansible.builtin.include_tasks: unlock.yml
           when: __node_turn_seen.swarm.state == 'locked'
 
-        - name: Put it back
+        - name: Reactivate the node after the failure
           monsterstack.swarm.node_drain:
             node: "{{ node_turn_id }}"
             state: restored
@@ -77,7 +77,7 @@
           when: __node_turn_seen.engine.running and __node_turn_seen.swarm.state in ['active', 'locked']
 
       rescue:
-        - name: Say why it was not put back
+        - name: Print why the node stays drained
           monsterstack.swarm.say:
             lines: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg | default('failed') }}"
 

@@ -1,5 +1,5 @@
 ---
-- name: Settings of the engine
+- name: Configure the engine
   ansible.builtin.include_role:
     name: monsterstack.swarm.docker_engine
     tasks_from: configure.yml

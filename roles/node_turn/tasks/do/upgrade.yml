@@ -1,5 +1,5 @@
 ---
-- name: Packages of the engine
+- name: Upgrade the engine
   ansible.builtin.include_role:
     name: monsterstack.swarm.docker_engine
     tasks_from: upgrade.yml
