@@ -182,8 +182,8 @@ def endpoint(
         "inside": list(node_addresses(hosts.variables, present, "nodes").values()),
         "port": port,
     }
-    seen = (hosts.facts(manager) for manager in run.managers)
-    ports = next((facts["ports"] for facts in seen if "ports" in facts), {}).get(name, {})
+    seen = [facts["ports"] for facts in map(hosts.facts, run.managers) if "ports" in facts]
+    ports = seen[0].get(name, {}) if seen else {}
     options = {
         **everywhere,
         "runs": "probe_dir" not in values,  # each run has a folder of its own there

@@ -5,3 +5,4 @@
     steps: [inputs, inventory]
   register: survey_inputs
   run_once: true
+  delegate_to: localhost  # the connection variables of the node may be what is wrong
