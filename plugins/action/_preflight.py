@@ -292,7 +292,7 @@ class ActionModule(ActionBase):
             return
         text = f"without its {FILE}, nobody can tell which secrets of {stack} exist only in Swarm."
         if flag(context.values, "swarm"):
-            remedy = "Nothing has been touched. Correct the file, or leave swarm=true out."
+            remedy = "Nothing has been touched. Correct the file, or keep the swarm."
             raise RejectedError(printing.refuse(self, f"swarm: {text} {remedy}"))
         remedy = "They all stay. Correct the file and run this again to remove them."
         self._warnings.append(f"secrets: {text} {remedy}")

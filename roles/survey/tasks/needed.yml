@@ -11,9 +11,10 @@
 
 - name: End preflight here if no lock is needed
   ansible.builtin.meta: end_play
-  when: not (survey_lock and 'needs_lock' in groups)
+  when: "'needs_lock' not in groups"
   tags: [always]
 
 - name: Lock the cluster
   ansible.builtin.import_tasks: lock.yml
+  when: survey_lock | length > 0
   tags: [always]
