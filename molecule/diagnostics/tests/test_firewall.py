@@ -59,7 +59,7 @@ def test_rules_that_cut_the_controller_off_revert_themselves_and_the_run_says_so
     assert all("policy drop" in one for one in before)
     run = guard(docker_engine_firewall_rules=[f"ip saddr {controller()} drop"])
     assert run.code != 0
-    errors = " ".join(run.result["errors"])
+    errors = run.errors
     for name in SSH:
         assert f"{name}: the new firewall would have cut this computer off" in errors, run.output
     assert [node.run(state) for node in cluster().nodes] == before

@@ -83,7 +83,7 @@ def test_dockers_api_is_on_no_tcp_port():
 def test_secrets_are_in_no_facts_no_log_and_no_inspect():
     command = ["ansible", "-i", cluster().inventory, "all", "-bm", "ansible.builtin.setup"]
     facts = run_here(command, PROJECT, environment(), 300)
-    assert (facts.returncode, facts.stdout.count('"ansible_hostname"')) == (0, 2)
+    assert (facts.returncode, facts.stdout.count("ansible_hostname")) == (0, 2)
     assert_no_secret(facts.stdout, "the facts")
     for node in cluster().nodes:
         assert_no_secret(everything_said_on(node), node.name)

@@ -54,7 +54,7 @@ def test_without_a_manager_it_says_why(tmp_path, undo):
     manager.run("systemctl stop docker.socket docker")
     run = cluster().playbook("playbooks/status.yml", "-e", f"page={page}")
     assert run.code != 0
-    errors = " ".join(run.result["errors"])
+    errors = run.errors
     assert "m1: the Docker Engine" in errors
     assert "playbooks/doctor.yml" in errors
     assert not page.exists()
