@@ -158,5 +158,5 @@
           {% endfor %}
       vars:
         __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not survey_plan.exists
-          else 'it did not end well; its lines above say why' }}"
+          else 'failed' }}"
       tags: [stack]

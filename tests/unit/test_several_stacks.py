@@ -93,7 +93,7 @@ def test_what_became_of_each_is_told_in_any_case(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stdout
     assert "stack shop, release 1: converged\n" in done.stdout
     for name in ("blog", "wiki"):
-        assert f"stack {name}: it did not end well; its lines above say why" in done.stdout
+        assert f"stack {name}: failed" in done.stdout
 
 
 def test_who_asked_is_a_machine() -> None:
