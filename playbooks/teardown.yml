@@ -77,8 +77,8 @@
             ~ __unasked | join(', ') if __unasked else '' }}"
           - "{{ ('The swarm would go' if ansible_check_mode else 'The swarm is gone') ~ '; the engines stay.' ~ __unleft if swarm | default(false) | bool
             else 'The swarm, its registry with its images, and the engines stay.' }}"
-          - "Passwords and the private CA stay in {{ credentials_folder }}.{{ ' To deploy the last tag again, with missing images built from the current sources:'
-            ~ ' ansible-playbook site.yml -e stack=' ~ __stack ~ ' -e tag=' ~ stack_removed.tag if stack_removed.tag else '' }}"
+          - "Passwords and the private CA stay in {{ credentials_folder }}.{{ ' To deploy the last tag again, with missing images built from the'
+            ~ ' current sources: ansible-playbook site.yml -e stack=' ~ __stack ~ ' -e tag=' ~ stack_removed.tag if stack_removed.tag else '' }}"
       vars:
         __unasked: "{{ __nodes | reject('in', __nodes | map('extract', hostvars) | selectattr('stack_volumes_removed.left', 'defined')
           | map(attribute='inventory_hostname')) }}"
