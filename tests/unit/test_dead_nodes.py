@@ -62,7 +62,10 @@ def test_who_is_in_no_swarm_is_asked_for_nothing(tmp_path: Path) -> None:
         "connection": "local",
         "gather_facts": False,
         "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
-        "vars": {"survey_plan": {"silent": ["w1"], "outside": ["w2"]}},
+        "vars": {
+            "survey_plan": {"silent": ["w1"], "outside": ["w2"]},
+            "stacks_dir": str(PROJECT / "stacks"),
+        },
         "tasks": [{"ansible.builtin.debug": {"msg": "present={{ __present }}"}}],
     }
     (tmp_path / "play.yml").write_text(json.dumps([play]))
