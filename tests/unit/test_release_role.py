@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 from tests.unit.stand_ins import OURS, Answers, Played, Stage, role
 
 PLAN = {
@@ -131,6 +132,19 @@ def test_a_release_asks_for_a_secret_twice_at_most(tmp_path: Path) -> None:
     done = released(tmp_path, stack_secrets={"door": value})
     assert done.code == 0, done.output
     assert 0 < len(count.read_text()) <= 2
+
+
+def test_a_stack_that_stands_is_judged_without_a_call(tmp_path: Path) -> None:
+    """host_info has told it all, if the file is the one that the release was made from."""
+    settled = {**GOOD, "services": {}}
+    standing = {**PLAN, "deploy_needed": False, "stands": True, "settled": settled}
+    standing["given_sha256"] = history.given_sha256(PLAN["text"])
+    running = {"current": {"number": 1, "tag": "1"}, "secrets": [], "standing": standing}
+    done = released(tmp_path, file="judge.yml", stack_running=running, stack_smoke={})
+    assert done.code == 0, done.output
+    assert not done.of("stack_release")
+    assert [(one["number"], one["verdict"]) for one in written(tmp_path)] == [(1, "converged")]
+    assert "skipped=0" in done.output
 
 
 STEP = {

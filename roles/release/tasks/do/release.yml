@@ -11,8 +11,8 @@
 - name: With the stack's lock
   tags: []  # its tasks have their own
   block:
-    # Its result is what the cluster has recorded of the stack.
-    - name: Lock the stack
+    # Its result is what the cluster has recorded of the stack. The playbooks read it by the role guard's name for it.
+    - name: Lock the stack  # noqa: var-naming[no-role-prefix]
       monsterstack.swarm.stack_lock:
         stack: "{{ __stack }}"
         state: taken
