@@ -11,7 +11,8 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from lab import build, host, machines, mirror, plan, recipes, repository
+from lab import build, drivers, host, login, machines, plan, recipes
+from lab.on_docker import nodes as on_docker
 from lab.plan import Lab, LabError, Node
 
 
@@ -29,7 +30,9 @@ def main(words: Sequence[str] | None = None) -> int:
 
 
 def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="bin/lab", description="Virtual machines for Ansible.")
+    parser = argparse.ArgumentParser(
+        prog="bin/lab", description="Virtual machines or containers as hosts for Ansible."
+    )
     parser.add_argument(
         "-i", "--inventory", type=Path, default=Path("inventory/lab"), help="default: %(default)s"
     )
@@ -42,7 +45,9 @@ def _parser() -> argparse.ArgumentParser:
         return added
 
     start = verb("up", "start what is missing and wait until all machines answer")
-    start.add_argument("--kernel", choices=("auto", "fast", "ready"), default="auto")
+    start.add_argument(
+        "--kernel", choices=("auto", "fast", "ready"), default="auto", help="of virtual machines"
+    )
     verb("down", "remove all of the lab, its disks included; keep the cache")
     verb("status", "what runs").add_argument("--json", action="store_true")
     shell = verb("ssh", "a shell on a machine, or one command")
@@ -63,9 +68,10 @@ def _parser() -> argparse.ArgumentParser:
     verb("mirror", "add container images to the running lab's mirror").add_argument(
         "images", nargs="+", metavar="NAME:TAG"
     )
+    verb("driver", f"print vm or containers; {drivers.VARIABLE} chooses one")
     verb("kernel", "build the fast kernel into the cache")
     verb("image", "build the system and container images into the cache")
-    verb("packages", "list the Debian packages that the lab needs").add_argument(
+    verb("packages", "list the Debian packages that virtual machines need").add_argument(
         "--build", action="store_true", help="those for the fast kernel and the repository, too"
     )
     return parser
@@ -89,57 +95,77 @@ def _act(options: argparse.Namespace) -> int:
         return 0
 
     lab = plan.read_inventory(_inventory(options.inventory), str(options.inventory))
-    if options.verb == "status":
-        _print_status(lab, machines.status(lab), options.json)
-        return 0
-    if options.verb == "console":
-        path = machines.console(lab, lab.node(options.node))
-        if not path.exists():
-            raise LabError(f"{options.node} was never switched on: run 'bin/lab up'.")
-        sys.stdout.write(path.read_bytes().decode(errors="replace"))
-        return 0
-    if options.verb == "ssh":
-        machines.require_up(lab)
-        command = machines.ssh_command(lab, lab.node(options.node))
-        return subprocess.run([*command, *options.command], check=False).returncode
-
-    host.check_platform()
-    with host.locked(plan.RUN_ROOT / f"{lab.name}.lock", f"the lab '{lab.name}'"):
-        _change(lab, options)
+    driver, reason = drivers.of(lab, starting=options.verb == "up")
+    virtual = driver == drivers.VM
+    maker = machines if virtual else on_docker
+    match options.verb:
+        case "driver":
+            print(driver)
+        case "status":
+            _print_status(lab, driver, maker.status(lab), options.json)
+        case "console":
+            sys.stdout.write(_console(lab, lab.node(options.node), virtual))
+        case "ssh":
+            maker.require_up(lab)
+            command = login.ssh_command(lab, lab.node(options.node))
+            return subprocess.run([*command, *options.command], check=False).returncode
+        case _:
+            if virtual:
+                host.check_platform()
+            elif options.verb == "up":
+                host.say(f"the nodes are privileged containers on your Docker, because {reason}")
+            folder = lab.run_dir if virtual else lab.state_dir
+            with host.locked(folder.with_suffix(".lock"), f"the lab '{lab.name}'"):
+                _change(lab, options, virtual)
     return 0
 
 
-def _change(lab: Lab, options: argparse.Namespace) -> None:
+def _console(lab: Lab, node: Node, virtual: bool) -> str:
+    if not virtual:
+        text = on_docker.console(lab, node) if lab.state_dir.exists() else ""
+    else:
+        path = machines.console(lab, node)
+        text = path.read_bytes().decode(errors="replace") if path.exists() else ""
+    if not text:
+        raise LabError(f"{node.name} was never switched on: run 'bin/lab up'.")
+    return text
+
+
+def _change(lab: Lab, options: argparse.Namespace, virtual: bool) -> None:
     """The verbs that change something; one at a time per lab."""
+    maker = machines if virtual else on_docker
     nodes: list[Node] = [lab.node(name) for name in getattr(options, "nodes", [])]
     match options.verb:
         case "up":
-            machines.up(lab, options.kernel)
+            if virtual:
+                machines.up(lab, options.kernel)
+            else:
+                on_docker.up(lab)
             host.say(f"the lab '{lab.name}' is up: {', '.join(node.name for node in lab.nodes)}")
         case "down":
-            machines.down(lab)
+            maker.down(lab)
             host.say(f"the lab '{lab.name}' is gone")
         case "on":
-            machines.on(lab, nodes)
+            maker.on(lab, nodes)
         case "off":
-            machines.off(lab, nodes)
+            maker.off(lab, nodes)
         case "wipe":
-            machines.wipe(lab, nodes)
+            maker.wipe(lab, nodes)
+        case "cut" | "join" if not virtual:
+            raise LabError(
+                f"'{options.verb}' needs virtual machines, and this lab's nodes are containers. "
+                "'off' and 'on' show the loss of a node."
+            )
         case "cut":
             machines.set_islands(lab, plan.cut(machines.islands(lab), options.nodes))
         case "join":
             machines.set_islands(lab, plan.join(machines.islands(lab), options.nodes))
         case "forward":
-            machines.forward(lab, options.local, lab.node(options.node), options.port)
+            maker.forward(lab, options.local, lab.node(options.node), options.port)
         case "image":
-            host.check_packages(recipes.host_packages("fast", amx=host.has_amx()))
-            for node in lab.nodes:
-                build.system_image(node.image, node.disk)
-            mirror.build_images(lab.containers)
-            if lab.repository:
-                repository.folder()
+            maker.build_images(lab)
         case "mirror":
-            machines.serve(lab, options.images)
+            maker.serve(lab, options.images)
         case _:
             raise AssertionError(options.verb)
 
@@ -162,9 +188,10 @@ def _inventory(source: Path) -> dict[str, object]:
     return inventory
 
 
-def _print_status(lab: Lab, entries: list[dict[str, object]], as_json: bool) -> None:
+def _print_status(lab: Lab, driver: str, entries: list[dict[str, object]], as_json: bool) -> None:
     if as_json:
-        print(json.dumps({"lab": lab.name, "subnet": str(lab.subnet), "nodes": entries}, indent=2))
+        whole = {"lab": lab.name, "driver": driver, "subnet": str(lab.subnet), "nodes": entries}
+        print(json.dumps(whole, indent=2))
         return
     for entry in entries:
         notes = "ssh answers" if entry["ssh"] else f"see {entry['console']}"

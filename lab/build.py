@@ -57,18 +57,24 @@ def system_folder(image: str) -> Path:
     return host.cache("image", f"{image}-{recipes.system_digest(image)}")
 
 
-def system_image(image: str, gigabytes: int) -> Path:
-    """The disk image of one of recipes.SYSTEMS, of that size; made if it is not there."""
+def system_archive(image: str) -> Path:
+    """The files of one of recipes.SYSTEMS as a tar archive; made if it is not there."""
     folder = made(
         system_folder(image),
         f"the system image '{image}', about 2 minutes",
         lambda partial: _make_system(partial, image),
     )
+    return folder / "system.tar"
+
+
+def system_image(image: str, gigabytes: int) -> Path:
+    """The disk image of one of recipes.SYSTEMS, of that size; made if it is not there."""
+    archive = system_archive(image)
     return (
         made(
-            folder / f"{gigabytes}G",
+            archive.with_name(f"{gigabytes}G"),
             f"the system image '{image}' for disks of {gigabytes} GB",
-            lambda partial: _make_disk(partial, folder / "system.tar", gigabytes),
+            lambda partial: _make_disk(partial, archive, gigabytes),
         )
         / "disk.ext4"
     )

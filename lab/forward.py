@@ -3,8 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import socket
 import sys
+
+from lab.plan import LabError
+
+
+def listen(port: int) -> socket.socket:
+    """A socket that listens on the loopback. Raises LabError if the port is taken."""
+    try:
+        return socket.create_server(("127.0.0.1", port), backlog=64)
+    except OSError as error:
+        raise LabError(
+            f"127.0.0.1:{port} cannot be used ({os.strerror(error.errno or 0)}): "
+            "choose another port."
+        ) from error
 
 
 async def _pump(source: asyncio.StreamReader, sink: asyncio.StreamWriter) -> None:

@@ -38,17 +38,19 @@ def cache(*parts: str) -> Path:
     return Path(root, *parts)
 
 
-def run(command: Sequence[str], *, text: str | None = None, check: bool = True) -> str:
+def run(command: Sequence[str], *, text: str | bytes = "", check: bool = True) -> str:
     """Run a program and return what it printed. Raises LabError with its last words if it fails.
 
     It never gets this process's standard input: ssh makes that non-blocking and, when killed,
     leaves it so, which Ansible then refuses.
     """
-    done = subprocess.run(command, input=text or "", capture_output=True, text=True, check=False)
+    given = text.encode() if isinstance(text, str) else text
+    done = subprocess.run(command, input=given, capture_output=True, check=False)
+    output, errors = (stream.decode(errors="replace") for stream in (done.stdout, done.stderr))
     if check and done.returncode:
-        words = (done.stderr.strip() or done.stdout.strip()).splitlines()[-3:]
+        words = (errors.strip() or output.strip()).splitlines()[-3:]
         raise LabError(f"'{' '.join(command)}' failed ({done.returncode}): {' / '.join(words)}")
-    return done.stdout
+    return output
 
 
 def build(command: Sequence[str], log: Path, *, cwd: Path | None = None) -> None:
@@ -181,8 +183,21 @@ def resolv_conf() -> str:
 
 
 def _os_release() -> dict[str, str]:
-    pairs = (line.partition("=") for line in Path("/etc/os-release").read_text().splitlines())
-    return {key: value.strip('"') for key, _, value in pairs}
+    try:
+        return platform.freedesktop_os_release()
+    except OSError:
+        return {}
+
+
+def obstacles() -> list[str]:
+    """What virtual machines need, this computer lacks, and no package can add."""
+    has = {
+        "Debian": _os_release().get("ID") == "debian",
+        "x86-64": platform.machine() == "x86_64",
+        "root": os.geteuid() == 0,
+        "/dev/net/tun": Path("/dev/net/tun").exists(),
+    }
+    return [name for name, there in has.items() if not there]
 
 
 def check_platform() -> None:

@@ -6,24 +6,23 @@ process ids: so it is true after any crash, and no number of a dead process is e
 
 from __future__ import annotations
 
-import io
 import json
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import sys
-import tarfile
 import time
-import uuid
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
-from lab import build, host, mirror, plan, recipes, repository
+from lab import build, host, login, mirror, plan, recipes, repository, seed
+from lab.forward import listen
+from lab.login import prove, ssh_answers
+from lab.login import ssh_command as ssh_command
 from lab.plan import Boot, Lab, LabError, Node
 
 # A machine that reboots executes its own argv[0] again, with its files still open: the network
@@ -81,7 +80,7 @@ def processes(lab: Lab) -> dict[int, list[str]]:
     machines that name its folder (should the namespace have lost its name), and logins with its
     key (a killed `up` leaves them waiting for a machine that is no more)."""
     ours = _namespace(Path("/run/netns", lab.netns))
-    marks = {f"uml_dir={lab.run_dir}/uml/", str(_key(lab))}
+    marks = {f"uml_dir={lab.run_dir}/uml/", str(login.key(lab))}
     found: dict[int, list[str]] = {}
     for entry in os.listdir("/proc"):
         if not entry.isdecimal():
@@ -259,69 +258,6 @@ def _remove_network(lab: Lab) -> None:
             mark.unlink()
 
 
-# Keys and what makes a machine itself
-
-
-def _make_keys(lab: Lab) -> None:
-    """The lab's own SSH key, one host key per machine, and the known_hosts of them all."""
-    folder = _key(lab).parent
-    folder.mkdir(mode=0o700, exist_ok=True)
-    _make_key(_key(lab), lab.name)
-    known = ""
-    for node in lab.nodes:
-        node_dir(lab, node).mkdir(parents=True, exist_ok=True)
-        key = node_dir(lab, node) / "ssh_host_ed25519_key"
-        _make_key(key, node.name)
-        kind, public, *_ = key.with_suffix(".pub").read_text().split()
-        known += f"{node.address} {kind} {public}\n"
-    (folder / "known_hosts").write_text(known)
-
-
-def _make_key(path: Path, comment: str) -> None:
-    """The public half is written last, so it tells that both are there."""
-    if not path.with_suffix(".pub").exists():
-        path.unlink(missing_ok=True)
-        host.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", str(path)])
-
-
-def _write_seed(lab: Lab, node: Node, path: Path) -> None:
-    """The archive a machine unpacks at its first boot: names, keys, network, this computer's way
-    to the outside (name servers, proxies, certificates, Debian mirror)."""
-    key = node_dir(lab, node) / "ssh_host_ed25519_key"
-    public = _key(lab).with_suffix(".pub").read_bytes()
-    suite = recipes.SYSTEMS[node.image].suite
-    variables = "".join(f"{name}={value}\n" for name, value in host.proxy_environment().items())
-    files: dict[str, tuple[bytes, int]] = {
-        "etc/hostname": (f"{node.name}\n".encode(), 0o644),
-        "etc/hosts": (f"127.0.0.1 localhost\n{node.address} {node.name}\n".encode(), 0o644),
-        "etc/machine-id": (f"{uuid.uuid4().hex}\n".encode(), 0o444),
-        "etc/resolv.conf": (host.resolv_conf().encode(), 0o644),
-        "etc/environment": (variables.encode(), 0o644),
-        "etc/apt/sources.list": (host.apt_sources(suite).encode(), 0o644),
-        "etc/apt/apt.conf.d/90proxy": (
-            "".join(line + "\n" for line in host.apt_proxies()).encode(),
-            0o644,
-        ),
-        "etc/ssh/ssh_host_ed25519_key": (key.read_bytes(), 0o600),
-        "etc/ssh/ssh_host_ed25519_key.pub": (key.with_suffix(".pub").read_bytes(), 0o644),
-        "etc/ssl/certs/ca-certificates.crt": (host.CA_BUNDLE.read_bytes(), 0o644),
-        "home/ops/.ssh/authorized_keys": (public, 0o600),
-        "etc/lab/network": (plan.network_batch(lab, node).encode(), 0o644),
-    }
-    for certificate in Path("/usr/local/share/ca-certificates").rglob("*.crt"):
-        files[str(certificate.relative_to("/"))] = (certificate.read_bytes(), 0o644)
-    with tarfile.open(path, "w") as archive:
-        folder = tarfile.TarInfo("home/ops/.ssh")
-        folder.type, folder.mode, folder.uid, folder.gid = tarfile.DIRTYPE, 0o700, 1000, 1000
-        archive.addfile(folder)
-        for name, (content, mode) in files.items():
-            entry = tarfile.TarInfo(name)
-            entry.size, entry.mode, entry.mtime = len(content), mode, int(time.time())
-            if name.startswith("home/ops/"):
-                entry.uid = entry.gid = 1000
-            archive.addfile(entry, io.BytesIO(content))
-
-
 # Verbs
 
 
@@ -370,8 +306,17 @@ def _prepare(lab: Lab, kind: str) -> None:
     (lab.run_dir / "uml").mkdir(parents=True, exist_ok=True)
     disk_dir(lab).mkdir(parents=True, exist_ok=True)
     (lab.run_dir / "kernel").write_text(kind)
-    _make_keys(lab)
+    login.make_keys(lab)
     _make_network(lab)
+
+
+def build_images(lab: Lab) -> None:
+    host.check_packages(recipes.host_packages("fast", amx=host.has_amx()))
+    for node in lab.nodes:
+        build.system_image(node.image, node.disk)
+    mirror.build_images(lab.containers)
+    if lab.repository:
+        repository.folder()
 
 
 def serve(lab: Lab, references: Collection[str]) -> None:
@@ -431,18 +376,20 @@ def boot(
     for node in nodes:
         folder = node_dir(lab, node)
         disk = disk_dir(lab) / f"{node.name}.cow"
-        seed = folder / "seed.tar"
+        archive = folder / "seed.tar"
         # A disk holds only what differs from the image it began with: it is bound to that one.
         begun = folder / "image"
         if not disk.exists():
-            _write_seed(lab, node, seed)
+            network = {"etc/lab/network": (plan.network_batch(lab, node).encode(), 0o644)}
+            own = seed.own_files(lab, node) | seed.debian_files(node) | network
+            archive.write_bytes(seed.archive(own))
             begun.write_text(str(disks[node.image, node.disk]))
         files = Boot(
             program=program,
             seccomp=kernel.kind == "fast",
             image=Path(begun.read_text()),
             modules=kernel.modules,
-            seed=seed,
+            seed=archive,
             disk=disk,
             uml_dir=lab.run_dir / "uml",
         )
@@ -488,40 +435,11 @@ def wait(lab: Lab, nodes: Sequence[Node], new: Sequence[Node], kind: str) -> Non
             )
         time.sleep(0.3)
     with ThreadPoolExecutor(max_workers=4) as pool:
-        list(pool.map(lambda node: _prove(lab, node), new))
+        list(pool.map(lambda node: prove(lab, node), new))
 
 
 def _last_lines(log: Path) -> str:
     return "\n".join(log.read_text(errors="replace").splitlines()[-15:])
-
-
-def ssh_answers(node: Node) -> bool:
-    """Whether an SSH server greets at the machine's address."""
-    try:
-        with socket.create_connection((str(node.address), 22), timeout=2) as link:
-            return link.recv(4) == b"SSH-"
-    except OSError:
-        return False
-
-
-def _key(lab: Lab) -> Path:
-    """The private key with which this computer logs in to the lab's machines."""
-    return lab.run_dir / "ssh" / "id_ed25519"
-
-
-def ssh_command(lab: Lab, node: Node) -> list[str]:
-    known = _key(lab).with_name("known_hosts")
-    return [
-        *("ssh", "-i", str(_key(lab)), "-o", "IdentitiesOnly=yes"),
-        *("-o", f"UserKnownHostsFile={known}", "-o", "StrictHostKeyChecking=yes"),
-        *("-o", "LogLevel=ERROR", f"ops@{node.address}"),
-    ]
-
-
-def _prove(lab: Lab, node: Node) -> None:
-    """Log in once; where there is a Docker Engine it has to answer."""
-    probe = "if [ -e /usr/sbin/dockerd ]; then sudo docker version -f {{.Server.Version}}; fi"
-    host.run([*ssh_command(lab, node), probe])
 
 
 def on(lab: Lab, nodes: Sequence[Node]) -> None:
@@ -573,16 +491,7 @@ def forward(lab: Lab, local: int, node: Node, port: int) -> None:
     words = ["-m", "lab.forward", f"127.0.0.1:{local}", f"{node.address}:{port}"]
     if any(arguments[1:5] == words for arguments in processes(lab).values()):
         return
-    listener = socket.socket()
-    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    with listener:
-        try:
-            listener.bind(("127.0.0.1", local))
-        except OSError as error:
-            raise LabError(
-                f"127.0.0.1:{local} cannot be used ({error.strerror}): choose another port."
-            ) from error
-        listener.listen(64)
+    with listen(local) as listener:
         # The socket belongs to this computer's network, the process that serves it to the lab's:
         # so `down` finds it like all others.
         descriptor = listener.fileno()

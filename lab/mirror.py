@@ -57,6 +57,12 @@ def fill(storage: Path, references: Collection[str]) -> None:
         _store(storage, container, _layer(container))
 
 
+def parts(container: Container) -> tuple[bytes, Path]:
+    """An image's configuration and its one compressed layer."""
+    layer = _layer(container)
+    return _config(container, layer), layer / "layer.tar.gz"
+
+
 def _layer(container: Container) -> Path:
     what = f"the container image {container.reference}"
     return build.made(_folder(container), what, lambda partial: _make_layer(partial, container))
@@ -81,14 +87,9 @@ def _make_layer(partial: Path, container: Container) -> None:
     layer.unlink()
 
 
-def _store(storage: Path, container: Container, layer: Path) -> None:
-    """Put an image into a registry's storage folder; `layer` is the folder of its one layer.
-
-    Formats: Docker image manifest version 2 schema 2; the folder layout is that of the
-    distribution project's file system driver (registry/storage/paths.go).
-    """
-    plain, packed = (layer / "digests").read_text().split()
-    config = json.dumps(
+def _config(container: Container, layer: Path) -> bytes:
+    plain = (layer / "digests").read_text().split()[0]
+    return json.dumps(
         {
             "architecture": "amd64",
             "os": "linux",
@@ -97,6 +98,16 @@ def _store(storage: Path, container: Container, layer: Path) -> None:
             "history": [{"created_by": f"mmdebstrap {container.packages}"}],
         }
     ).encode()
+
+
+def _store(storage: Path, container: Container, layer: Path) -> None:
+    """Put an image into a registry's storage folder; `layer` is the folder of its one layer.
+
+    Formats: Docker image manifest version 2 schema 2; the folder layout is that of the
+    distribution project's file system driver (registry/storage/paths.go).
+    """
+    packed = (layer / "digests").read_text().split()[1]
+    config = _config(container, layer)
     blobs = storage / "docker/registry/v2/blobs/sha256"
     repository = storage / "docker/registry/v2/repositories" / container.name
 

@@ -102,6 +102,11 @@ class Lab:
     def run_dir(self) -> Path:
         return RUN_ROOT / self.name
 
+    @property
+    def state_dir(self) -> Path:
+        """The keys of a lab of containers, which needs no root and outlives a restart."""
+        return Path.home() / ".local/state/monsterstack-lab" / self.name
+
     def node(self, name: str) -> Node:
         """Raises LabError for a name that is not in the inventory."""
         for node in self.nodes:

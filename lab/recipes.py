@@ -55,7 +55,7 @@ _SERVER = (
 _ENGINE = "docker-buildx,docker-cli,docker.io,iptables,python3-docker,python3-jsondiff,python3-yaml"
 
 # What a machine that lives for an hour does not need, and what would only slow its boot.
-_MASKED = (
+MASKED = (
     "apt-daily-upgrade.timer apt-daily.timer console-getty.service dev-hugepages.mount "
     "dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer getty.target "
     "ldconfig.service modprobe@configfs.service modprobe@dm_mod.service modprobe@drm.service "
@@ -120,19 +120,23 @@ SYSTEMS = {
 }
 
 
+def system_packages(image: str) -> list[str]:
+    system = SYSTEMS[image]
+    packages = [*_SERVER.split(","), *(_ENGINE.split(",") if system.engine else ()), *system.extra]
+    if system.suite == "bookworm":
+        packages.remove("linux-sysctl-defaults")  # new in Debian 13
+    return packages
+
+
 def system_arguments(image: str, overlay: Path = OVERLAY) -> list[str]:
     """mmdebstrap's arguments for a machine's system, without target and mirror."""
     system = SYSTEMS[image]
-    packages = _SERVER + ("," + _ENGINE if system.engine else "")
-    packages = ",".join([packages, *system.extra])
-    if system.suite == "bookworm":
-        packages = packages.replace("linux-sysctl-defaults,", "")  # new in Debian 13
     hooks = [
         f'tar -C "{overlay}" --owner=0 --group=0 --mode=u=rwX,go=rX -c . | '
         'tar -C "$1" -x --no-overwrite-dir',
         'chroot "$1" useradd --create-home --shell /bin/bash ops',
         'rm -f "$1"/etc/ssh/ssh_host_* "$1/etc/apt/sources.list" "$1/etc/hostname"',
-        f'chroot "$1" systemctl mask --quiet {_MASKED}',
+        f'chroot "$1" systemctl mask --quiet {MASKED}',
         'chroot "$1" systemctl enable --quiet lab-ready.service',
         'mkdir -p "$1/usr/lib/modules"',
     ]
@@ -144,7 +148,7 @@ def system_arguments(image: str, overlay: Path = OVERLAY) -> list[str]:
         ]
     return [
         "--variant=apt",
-        f"--include={packages}",
+        f"--include={','.join(system_packages(image))}",
         *(_engine_of(system.engine) if system.engine not in ("", system.suite) else ()),
         *(f"--dpkgopt={option}" for option in LEAN),
         *(f"--customize-hook={hook}" for hook in hooks),

@@ -19,7 +19,7 @@ def lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> plan.Lab:
     monkeypatch.setattr(plan, "RUN_ROOT", tmp_path)
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     monkeypatch.setattr(machines, "ssh_answers", lambda _node: True)
-    monkeypatch.setattr(machines, "_prove", lambda _lab, _node: None)
+    monkeypatch.setattr(machines, "prove", lambda _lab, _node: None)
     settings = {"lab_name": "t", "lab_subnet": "198.18.9.0/24", "lab_mirror": "198.18.9.1:5000"}
     one = plan.read_inventory(
         {
