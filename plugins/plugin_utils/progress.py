@@ -30,10 +30,10 @@ STARTED = time.monotonic()
 DELAY_SECONDS = 1.0  # a module that ends sooner costs no second command
 STOP_SECONDS = 3.0
 # Runs without become. It ends by itself, so an interrupted run leaves nothing on the host.
-READ = "mkfifo -m 600 {0} && {{ timeout 10 cat {0}; code=$?; rm -f {0}; exit $code; }}"
+READ = "mkfifo -m 600 {0} && {{ timeout 10 cat {0}; code=$?; unlink {0}; exit $code; }}"
 TIMED_OUT = 124
 # Opening a pipe for reading and writing never blocks, and ends its reader.
-WAKE = "test -p {0} && true <>{0} && rm -f {0}"
+WAKE = "test -p {0} && true <>{0} && unlink {0}"
 
 
 def stamped(text: str) -> str:
