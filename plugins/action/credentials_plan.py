@@ -176,7 +176,7 @@ class ActionModule(ActionBase):
             found["key"] = f"{pem}\n"
         if password := given(PASSWORD, PASSWORD):
             # The play has not called the role, so its defaults are not among the variables.
-            defaults = self._loader.load_from_file(str(REGISTRY_DEFAULTS))
+            defaults = self._loader.load_from_file(str(REGISTRY_DEFAULTS), cache="none")
             user, host = (values.get(n, defaults[n]) for n in ("registry_user", "registry_host"))
             found[LOGIN] = htpasswd(user, password, f"{key}{host}")
         return found
