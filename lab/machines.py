@@ -22,7 +22,6 @@ from pathlib import Path
 from lab import build, host, login, mirror, plan, recipes, repository, seed
 from lab.forward import listen
 from lab.login import prove, ssh_answers
-from lab.login import ssh_command as ssh_command
 from lab.plan import Boot, Lab, LabError, Node
 
 # A machine that reboots executes its own argv[0] again, with its files still open: the network

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab import machines, plan
+from lab import login, plan
 
 PROJECT = Path(__file__).resolve().parents[2]
 ARTIFACTS = Path(os.environ.get("ARTIFACTS", PROJECT / "artifacts"))
@@ -41,7 +41,7 @@ class Node:
     def ssh(self) -> list[str]:
         """What `bin/lab ssh` runs, without its start: tests look again and again."""
         lab = plan.read_inventory(_listed(self.inventory), str(self.inventory))
-        return machines.ssh_command(lab, lab.node(self.name))
+        return login.ssh_command(lab, lab.node(self.name))
 
     def run(self, command: str, seconds: float = 120) -> str:
         """What a command prints, run as root by the machine's shell; fails the test if it fails."""
