@@ -66,8 +66,7 @@ def test_a_rollback_chooses_under_the_stacks_lock(
         f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}.stack_lock": [({}, running)],
         "community.docker.docker_login": [({}, {})],
-        "community.docker.docker_network": [({}, {})],
-        "community.docker.docker_network_info": [({}, {"exists": False})],
+        "community.docker.docker_stack": [({}, {})],
         f"{OURS}.stack_release": [({}, {"failed": True, "msg": "enough"})],
     }
     hosts = {"m1": {"ansible_host": "192.0.2.1"}}
