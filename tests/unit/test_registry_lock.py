@@ -27,7 +27,7 @@ LOGIN = {
 
 # The role's own task for the lock; before it the plan by which the survey of site.yml takes it.
 LOCK_TASKS = [
-    {"ansible.builtin.import_role": {"name": f"{OURS}.survey", "tasks_from": "work.yml"}},
+    {f"{OURS}.work_plan": {"roles": ["registry"]}, "register": "survey_work"},
     {"ansible.builtin.debug": {"msg": "planned={{ survey_work.lock }}"}},
     {"ansible.builtin.import_role": {"name": f"{OURS}.registry", "tasks_from": "lock.yml"}},
 ]
@@ -52,7 +52,6 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
             "registry_manager": "m1",
             "registry_nodes": ["m1"],
             "registry_host_info": "{{ survey_host }}",
-            "survey_roles": ["registry"],
             "survey_plan": {"primary": "m1", "exists": True},
             "survey_host": info,
         },
