@@ -20,7 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release
     ReleasePlan,
     file_head,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import controller_pid
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import RunLocks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_role import StackAction
@@ -95,6 +95,8 @@ class ActionModule(StackAction):
             locks.released(name)
         if "number" in answer:
             outcome = replace(outcome, record={**outcome.record, "number": answer["number"]})
+        if plan.current and outcome.rolls_back(plan):
+            progress.event(self._display, f"rolling back to release {plan.current['number']}")
         # For rollback.yml: whether it runs, and the first lines of the file that it leaves.
         more = {"rolls_back": outcome.rolls_back(plan), "head": file_head(plan.stack)}
         return {**earlier, **answer, **more, "next": following, "outcome": asdict(outcome)}

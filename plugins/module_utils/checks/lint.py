@@ -575,7 +575,7 @@ def _update(service: Service, swarm: Swarm) -> Iterator[Finding]:
             remedy = "Raise it, use stop-first, or add a node."
             yield _found("update-places", service, text, remedy)
     if service.mode == "replicated" and service.update.failure_action == "pause":
-        text = "a failed update stops half-way and stays so (failure_action: pause)"
+        text = "if the run is interrupted, a failed update stays half-way (failure_action: pause)"
         # Swarm takes the end of work that is to end for a failure.
         action = "continue" if service.restart.condition == "none" else "rollback"
         yield _found(

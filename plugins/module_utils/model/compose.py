@@ -148,7 +148,7 @@ def load(text: str) -> dict[str, Any]:
     try:
         document = stack_yaml.load(text)
     except stack_yaml.YamlError as error:
-        raise ComposeError(f"the compose file is no YAML: {error}") from error
+        raise ComposeError(f"the compose file is not valid YAML: {error}") from error
     if not isinstance(document, dict):
         raise ComposeError("the compose file has no services.")
     return without_version(document)

@@ -116,7 +116,7 @@ class _Loader:
             try:
                 document = stack_yaml.load(text, warn)
             except stack_yaml.YamlError as problem:
-                raise _RejectedError(path, f"it is no YAML: {problem}", "Correct it.") from None
+                raise _RejectedError(path, f"invalid YAML: {problem}", "Correct it.") from None
             if not isinstance(document, dict):
                 raise _RejectedError(path, "it has no services", "Write them under `services:`.")
             self.parsed[path] = compose.without_version(document)

@@ -153,7 +153,7 @@ def release_summary(
         addresses = [address for host, address in zip(hostnames, addresses) if host in hosts]
     if port and files.get("files") and not (files.get("probe") or files.get("smoke")):
         lines.append(f"port {port} {where}: {'  '.join(addresses)}")
-        lines.append("  nobody asked for a page there: `smoke` in definition.yml would")
+        lines.append("  no request was tested: add `smoke` to definition.yml")
     elif port:
         lines.append(f"{where}: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses))
     if files.get("links") and nodes:

@@ -601,8 +601,9 @@ def test_services_with_the_same_trouble_share_a_line() -> None:
         "service web0: has no health check here, so a task counts as good as soon as it has "
         "started; the same for web1, web2. Add one, unless its image has one of its own. "
         "[health-missing]",
-        "service web0: a failed update stops half-way and stays so (failure_action: pause); the "
-        "same for web1, web2. Set deploy.update_config.failure_action to rollback. [update-pause]",
+        "service web0: if the run is interrupted, a failed update stays half-way (failure_action: "
+        "pause); the same for web1, web2. Set deploy.update_config.failure_action to rollback. "
+        "[update-pause]",
         "service web0: can move to another node, where its volume v0 is empty; the same for web1 "
         "(v1), web2 (v2). Constrain it to one node, or mark the volume as `shared` or as a "
         "`cache` in definition.yml. [volume-moves]",

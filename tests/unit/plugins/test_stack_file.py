@@ -230,7 +230,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "an alias inside itself": (
         "services:\n  web:\n    image: a\n    logging:\n      options: &a\n        b: *a",
-        "0.yml: the compose file is no YAML: line 6: an alias of YAML stands inside itself.",
+        "0.yml: the compose file is not valid YAML: line 6: an alias of YAML stands inside itself.",
     ),
     "a truth for a text": (
         service({"environment": {"DEBUG": True}}),
@@ -266,14 +266,15 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
         {**service({}), "secrets": {"key": {"environment": "KEY"}}},
         "0.yml: secrets.key: the variable KEY has no value. Write KEY=…",
     ),
-    "no YAML": ("services: [", "0.yml: the compose file is no YAML: line "),
+    "no YAML": ("services: [", "0.yml: the compose file is not valid YAML: line "),
     "a tab": (
         "services:\n  web:\n    image: nginx\n\tports: []",
-        "0.yml: the compose file is no YAML: line 4: a tab stands where YAML wants spaces. Correct",
+        "0.yml: the compose file is not valid YAML: line 4: a tab stands where YAML wants "
+        "spaces. Correct",
     ),
     "a tab before a name": (
         "services:\n\tweb:\n\t\timage: nginx",
-        "0.yml: the compose file is no YAML: line 2: a tab",
+        "0.yml: the compose file is not valid YAML: line 2: a tab",
     ),
     "a service beside the others": (
         {**service({}), "db": {"image": "postgres"}},
@@ -289,7 +290,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a key twice": (
         "services:\n  web:\n    image: a\n    image: b",
-        "0.yml: the compose file is no YAML: line 4: image stands in line 3 too. Correct it.",
+        "0.yml: the compose file is not valid YAML: line 4: image stands in line 3 too. Correct it.",
     ),
 }
 
