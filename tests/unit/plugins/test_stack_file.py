@@ -290,7 +290,8 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a key twice": (
         "services:\n  web:\n    image: a\n    image: b",
-        "0.yml: the compose file is not valid YAML: line 4: image stands in line 3 too. Correct it.",
+        "0.yml: the compose file is not valid YAML: line 4: image stands in line 3 too. "
+        "Correct it.",
     ),
 }
 
