@@ -198,7 +198,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "pause": (
         changed(deploy__update_config__failure_action="pause"),
         SWARM,
-        ["warning service web: a failed update stops half-way"],
+        ["warning service web: if the run is interrupted, a failed update stays half-way"],
     ),
     "a rollback that stops two of three": (
         changed(deploy__rollback_config={"parallelism": 2, "order": "stop-first"}),
