@@ -28,9 +28,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes im
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
     Values,
     flag,
-    listed_in,
     whole,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
 
 HOST_NAME = re.compile(r"([*][.])?[A-Za-z0-9.:_-]+$")
 NEW_CERTIFICATE = "a new one, or give neither it nor registry_key, so that one is made."

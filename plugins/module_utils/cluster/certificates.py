@@ -16,7 +16,7 @@ from typing import Any
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import is_ip
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import typed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import listed_in
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
 
 try:
     from cryptography import x509

@@ -24,9 +24,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run impor
     RunContext,
     Values,
     flag,
-    listed_in,
     path_of,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import (
     on_serving_nodes,
 )

@@ -16,6 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registrie
     OWN_PORT,
     address_of,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
 
 # Ansible's variables by name, each evaluated when it is read.
 Values = Mapping[str, Any]
@@ -155,10 +156,3 @@ def whole(value: Any) -> int:
 def names_in(text: Any) -> list[str]:
     """The names of `w1,w2`."""
     return [name for part in str(text).split(",") if (name := part.strip())]
-
-
-def listed_in(value: Any) -> list[Any]:
-    """The entries of a variable that takes one value or a list of them."""
-    if isinstance(value, (list, tuple)):
-        return [entry for one in value for entry in listed_in(one)]
-    return [value] if value else []

@@ -38,6 +38,13 @@ def headline(lines: Iterable[str]) -> str:
     return f"{said[0]} (and {len(said) - 1} more line{'' if len(said) == 2 else 's'})"
 
 
+def listed_in(value: Any) -> list[Any]:
+    """The entries of a variable that takes one value or a list of them."""
+    if isinstance(value, (list, tuple)):
+        return [entry for one in value for entry in listed_in(one)]
+    return [value] if value else []
+
+
 def sha256(text: str) -> str:
     """In hex, as host_info reports the files that the roles wrote."""
     return hashlib.sha256(text.encode()).hexdigest()
