@@ -17,7 +17,11 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    _compat,
+    deprecated,
+    printing,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import controller_pid
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import (
@@ -84,7 +88,7 @@ class ActionModule(OwnedAction):
 
     def _holder(self, other: Mapping[str, Any]) -> dict[str, Any]:
         """The deprecated results of a rejection, only where the play can read them."""
-        read = deprecated.tolerates_failure(self) or printing.is_rescued(self._task)
+        read = deprecated.tolerates_failure(self) or _compat.is_rescued(self._task)
         return {"held": False, "holder": other["holder"], "id": other["id"]} if read else {}
 
     def _try(self, args: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:

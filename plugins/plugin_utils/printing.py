@@ -26,8 +26,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.advice import as_typed
 
-is_rescued = _compat.is_rescued
-
 ONE_LINE = "The line above says why."
 UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback
 
@@ -62,7 +60,7 @@ def refuse(
     """
     lines = _lines(said, quoted)
     result = {**more, "changed": False, "failed": True, "msg": headline(lines), "findings": lines}
-    if _for_machines() or is_rescued(action._task):
+    if _for_machines() or _compat.is_rescued(action._task):
         print_lines(action._display, lines)
         return result
     with contextlib.suppress(OSError), run_file("refusals").open("a", encoding="utf-8") as file:
@@ -135,7 +133,13 @@ def told(
     task, reason = action._task, as_lines(result.get("msg") or "")
     # Nobody may read what is censored. Only Ansible knows which try is the last one. A `rescue`
     # says the reason itself. A module that broke has more to show than its message.
-    if task.no_log or task.until or is_rescued(task) or "module_stderr" in result or not reason:
+    if (
+        task.no_log
+        or task.until
+        or _compat.is_rescued(task)
+        or "module_stderr" in result
+        or not reason
+    ):
         return dict(result)
     if constants.config.get_config_value("DISPLAY_TRACEBACK") != ["never"]:
         return dict(result)

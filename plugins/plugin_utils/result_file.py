@@ -20,7 +20,7 @@ from ansible.plugins.callback import CallbackBase
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import junit, notifications
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier, printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, notifier, printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import cli_option
 
 OURS = "monsterstack.swarm."
@@ -58,7 +58,7 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._take(result)
         # Where the play goes on from a failure, the run was not refused.
-        if ignore_errors or printing.is_rescued(result.task):
+        if ignore_errors or _compat.is_rescued(result.task):
             return
         if said := printing.refused() or result.result.get("findings"):
             self._failed += said

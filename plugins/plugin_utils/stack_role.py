@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from abc import abstractmethod
 from collections.abc import Mapping
 from typing import Any
 
@@ -28,9 +29,9 @@ class StackAction(ActionBase):
         self.variables = task_vars or {}
         return self.work()
 
+    @abstractmethod
     def work(self) -> dict[str, Any]:
         """The task's result."""
-        raise NotImplementedError
 
     def given(self, name: str) -> Any:
         """The role's input stack_NAME."""
