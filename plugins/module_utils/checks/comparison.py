@@ -26,12 +26,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, references
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    adoption,
     deployable,
     history,
     jobs,
     obstacles,
     plan,
+    spec_diff,
     timing,
     verdict,
     volumes,
@@ -265,7 +265,7 @@ def _by_hand(
     networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
     running = {one["Spec"]["Name"]: one["Spec"] for one in snapshot.services}
     return {
-        name: adoption.differences(wanted[full], running[full], networks)
+        name: spec_diff.differences(wanted[full], running[full], networks)
         for name in drifted
         if (full := f"{stack}_{name}") in wanted and full in running
     }

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import adoption
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import adoption, spec_diff
 
 RECORDED = Path(__file__).parent / "recorded"
 RUNNING: dict[str, Any] = {
@@ -26,14 +26,14 @@ def test_defaults_that_the_engine_fills_into_a_section_are_no_difference() -> No
     written = {"UpdateConfig": pace, "RollbackConfig": pace, "TaskTemplate": {"RestartPolicy": {}}}
     running = {"UpdateConfig": pace | filled, "RollbackConfig": pace | filled}
     running["TaskTemplate"] = {"RestartPolicy": {"Condition": "any"}}
-    assert adoption.differences(written, running, {}) == []
+    assert spec_diff.differences(written, running, {}) == []
     running["UpdateConfig"]["Order"] = "start-first"
-    assert len(adoption.differences(written, running, {})) == 1
+    assert len(spec_diff.differences(written, running, {})) == 1
 
 
 @pytest.mark.parametrize("service", ["frontend", "imagebackend", "redis"])
 def test_what_runs_as_the_client_writes_it(service: str) -> None:
-    assert adoption.differences(WRITTEN[service], RUNNING[service], NETWORKS) == []
+    assert spec_diff.differences(WRITTEN[service], RUNNING[service], NETWORKS) == []
 
 
 # Each row: where a service that runs has something else, what it is, what people read.
@@ -117,7 +117,7 @@ def test_what_differs_is_said_in_the_files_own_keys(
     for key in path[:-1]:
         place = place[key]
     place[path[-1]] = value
-    assert adoption.differences(WRITTEN["imagebackend"], spec, NETWORKS) == lines
+    assert spec_diff.differences(WRITTEN["imagebackend"], spec, NETWORKS) == lines
 
 
 DOCUMENT: dict[str, Any] = {
