@@ -430,10 +430,15 @@ def cluster() -> Cluster:
     return Cluster(inventory, group("managers"), group("workers"))
 
 
+def extra(*variables: str) -> list[str]:
+    """Arguments of ansible-playbook for extra variables such as `node=w1`."""
+    return [word for one in variables for word in ("-e", one)]
+
+
 def play(folder: Path, playbook: str, *words: str) -> Run:
     """Runs a playbook for the stack in this folder, with these words after `-e`."""
-    given = (f"stack={folder.name}", f"stacks_dir={folder.parent}", *words)
-    return cluster().playbook(playbook, *(word for one in given for word in ("-e", one)))
+    given = extra(f"stack={folder.name}", f"stacks_dir={folder.parent}", *words)
+    return cluster().playbook(playbook, *given)
 
 
 async def open_ports(address: str, ports: Iterable[int], seconds: float) -> set[int]:

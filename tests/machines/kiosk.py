@@ -3,7 +3,7 @@
 import json
 import time
 
-from tests.machines.cluster import Run, cluster, until
+from tests.machines.cluster import Run, cluster, extra, until
 from tests.machines.walls import variables
 
 STACK, WEB, STORE = "kiosk", "kiosk_web", "kiosk_store"
@@ -13,8 +13,7 @@ SECRETS = ("kiosk.token", "registry_password", "secret_key")
 
 def play(playbook: str, *more: str) -> Run:
     """A playbook with this stack; `more` are extra variables."""
-    words = (f"stack={STACK}", *more)
-    return cluster().playbook(playbook, *(word for one in words for word in ("-e", one)))
+    return cluster().playbook(playbook, *extra(f"stack={STACK}", *more))
 
 
 def new_tag() -> str:

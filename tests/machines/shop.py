@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from tests.machines import health
-from tests.machines.cluster import PROJECT, Cluster, Node, Run, cluster, until
+from tests.machines.cluster import PROJECT, Cluster, Node, Run, cluster, extra, until
 from tests.machines.life import leader, listed, node_of
 
 SUITE = "cluster"
@@ -220,8 +220,7 @@ def repair_endpoints() -> None:
 
 def play(playbook: str, *variables: str) -> Run:
     """Runs a playbook; `variables` are as `node=w1`."""
-    words = [word for one in variables for word in ("-e", one)]
-    return cluster().playbook(playbook, *words, timeout=1500)
+    return cluster().playbook(playbook, *extra(*variables), timeout=1500)
 
 
 def succeed(playbook: str, *variables: str) -> Run:

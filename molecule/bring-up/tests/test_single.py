@@ -53,12 +53,22 @@ def test_monsterstack_passes_the_audit(tmp_path):
     assert run.code == 0, run.output
 
 
-def test_redis_is_backed_up_while_it_runs(tmp_path):
+def test_redis_is_backed_up_while_it_runs(single, tmp_path):
+    """Its hooks switch the rewriting of its files off for the copy, and on again."""
     tasks = cluster().stack_tasks("monsterstack")
+    ((_node, container),) = cluster().containers("monsterstack_redis")
+
+    def redis(command):
+        login = 'REDISCLI_AUTH="$(cat /run/secrets/redis_password)"'
+        return single.run(f"docker exec {container} sh -c '{login} redis-cli -e {command}'")
+
+    redis("config resetstat")
     words = ("-e", "only=volumes", "-e", f"backup_dir={tmp_path}")
     run = cluster().playbook("playbooks/backup.yml", *words)
     assert run.code == 0, run.output
     assert len(list(tmp_path.glob("*.cluster"))) == 1
+    assert "cmdstat_config|set:calls=2," in redis("info commandstats")
+    assert redis("config get auto-aof-rewrite-percentage").split()[1] == "100"
     assert cluster().stack_tasks("monsterstack") == tasks
 
 

@@ -14,7 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credent
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge
 from tests.edge.authority import ENVIRONMENT, MANAGEMENT, Authority, authority
 from tests.machines import kiosk
-from tests.machines.cluster import Node, cluster, note, until
+from tests.machines.cluster import Node, cluster, extra, note, until
 from tests.machines.kiosk import HOST
 from tests.machines.visitors import (
     Visitors,
@@ -34,7 +34,7 @@ ADDRESS = shared_address()
 
 
 def site(*words):
-    run = cluster().playbook("site.yml", *(word for one in words for word in ("-e", one)))
+    run = cluster().playbook("site.yml", *extra(*words))
     assert run.code == 0, run.output
     return run
 
