@@ -84,8 +84,7 @@ def test_an_unresponsive_engine_loses_nothing(who, how, tmp_path, undo):
         # A service that can run only there is down, and the verdict may say so.
         assert failed == {victim.name} or victim in (registry, shop.data_worker()), run.output
 
-    # A release logs in at the registry.
-    if how == "hung" and victim != registry:
+    if how == "hung":
         tag = str(int(time.time()))
         run = shop.play("rolling_update.yml", f"tag={tag}")
         seconds["rolling_update"] = run.seconds
