@@ -11,7 +11,7 @@
     - name: Go on even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: Look at the engine, its files and the running containers
+    - name: Audit the engine, its files and the running containers
       monsterstack.swarm.cis_checks:
       register: __cis_checks
 
@@ -20,7 +20,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: What passes, what is an exception and why, and what fails
+    - name: Report the results
       monsterstack.swarm.cis_report:
         nodes: "{{ __nodes }}"
         exceptions: "{{ hostvars[__nodes | first].audit_exceptions | default({}) }}"

@@ -5,7 +5,7 @@
   hosts: "{{ lookup('monsterstack.swarm.judged_on') }}"
   gather_facts: false
   tasks:
-    - name: Refuse what cannot be meant, before any of it is used
+    - name: Validate the extra variables
       monsterstack.swarm.command_line:
         tags: "{{ survey_parts | default([]) }}"
         operation: "{{ survey_operation | default('') }}"

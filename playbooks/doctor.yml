@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
 
-- name: Look at every node
+- name: Check every node
   hosts: managers:workers:localhost
   become: true
   gather_facts: false
@@ -13,11 +13,11 @@
     - name: Go on even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: Look at each host once
+    - name: Gather facts
       monsterstack.swarm.host_info:
       register: survey_host
 
-    - name: Ask every manager for the Swarm
+    - name: Read the swarm from every manager
       monsterstack.swarm.swarm_info:
       register: __swarm_status
       # Whom host_info found silent would only be waited for again.
@@ -44,7 +44,7 @@
         swarm_managers: "{{ __managers }}"
         swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
 
-- name: Say what is wrong
+- name: Report the findings
   hosts: localhost
   gather_facts: false
   vars_files: [vars/common.yml]

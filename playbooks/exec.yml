@@ -6,7 +6,7 @@
   vars:
     survey_operation: exec
 
-- name: Look for the service's tasks
+- name: Find the service's tasks
   hosts: managers:workers:localhost
   become: true
   gather_facts: false
@@ -15,7 +15,7 @@
     - name: Go on even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: Ask every node for its containers
+    - name: List each node's containers
       community.docker.docker_host_info:
         containers: true
         containers_filters:
@@ -32,7 +32,7 @@
     __with_task: "{{ __nodes | map('extract', hostvars) | selectattr('__tasks_here.containers', 'defined')
       | selectattr('__tasks_here.containers') | map(attribute='inventory_hostname') | first | default('') }}"
   tasks:
-    - name: Refuse where none runs
+    - name: Fail if no task runs
       monsterstack.swarm.say:
         refuse: true
         lines: No node that answers runs a task of {{ __stack }}_{{ service }}. The playbook status.yml shows what runs, and where.
@@ -54,7 +54,7 @@
       # The exit code is the command's: the next task ends with it.
       failed_when: __ran.rc is not defined
 
-    - name: What it said
+    - name: Print the output
       monsterstack.swarm.say:
         refuse: "{{ __ran.rc != 0 }}"
         quoted: true

@@ -9,6 +9,6 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Playbooks and their words
+    - name: Print the playbooks and their extra variables
       monsterstack.swarm.say:
         lines: "{{ query('monsterstack.swarm.explained', playbook | default('')) }}"

@@ -2,7 +2,7 @@
 # One node after the other of those in the group wants_turn: its work moved off, something done, its
 # work given back. The first failure ends it, with the node put back where that is possible.
 # The survey has locked the cluster.
-- name: Whose turn it is
+- name: Select the nodes to maintain
   hosts: "{{ 'managers:workers' if 'wants_turn' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -50,7 +50,7 @@
       vars:
         docker_engine_mtu: "{{ __cluster.mtu }}"
 
-- name: What it cost
+- name: Print the probe's reports
   hosts: "{{ 'swarm_primary' if 'in_turn' in groups or do is defined else 'all:!all' }}"
   gather_facts: false
   vars_files: [vars/common.yml]

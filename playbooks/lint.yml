@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/lint.yml [-e stack=name] [-e offline=true] [-e report=FILE] [-e render=FILE]: what in the
 # stack will hurt on this cluster, or on the one that the inventory describes. Changes nothing.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_credentials: true
@@ -16,7 +16,7 @@
   vars:
     release_do: lint
 
-- name: Lint the stack where there is no cluster to ask
+- name: Lint the stack without a cluster
   # In the name of a host, since only those know where the credentials are; none is asked.
   hosts: "{{ 'all:!all' if 'swarm_primary' in groups else 'managers[0]' }}"
   gather_facts: false

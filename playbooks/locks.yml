@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
 
-- name: Ask the managers
+- name: Query the managers
   hosts: managers:localhost
   become: true
   gather_facts: false
@@ -18,7 +18,7 @@
       register: __locks
 
     # One that answers is enough.
-    - name: Go on with those that answer
+    - name: Continue with the hosts that respond
       ansible.builtin.meta: clear_host_errors
 
 - name: Show the locks, and free one

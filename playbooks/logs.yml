@@ -15,7 +15,7 @@
     - name: Go on even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: What the stack's containers wrote
+    - name: Read the stack's logs
       monsterstack.swarm.stack_logs_info:
         stack: "{{ __stack }}"
         service: "{{ service | default('') }}"

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/maintenance.yml -e do=reboot [-e node=w1,w2]: one node after the other,
 # without work on it. do: reboot, restart, upgrade, engine, nothing, or a file of tasks of your own.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true
@@ -57,7 +57,7 @@
         stack_name: "{{ __stack }}"
         stack_services: "{{ __run.services }}"
 
-- name: Give the cluster's lock back where nothing was spread
+- name: Unlock the cluster if nothing was rebalanced
   hosts: "{{ 'all:!all' if 'in_turn' in groups and rebalance | default(true) | bool else 'swarm_primary' }}"
   become: true
   gather_facts: false

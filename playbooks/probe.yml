@@ -19,13 +19,13 @@
 
 # A manager also tells a filtered port from a service that is down.
 # Every node, since nobody else may know the address by which the others reach it.
-- name: Look at the nodes where a manager asks
+- name: Gather facts if a manager sends the requests
   hosts: managers:workers
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Find those that answer
+    - name: Find the hosts that respond
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
         tasks_from: look.yml
@@ -36,7 +36,7 @@
     - name: Go on without the others
       ansible.builtin.meta: clear_host_errors
 
-- name: Ask for the page through every node
+- name: Probe the endpoint through every node
   hosts: "{{ __asking }}"
   gather_facts: false
   vars_files: [vars/common.yml]
@@ -45,7 +45,7 @@
     __asking: "{{ __managers | map('extract', hostvars) | selectattr('survey_host.swarm.state', 'defined')
       | selectattr('survey_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost') }}"
   tasks:
-    - name: Ask until the time is over
+    - name: Send requests until the time is over
       monsterstack.swarm.availability_probe:
         state: completed
         probe: "{{ __probe | combine({'duration': duration | default(60) | float}) }}"

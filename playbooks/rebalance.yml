@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/rebalance.yml [-e services=frontend]: uses nodes that are new or were away.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true

@@ -5,14 +5,14 @@
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
 
-- name: Look at what is left
+- name: Gather facts from the remaining hosts
   hosts: managers:workers
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
     # Some are expected to be dead here: the plan below names them.
-    - name: Find those that answer
+    - name: Find the hosts that respond
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
         tasks_from: answering.yml
@@ -23,7 +23,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Refuse what would make two clusters of one, and say what is going to happen
+    - name: Reject a split of the cluster, and print the plan
       monsterstack.swarm.cluster_plan:
         managers: "{{ __managers }}"
         workers: "{{ __workers }}"
@@ -47,7 +47,7 @@
       recovery_credentials_dir: "{{ credentials_folder }}"
       recovery_lock_wait: "{{ __lock_wait }}"
   post_tasks:
-    - name: What is there now
+    - name: Print the recovered cluster
       monsterstack.swarm.say:
         lines: "{{ ['The swarm ' ~ recovery_plan.cluster_id ~ ' has a quorum again: ' ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
           + (recovery_twins.removed | map(attribute='id') | map('regex_replace', '^', 'removed the dead entry '))

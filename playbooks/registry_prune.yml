@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/registry_prune.yml: removes images that no recorded release names from the cluster's registry.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true

@@ -3,7 +3,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
 
-- name: Ask every manager
+- name: Query every manager
   hosts: managers:localhost
   become: true
   gather_facts: false
@@ -11,7 +11,7 @@
     - name: Go on even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: Ask for services and releases
+    - name: Read services and releases
       monsterstack.swarm.swarm_info:
       register: __swarm_status
 

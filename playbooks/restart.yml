@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/restart.yml [-e service=frontend]: new tasks of the release that runs, one service after the other.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true

@@ -27,7 +27,7 @@
       archive_step: open
       archive_files: "{{ archive | default('') }}"
 
-- name: Check and look before any host is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_restore: true

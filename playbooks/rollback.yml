@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/rollback.yml [-e release=3]: a recorded release again, whole and by digest.
 # The numbers of replicas and renewed secrets stay as they are now.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_cluster: true

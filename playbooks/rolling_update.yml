@@ -1,7 +1,7 @@
 ---
 # ansible-playbook rolling_update.yml [-e tag=2.0] [-e canary=true | -e serial=2] [-e services=frontend] [-e build=false]
 # Without a tag: what the registries have newer for the tags that run.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_cluster: true

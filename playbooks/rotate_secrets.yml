@@ -3,7 +3,7 @@
 # while the services change over, one task after the other; then the old one goes. Interrupted, it leaves
 # STACK.NAME.previous in the credentials folder: both stay right, and runs warn of it, until this playbook runs
 # again and goes on from there.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_credentials: true

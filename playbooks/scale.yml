@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/scale.yml -e frontend=6: as many replicas as that, until the inventory says a new number.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_cluster: true

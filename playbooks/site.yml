@@ -1,6 +1,6 @@
 ---
 # Applies the whole inventory: engines, cluster, registry, images, stack. Run it as often as you like.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
@@ -146,7 +146,7 @@
       volume_backup_nodes: "{{ __nodes }}"
       volume_backup_stacks: "{{ __cluster.backups }}"
 
-- name: What became of several stacks
+- name: Summarize the stacks
   hosts: "{{ 'swarm_primary' if 'several_stacks' in groups else 'all:!all' }}"
   gather_facts: false
   tasks:

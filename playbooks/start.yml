@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/start.yml [-e stack=shop]: starts a stopped stack again, with the replicas that it had.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true

@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
 
-- name: Ask every manager
+- name: Query every manager
   hosts: managers:localhost
   become: true
   gather_facts: false
@@ -13,12 +13,12 @@
     - name: Go on even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: Ask for nodes, services, tasks and releases
+    - name: Read nodes, services, tasks and releases
       monsterstack.swarm.swarm_info:
       register: __swarm_status
 
     # Only where it is typed: some registries count each question as a pull, and some are slow.
-    - name: Ask the registries for newer images
+    - name: Check the registries for newer images
       monsterstack.swarm.image_info:
         references: "{{ __upstream | map(attribute='image') | zip(__upstream | map(attribute='tag')) | map('join', ':') | unique }}"
         logins: "{{ __registries.logins }}"
@@ -32,7 +32,7 @@
       when: newer | default(false) | bool
 
     # The repository knows the backups of all nodes, also of one that is down.
-    - name: Ask for the backups
+    - name: Read the state of the backups
       monsterstack.swarm._volume_backup_info:
         fail: false
       register: __backups

@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/stop.yml [-e stack=shop]: stops all services of a stack; their scale, secrets and volumes stay.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true

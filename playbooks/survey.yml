@@ -19,13 +19,13 @@
       tags: [always]
 
 # One that answers is not dead: what is on its disk is there.
-- name: Look at the machine that is said to be dead
+- name: Check the node that is declared dead
   hosts: "{{ 'managers:workers' if dead | default(false) | bool else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Look whether it answers
+    - name: Check whether it responds
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: dead.yml
@@ -34,7 +34,7 @@
       tags: [always]
 
 # What a playbook wishes of these plays are inputs of the role, given where it imports this one.
-- name: Look at the hosts
+- name: Gather facts and plan the run
   hosts: "managers:workers{{ ':!' ~ node | split(',') | map('trim') | join(':!') if dead | default(false) | bool and node is defined else '' }}"
   become: true
   gather_facts: false
@@ -46,7 +46,7 @@
         rolespec_validate: false
       tags: [always]
 
-- name: The same where engines are stopped, or managers wait for their key
+- name: Start stopped engines and unlock managers
   hosts: "{{ 'to_wake' if 'to_wake' in groups and 'swarm_primary' not in groups else 'all:!all' }}"
   become: true
   gather_facts: false

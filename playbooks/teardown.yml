@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/teardown.yml -e confirm=monsterstack [-e volumes=true] [-e swarm=true]
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_from_record: true
@@ -39,7 +39,7 @@
     __leaves: "{{ swarm | default(false) | bool and stack_volumes_removed is not skipped }}"
     __has_address: "{{ (survey_host | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
   tasks:
-    - name: What the stack has left on this node
+    - name: Remove its data from this node
       ansible.builtin.import_role:
         name: monsterstack.swarm.stack
         tasks_from: remove_data.yml
@@ -63,12 +63,12 @@
         force: true
       when: __leaves
 
-- name: Say what is left
+- name: Print what is left
   hosts: swarm_primary
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Say what is left
+    - name: Print what is left
       monsterstack.swarm.say:
         lines:
           - "{{ 'would be removed' if ansible_check_mode else 'removed' }}: {{ (stack_removed.removed + __gone) | join(', ')

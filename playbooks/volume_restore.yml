@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/volume_restore.yml -e stack=shop [-e volume=data] [-e snapshot=ID | -e archive=FILE]:
 # restores volumes into the running cluster, and keeps the data that they had. If it is interrupted, run it again.
-- name: Check and look before anything is touched
+- name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
     survey_operation: volume_restore

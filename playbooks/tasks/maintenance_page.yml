@@ -1,5 +1,5 @@
 ---
-- name: Refuse where no edge leads visitors to the stack
+- name: Reject a stack without a route through the edge
   monsterstack.swarm.say:
     refuse: true
     lines: >-
@@ -21,7 +21,7 @@
       message=lookup('monsterstack.swarm.typed_phrase', 'message'), allow=allow | default('') | split(',') | map('trim') | select) }}"
     state: "{{ 'present' if state | bool else 'absent' }}"
 
-- name: Say what visitors see
+- name: Print what clients get
   monsterstack.swarm.say:
     lines: "{{ __stack }}: in a few seconds visitors {{ 'see the maintenance page' if state | bool else 'are led to the stack again' }}."
   when: not ansible_check_mode

@@ -1,6 +1,6 @@
 ---
 # Before the first new value: the release that hands them over refuses it too.
-- name: Refuse what would be about images too
+- name: Reject extra variables that change images
   monsterstack.swarm.say:
     refuse: true
     lines: >-

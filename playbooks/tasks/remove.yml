@@ -25,7 +25,7 @@
     swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __run.named_nodes) | list
       | select('in', survey_plan.already) | list, __cluster.pins) }}"
 
-- name: Say what is left to do
+- name: Print what is left to do
   monsterstack.swarm.say:
     lines: "{{ [__removed ~ ': would be removed from the swarm.'] if ansible_check_mode
       else [__removed ~ ': not in the swarm any more. ' ~ ('Nobody has looked at the disks there.' if __gone

@@ -128,7 +128,7 @@ words:
     playbooks: [maintenance_page.yml]
   allow:
     kind: text
-    help: addresses or networks, parted by commas, whose visitors go on seeing the stack
+    help: addresses or networks, separated by commas, whose clients still reach the stack
     playbooks: [maintenance_page.yml]
   since:
     kind: text
@@ -181,7 +181,7 @@ words:
   new_credentials:
     kind: bool
     default: false
-    help: makes new passwords for a cluster whose passwords this computer does not have
+    help: makes new passwords for a cluster whose passwords the controller does not have
     playbooks:
       [adopt.yml, backup.yml, lint.yml, node_replace.yml, restore.yml, rollback.yml, rolling_update.yml,
        rotate_secrets.yml, scale.yml, site.yml]

@@ -205,7 +205,7 @@ def _advice(head: Mapping[str, Any], samples: list[probe.Sample]) -> str:
     """What to do where this computer got not one answer."""
     if not _on_host(head) and probe.is_unheard(samples):
         return (
-            ". This computer got not one answer. Either no node serves the page: playbooks/"
+            ". The controller got no response. Either no node serves the page: playbooks/"
             "doctor.yml looks for the reason. Or this computer reaches the nodes through another "
             f"host alone (a bastion): then {FROM_A_MANAGER}"
         )

@@ -114,7 +114,7 @@ class ActionModule(ActionBase):
         fails = paths["fail"] if paths else not (hostvars.used or args["data_port"] is None)
         if (errors := report["counts"]["error"]) and fails:
             there = f", and in {args['report']}" if args["report"] else ""
-            lines.append(f"{errors} error{'s' * (errors > 1)}: what to do stands above{there}.")
+            lines.append(f"{errors} error{'s' * (errors > 1)}: the remedies are above{there}.")
             return printing.refuse(self, lines)
         # A report for people is no part of any host's state, so this is never a change.
         return {**report, **printing.say(self._display, lines)}

@@ -57,7 +57,7 @@ class ActionModule(ActionBase):
             return confirmed
         else:
             text = (
-                f"{name}: the new firewall would have cut this computer off. No new login "
+                f"{name}: the new firewall would have locked the controller out. No new login "
                 f"succeeded within {REVERT_SECONDS} s, so the host took its earlier rules back "
                 f"by itself, and answers again after {time.monotonic() - began:.0f} s. Look at "
                 "what comes before the rule for SSH (docker_engine_firewall_rules) and at "

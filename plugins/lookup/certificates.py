@@ -19,7 +19,7 @@ requirements:
   - cryptography
 options:
   _terms:
-    description: Names that visitors type. V(*.example.com) stands for all that have one part more.
+    description: Names that clients use. V(*.example.com) stands for all that have one part more.
     type: list
     elements: str
     required: true
@@ -160,8 +160,8 @@ class LookupModule(LookupBase):
         """What this controller has, or makes now."""
         if not terms:
             raise AnsibleError(
-                "edge: no name is known to make a certificate for. Write the names that visitors "
-                "type to edge_names in the inventory, or give a stack a route."
+                "edge: no name is known to make a certificate for. Write the names that clients "
+                "use to edge_names in the inventory, or give a stack a route."
             )
         return certificates.for_traefik([self._own(terms)])
 
@@ -210,7 +210,7 @@ class LookupModule(LookupBase):
         folder = Path(self.get_option("folder"))
         if self.get_option("running"):
             raise AnsibleError(
-                f"edge: browsers trust a private CA that this computer does not have. Bring "
+                f"edge: browsers trust a private CA that the controller does not have. Bring "
                 f"{CA}.key and {CA}.pem from the controller that has them to {folder}, or give "
                 "them in the inventory (edge_ca_key, edge_ca_certificate). If they are lost for "
                 "good: -e new_credentials=true makes a new CA, which every browser has to be told."

@@ -98,7 +98,7 @@ options:
             elements: str
             default: []
           host:
-            description: The name that visitors type.
+            description: The name that clients use.
             type: str
             required: true
           ca:

@@ -226,7 +226,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
             "-e force=true."
         )
     told = [str(move) for move in moves]
-    result = {"moves": told, "lines": told or [f"{name} has none"], "was": was}
+    result = {"moves": told, "lines": told or [f"{name}: no task to move"], "was": was}
     rest = drain.left_on(node["ID"], snapshot.tasks)
     if availability(node) == "drain" and not rest and not moved:
         return {**result, "changed": False, "availability": "drain"}
@@ -307,7 +307,7 @@ def still_here(
     ]
     if left:
         states = ", ".join(sorted({task["Status"]["State"] for task in left}))
-        return f"{len(left)} of its tasks are still there ({states})"
+        return f"{len(left)} tasks are still on the node ({states})"
     return "; ".join(drain.not_whole(names, snapshot))
 
 

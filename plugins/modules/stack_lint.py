@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - Looks for what every tool accepts and what fails later. Restart rules that leave a service
     dead, updates that cannot start, health checks that prove nothing, volumes that get lost,
-    reservations that find no room, secrets, images and ports that are not there or not free.
+    reservations that do not fit, secrets, images and ports that are not there or not free.
   - Compares with the swarm of the manager that it runs on. Changes nothing.
   - Each finding belongs to a rule. Services that break it in the same way share one line, which
     ends with the rule's name. C(docs/lint.md) of the collection lists the rules.

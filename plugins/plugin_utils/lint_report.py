@@ -37,7 +37,7 @@ def _headline(given: Mapping[str, Any], planned: bool, summary: str) -> str:
         return f"{about}: {summary}."
     return (
         f"{about}, compared with the inventory alone: {summary}. Images, networks, "
-        "secrets and the memory of the nodes were not looked at."
+        "secrets and the memory of the nodes were not checked."
     )
 
 

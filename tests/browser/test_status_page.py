@@ -74,7 +74,7 @@ def test_for_screen_readers(chrome: Chrome, tmp_path: Path) -> None:
         if not node.get("ignored")
     ]
     for wanted in (
-        ("heading", "Not all is well"),
+        ("heading", "Unhealthy"),
         ("heading", "Zone a"),
         ("heading", "Stack shop"),
         ("heading", "Releases and failures"),

@@ -83,7 +83,7 @@ def test_a_node_gets_its_work_back(
     assert [call["args"]["state"] for call in done.of("stack_lock")] == ["taken"]
     assert done.order("availability_probe", "node_drain")[-1] == "availability_probe"
     if not told:
-        assert "w1: without work after 3 s, active, through the others 0 of 90 requests" in text
+        assert "w1: drained after 3 s, active, through the other nodes 0 of 90 requests" in text
 
 
 @pytest.mark.parametrize(

@@ -326,7 +326,7 @@ def refused_each(done: subprocess.CompletedProcess[str], faults: dict[str, list[
 
 def refused_first(done: subprocess.CompletedProcess[str], words: list[str]) -> None:
     assert done.returncode == 2, done.stdout
-    assert "Look at the hosts" not in done.stdout
+    assert "Gather facts and plan the run" not in done.stdout
     message = " ".join(done.stdout.split("TASK", 1)[1].replace("''", "'").split())
     for word in words:
         assert word in message, done.stdout
@@ -489,7 +489,7 @@ def test_a_misspelt_word_is_refused_without_a_survey(
 ) -> None:
     done = run(tmp_path, playbook, "-e", f"{word}=x")
     refused_first(done, [f"{word}: nothing here reads this word", f"Did you mean {meant}?"])
-    assert "Ask" not in done.stdout
+    assert "Query" not in done.stdout
 
 
 @pytest.mark.fault("A8")

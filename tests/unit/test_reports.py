@@ -64,7 +64,7 @@ def test_status(tmp_path: Path) -> None:
     done = run(tmp_path, "status.yml", answers, "-e", f"page={page}")
     assert done.code == 0, done.output
     assert done.output.count(f"\nThe same for a browser: {page}\n") == 1
-    assert "everything that is wanted runs" in done.output
+    assert "sees it: healthy" in done.output
     assert "</html>" in page.read_text()
 
 
@@ -177,8 +177,8 @@ def test_the_doctor_says_what_is_wrong_once(tmp_path: Path, works: bool) -> None
     errors = found["counts"]["error"]
     assert bool(errors) == (not works), found
     assert done.code == (0 if works else 2), done.output
-    assert done.output.count("3 of 3 nodes looked at, 6 paths between them") == 1, done.output
+    assert done.output.count("3 of 3 nodes checked, 6 paths between them") == 1, done.output
     for one in found["findings"]:
         line = f"\n{one['level'].upper()} {one['where']}: {one['problem']}"
         assert done.output.count(line) == 1, done.output
-    assert (f"what to do stands above, and in {report}." in done.output) == bool(errors)
+    assert (f"the remedies are above, and in {report}." in done.output) == bool(errors)

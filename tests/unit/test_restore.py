@@ -261,4 +261,4 @@ def test_words_of_a_restore(word: str, taken: bool, controller: Controller, tmp_
     done = controller.run(PROJECT / "playbooks/restore.yml", *words, "--check")
     assert done.returncode != 0, done.stdout
     assert ("data: this word is not read by restore.yml" in done.stdout) == (not taken), done.stdout
-    assert ("PLAY [Look at the hosts]" in done.stdout) == taken, done.stdout
+    assert ("PLAY [Gather facts and plan the run]" in done.stdout) == taken, done.stdout

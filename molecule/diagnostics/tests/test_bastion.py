@@ -45,7 +45,7 @@ def report(folder):
 
 @pytest.mark.fault("C16")
 def test_published_ports_can_be_for_some_networks_only(closing):
-    assert f"leave out this computer, which the host knows as {controller()}" in closing.text
+    assert f"leave out the controller, which the host knows as {controller()}" in closing.text
     assert {name: exposed(name) for name in SSH} == SSH
     cluster().node("m1").run(f"timeout 6 bash -c '</dev/tcp/{private('w1')}/{PAGE}'")
 
@@ -61,7 +61,7 @@ def test_a_filtered_port_fails_no_run():
 def test_a_manager_asks():
     run = kiosk.play("site.yml", json.dumps(published()), FROM_A_MANAGER)
     assert (run.code, run.changed) == (0, 0), run.output
-    assert "leave out this computer" not in run.text
+    assert "leave out the controller" not in run.text
     assert "is filtered" not in run.text
 
 

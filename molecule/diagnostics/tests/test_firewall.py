@@ -61,7 +61,9 @@ def test_rules_that_cut_the_controller_off_revert_themselves_and_the_run_says_so
     assert run.code != 0
     errors = run.errors
     for name in SSH:
-        assert f"{name}: the new firewall would have cut this computer off" in errors, run.output
+        assert f"{name}: the new firewall would have locked the controller out" in errors, (
+            run.output
+        )
     assert [node.run(state) for node in cluster().nodes] == before
     note("diagnostics", "cut off", run_seconds=run.seconds)
 
@@ -74,7 +76,7 @@ def test_a_listed_network_reaches_published_ports_but_not_the_registry(undo):
     run = guard(docker_engine_published_from=networks)
     assert run.code == 0, run.output
     assert run.changed
-    assert "leave out this computer" not in run.text
+    assert "leave out the controller" not in run.text
     assert exposed("w1") == {*SSH["w1"], PAGE}
 
 

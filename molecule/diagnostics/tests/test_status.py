@@ -21,7 +21,7 @@ def show(folder, *options):
 
 def test_nodes_services_tasks_and_releases_are_there(tmp_path):
     run, page = show(tmp_path)
-    assert "everything that is wanted runs" in run.output
+    assert "sees it: healthy" in run.output
     for node in cluster().nodes:
         assert re.search(rf"^ *{node.name} +{node.zone} ", run.output, re.MULTILINE)
         assert f"<h4>{node.name}</h4>" in page

@@ -237,7 +237,7 @@ def check_room(
         others = [other for other in checked if other.service != service.name]
         if fit([*others, grown], nodes):
             text = f"an update starts {more} more before it stops the old"
-            text += ", and there is no room for that"
+            text += ", and there is no capacity for that"
             remedy = "Its updates will wait for a place: lower the reservations, add a node, or "
             remedy += "use the order stop-first."
             findings.append(warning(f"service {service.name}", text, remedy, "place-update"))

@@ -179,7 +179,9 @@ def check_limit(
     `by_node`: the playbook reads the word `node`."""
     missing = [name for name in nodes if name not in played]
     if missing:
-        text = f"leaves out {', '.join(missing)}, without which quorum and room cannot be judged"
+        text = (
+            f"leaves out {', '.join(missing)}, without which quorum and capacity cannot be checked"
+        )
     elif "localhost" not in played:
         text = "leaves out localhost, where most of the checks are made"
     else:

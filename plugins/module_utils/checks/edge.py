@@ -146,9 +146,7 @@ def check_edge_nodes(
         return []  # a mistake is the lint's, and of the rest the inventory knows nothing
     nodes = eligible(inventory_nodes(hosts, {}), read)
     if left := [name for name in members if name not in {node.name for node in nodes}]:
-        text = (
-            f"{', '.join(left)}: visitors are led there, and NODES ({constraint}) lets no proxy run"
-        )
+        text = f"{', '.join(left)}: clients go there, and NODES ({constraint}) lets no proxy run"
         remedy = (
             "Name the nodes with a proxy in a group edge. A host's own node_labels replace those "
             "of a group: write all of them there."

@@ -103,7 +103,7 @@ def check_hosts(
     """System, memory, disk, clocks, names, settings of the engine and ports of each host."""
     known = [host for host in hosts if host.info]
     findings = [
-        notice(host.name, "could not be looked at, and is left out of the checks")
+        notice(host.name, "could not be checked, and is left out of the checks")
         for host in hosts
         if not host.info
     ]
@@ -224,7 +224,7 @@ def _check_published_from(host: InventoryHost) -> list[Finding]:
     allowed = firewall.networks(host.published_from, "docker_engine_published_from")
     if any(address in ipaddress.ip_network(one) for one in allowed[address.version]):
         return []
-    text = f"the networks leave out this computer, which the host knows as {client}"
+    text = f"the networks leave out the controller, which the host knows as {client}"
     remedy = (
         "The smoke test and the probe will fall back to a manager: add it, or its network, "
         "or set probe_from: manager."

@@ -163,7 +163,7 @@ def _maintenance_page(asked: Asked) -> list[str]:
             for one in _parted(asked.typed.get("allow"))
             if not is_network(one)
         ]
-    return ["Say whether visitors are to see the page: -e state=on or -e state=off."]
+    return ["Say whether clients get the maintenance page: -e state=on or -e state=off."]
 
 
 def _node_remove(asked: Asked) -> list[str]:

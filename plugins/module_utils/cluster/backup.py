@@ -283,7 +283,7 @@ def _not_kept(volume: Mapping[str, Any]) -> str:
     return (
         f"the volume {volume['name']} is not kept: no running task of the service "
         f"{volume['service']} uses it on a host that answers. Start the stack if it is stopped "
-        f"(start.yml), or mend the service ('docker service ps {volume['service']}'). If it runs, "
+        f"(start.yml), or fix the service ('docker service ps {volume['service']}'). If it runs, "
         "correct both names under `backup` in definition.yml."
     )
 
@@ -394,7 +394,7 @@ def plan_restore(
     if plan.resumed:
         plan.notices.append(
             f"the swarm of {newest.name} is on {plan.target} already: no data are overwritten, "
-            "volumes that are missing are put back, the rest joins."
+            "missing volumes are restored, the rest joins."
         )
         nodes = next((h.swarm["nodes"] for h in mine if h.swarm.get("nodes")), nodes)
     elif plan.target:
@@ -415,7 +415,7 @@ def plan_restore(
             goes_to, pin = target
             if goes_to in placed:
                 plan.notices.append(
-                    f"{copy['name']} of {copy['hostname']} is not put back, because that of "
+                    f"{copy['name']} of {copy['hostname']} is not restored, because that of "
                     f"{placed[goes_to]} goes to {goes_to}, with the label of its service. "
                     f"{archive.name} has both: keep it."
                 )
@@ -427,7 +427,7 @@ def plan_restore(
     if missing:
         plan.notices.append(
             f"not in the inventory any more: {', '.join(missing)}. Their entries stay in the swarm "
-            "as down. When all is well, remove each that will not come back: "
+            "as down. When the cluster is healthy, remove each that will not come back: "
             f"ansible-playbook playbooks/node_remove.yml -e node={missing[0]} -e dead=true."
         )
     return plan

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Certificates for the names that visitors type: a private CA's, or those that somebody brings."""
+"""Certificates for the names that clients use: a private CA's, or those that somebody brings."""
 
 from __future__ import annotations
 
@@ -164,9 +164,7 @@ def read(pair: Pair, now: datetime.datetime) -> Any:
         )
     if now < certificate.not_valid_before_utc:
         day = f"{certificate.not_valid_before_utc:%Y-%m-%d %H:%M}"
-        raise CertificateError(
-            f"the certificate begins on {day} UTC: look at this computer's clock"
-        )
+        raise CertificateError(f"the certificate begins on {day} UTC: check the controller's clock")
     return certificate
 
 

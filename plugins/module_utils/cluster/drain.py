@@ -68,7 +68,7 @@ class Move:
             "roll": f"{self.service}: {tasks} of {self.here + self.elsewhere} here, rolled over to "
             "other nodes, new ones first",
             "drain": f"{self.service}: {tasks} here, {self.elsewhere} elsewhere, moved by draining",
-            "stays": f"{self.service}: may run on this node only, and is down as long as it is",
+            "stays": f"{self.service}: can run only on this node, and is down meanwhile",
             "ends": f"{self.service}: one task per node, the one here ends",
             "job": f"{self.service}: a job, which is stopped and started again elsewhere",
         }[self.how] + (beside if self.forgotten else "")

@@ -854,7 +854,7 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes) -> None:
         if MAINTENANCE in (node.get("labels") or {}):
             plan.notices.append(
                 f"{name} is in maintenance ({node['availability']}). If locks.yml shows nobody at "
-                "work, that run did not end: repeat its command, or give the node its work back: "
+                "work, that run did not end: repeat its command, or reactivate the node: "
                 f"ansible-playbook playbooks/maintenance.yml -e do=nothing -e node={name}"
             )
         if node_id in ours:

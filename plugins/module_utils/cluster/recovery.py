@@ -74,7 +74,7 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
             if _leader(other) is not None:
                 plan.errors.append(
                     f"the swarm {plan.cluster_id} has a quorum: {other.name} answers with a "
-                    f"leader. It is {survivor} that is cut off: repair its way to the others, "
+                    f"leader. It is {survivor} that is partitioned: repair its way to the others, "
                     f"or run 'docker swarm leave --force' on {survivor} and then site.yml."
                 )
                 return plan

@@ -262,7 +262,7 @@ _SILENT = {
     "starting": ("its Docker Engine is still starting", "Wait a minute, then run this again."),
     "failed": (
         "its Docker Engine cannot start",
-        "Mend what its journal says (on it: journalctl -u docker -n 50), then run site.yml.",
+        "Fix the error in its journal (on it: journalctl -u docker -n 50), then run site.yml.",
     ),
     "hung": (
         "its Docker Engine runs and does not answer",

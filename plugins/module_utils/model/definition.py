@@ -242,7 +242,7 @@ SCHEMA = Key(
                 keys={
                     "host": Key(
                         "text",
-                        "the name that visitors type; `*.example.com` is for all that have one "
+                        "the name that clients use; `*.example.com` is for all that have one "
                         "part more",
                         required=True,
                         like="a name (bücher.example is xn--bcher-kva.example) or an address, "
@@ -277,17 +277,17 @@ SCHEMA = Key(
                         "whether the service stops publishing `port` on the nodes when the edge is "
                         "in the list of stacks",
                     ),
-                    "sticky": Key("truth", "whether a visitor stays with one task"),
+                    "sticky": Key("truth", "whether a client stays with one task"),
                     "strip_path": Key("truth", "whether the service gets the path without `path`"),
                     "redirect": Key(
                         "text",
-                        "another name that visitors are sent to",
+                        "another name that clients are redirected to",
                         like="a name without https:// and without a path",
                         fits=is_host,
                     ),
                     "allow": Key(
                         "list",
-                        "networks whose visitors alone may come",
+                        "the only networks that clients may come from",
                         filled=True,
                         each=Key("text", like="a network as 192.0.2.0/24", fits=is_network),
                     ),
@@ -353,7 +353,7 @@ SCHEMA = Key(
         ),
         "lint": Key(
             "dictionary",
-            "how the stack file is judged",
+            "how the stack file is linted",
             keys={
                 "strict": Key("truth", "whether warnings refuse a release as errors do"),
                 "ignore": Key(

@@ -152,8 +152,8 @@ RULES: dict[str, Rule] = {
     # Places
     "place-constraint": _error("a constraint that Swarm does not understand"),
     "place-none": _error("a service that no node may run"),
-    "place-room": _error("reservations that find no room"),
-    "place-update": _warning("an update that needs more room than there is"),
+    "place-room": _error("reservations that do not fit"),
+    "place-update": _warning("an update that needs more capacity than there is"),
     "place-label": _warning("a constraint for a label that no node has yet"),
     "place-away": _warning("a service whose only nodes do not answer"),
     "place-managers": _notice("a service for workers where there are none"),

@@ -215,9 +215,7 @@ def lines(case: Case, findings: Sequence[Finding]) -> list[str]:
         for level in LEVELS
         if (count := sum(finding.level == level for finding in findings))
     )
-    looked = (
-        f"{len(case.checkups)} of {len(case.hosts)} nodes looked at, {pairs} paths between them"
-    )
+    looked = f"{len(case.checkups)} of {len(case.hosts)} nodes checked, {pairs} paths between them"
     return [*said, f"{looked}: {counts or 'nothing is wrong'}."]
 
 
@@ -722,7 +720,7 @@ def _check_addresses(
     where: str, service: str, network: str, seen: Mapping[str, Any], by_address: Mapping[str, str]
 ) -> list[Finding]:
     known = seen["services"][service]
-    remedy = f"Mend the paths above first, if any are named. {_forced(service)}"
+    remedy = f"Fix the paths above first, if any are named. {_forced(service)}"
     silent = [
         f"{task.rsplit('.', 1)[0]} on {by_address.get(t['host'], t['host'])} ({t['address']}: "
         f"{seen['reached'][t['address']]})"
@@ -951,7 +949,7 @@ def check_shared(case: Case) -> list[Finding]:
             findings.append(error(where, text, remedy))
         elif not on and case.members and all(host.info for host in case.hosts):
             remedy = "On a node of the edge: journalctl -n 50 -u keepalived -u edge-health."
-            findings.append(error(where, "no node has it, so no visitor comes by it", remedy))
+            findings.append(error(where, "no node has it, so no client can reach it", remedy))
     return findings
 
 

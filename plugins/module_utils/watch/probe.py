@@ -383,7 +383,8 @@ def lines(report: Mapping[str, Any]) -> list[str]:
     ]
     for entry in report["versions"]:
         text.append(
-            f"  version {entry['version']}: {entry['requests']} answers from {entry['first']:.1f} s"
+            f"  version {entry['version']}: {entry['requests']} responses"
+            f" from {entry['first']:.1f} s"
             f" to {entry['last']:.1f} s"
         )
     if report["reopened"]:
@@ -417,8 +418,11 @@ def verdict(
     seen = [sample.at for sample in samples if sample.version == version]
     latest = max((sample.at for sample in samples), default=0.0)
     if seen and latest - min(seen) >= seconds:
-        return "good", f"{len(seen)} answers by {version} in {latest - min(seen):.0f} s, none wrong"
-    return "waiting", f"{len(seen)} answers by {version} so far"
+        return (
+            "good",
+            f"{len(seen)} responses by {version} in {latest - min(seen):.0f} s, none wrong",
+        )
+    return "waiting", f"{len(seen)} responses by {version} so far"
 
 
 # Requests that nobody answered, rightly or wrongly.

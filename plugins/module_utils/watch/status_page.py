@@ -249,7 +249,7 @@ def _problems(
                 text += ": it is in maintenance, " + (
                     workers
                     or "and that run did not end: ansible-playbook playbooks/maintenance.yml "
-                    f"-e node={node['hostname']} -e do=nothing gives its work back"
+                    f"-e node={node['hostname']} -e do=nothing reactivates it"
                 )
             found.append({"level": "warn", "text": text})
     for service in services:
@@ -403,7 +403,7 @@ def table(view: Data) -> str:
     problems = [f"! {problem['text']}" for problem in view["problems"]]
     parts = [
         [f"{view['when']}, as {view['seen_by']} sees it: "
-         f"{'everything that is wanted runs' if view['level'] == 'good' else 'not all is well'}",
+         f"{'healthy' if view['level'] == 'good' else 'unhealthy'}",
          *problems],
         _columns(["NODE", "ZONE", "ROLE", "STATE", "WORK", "ENGINE", "TASKS"], nodes),
         _columns(["SERVICE", "TASKS", "RELEASE", "IMAGE", "PORTS", "UPDATE"], services),

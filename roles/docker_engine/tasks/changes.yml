@@ -1,7 +1,7 @@
 ---
 # Called by name, for a playbook that restarts the engines of a running cluster in an order of its own.
 # Here, because nothing is touched yet, in a dry run too.
-- name: Changes | Refuse what cannot work
+- name: Changes | Validate the settings
   ansible.builtin.import_tasks: refuse.yml
   any_errors_fatal: true
 

@@ -1,6 +1,6 @@
 ---
 # Sets the repository up for `__docker_engine_wanted`, after which `__docker_engine_release` has the version.
-- name: Choose | Say what the package manager waits for
+- name: Choose | Print what the package manager waits for
   monsterstack.swarm.say:
     lines: >-
       {{ inventory_hostname }}: waiting for {{ docker_engine_host.busy.packages }}, which holds apt's lock,

@@ -1,5 +1,5 @@
 ---
-- name: Configure | Refuse what cannot work
+- name: Configure | Validate the settings
   ansible.builtin.import_tasks: refuse.yml
 
 - name: Configure | Directory of the settings
@@ -45,7 +45,7 @@
 
   # `--validate` knows neither a log driver's options nor what the engine has on its command line.
   rescue:
-    - name: Configure | Put the earlier settings back
+    - name: Configure | Roll back the settings
       ansible.builtin.copy:
         src: "{{ __docker_engine_written.backup_file }}"
         dest: /etc/docker/daemon.json
@@ -64,7 +64,7 @@
       register: __docker_engine_again
 
 # After the block, because a refusal in the rescue would send the others there.
-- name: Configure | Say what was wrong
+- name: Configure | Report the invalid settings
   monsterstack.swarm.say:
     refuse: true
     lines: >-

@@ -1,6 +1,6 @@
 ---
 # A dry run cannot ask the package manager: on a new machine its lists are empty, and it would not fetch them.
-- name: Install | Say what would be installed
+- name: Install | Print what would be installed
   monsterstack.swarm.say:
     lines: >-
       {{ inventory_hostname }}: would install {{ __docker_engine_plan.packages | join(' ') }}

@@ -1,5 +1,5 @@
 ---
-- name: Peers | Say what would be opened and closed
+- name: Peers | Print what would be opened and closed
   monsterstack.swarm.say:
     lines: "{{ __docker_engine_plan.peer_commands | map('join', ' ') | map('regex_replace', '^', inventory_hostname ~ ': ') }}"
   changed_when: true

@@ -1,5 +1,5 @@
 ---
-- name: Refuse settings with which the engine could be in no swarm, or would lose its data
+- name: Reject settings that are incompatible with Swarm or would lose data
   monsterstack.swarm.say:
     refuse: true
     lines: "{{ __docker_engine_plan.refusals }}"

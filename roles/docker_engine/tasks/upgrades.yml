@@ -18,13 +18,13 @@
     lines: "{{ __docker_engine_plan.upgrade.refusals }}"
   when: __docker_engine_plan.upgrade.refusals | length > 0
 
-- name: Upgrades | Say that an engine is left alone
+- name: Upgrades | Print that an engine is left alone
   monsterstack.swarm.say:
     lines: "{{ inventory_hostname }}: its engine is not installed or upgraded from here (docker_engine_source, or its packages)."
   when: __docker_engine_plan.upgrade.source == 'present'
 
 # A dry run adds no repository, so it cannot list the versions.
-- name: Upgrades | Say that the source would change
+- name: Upgrades | Print that the source would change
   when: ansible_check_mode and __docker_engine_plan.upgrade.remove | length > 0
   block:
     - name: Upgrades | Name the new source
@@ -36,7 +36,7 @@
         key: "{{ docker_engine_changes_group }}"
       changed_when: false
 
-- name: Upgrades | Look for newer packages
+- name: Upgrades | Check for newer packages
   when: __docker_engine_plan.upgrade.source != 'present' and not (ansible_check_mode and __docker_engine_plan.upgrade.remove | length > 0)
   vars:
     __docker_engine_wanted: "{{ __docker_engine_plan.upgrade }}"
@@ -50,7 +50,7 @@
       ansible.builtin.include_tasks: "{{ __docker_engine_manager }}/compare.yml"
       when: not __docker_engine_release.older
 
-    - name: Upgrades | Say what is to come
+    - name: Upgrades | Print the planned upgrade
       monsterstack.swarm.say:
         lines: >-
           {{ inventory_hostname }}: Docker Engine {{ docker_engine_host.engine.version }}

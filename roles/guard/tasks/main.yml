@@ -1,13 +1,13 @@
 ---
 # With a misspelt guard_stack the work would be done without its lock.
-- name: Refuse misspelt inputs
+- name: Reject misspelt inputs
   monsterstack.swarm.role_inputs:
     role: guard
   run_once: true
   tags: [always]
 
 # With a misspelt tasks_from the role's main.yml would run.
-- name: Refuse misspelt keys of the work
+- name: Reject misspelt keys of the work
   monsterstack.swarm.say:
     refuse: true
     lines: "{{ __guard_unknown | join(', ') }}: guard_work and guard_prepare have no such key. They take name and tasks_from."
@@ -49,7 +49,7 @@
 
         - name: With a probe
           block:
-            - name: Begin to ask for the page
+            - name: Start the probe
               monsterstack.swarm.availability_probe:
                 state: started
                 probe: "{{ guard_probe }}"
@@ -74,7 +74,7 @@
               when: (__guard_begun | default({})).pid is defined
               tags: [always]
 
-            - name: What was lost
+            - name: Print the probe's report
               monsterstack.swarm.say:
                 lines: "{{ guard_probed.lines }}"
               when:
@@ -100,7 +100,7 @@
       when: guard_cluster | bool and not guard_keep | bool
       tags: [always]
 
-- name: Refuse to call it good when requests were lost
+- name: Fail the run if requests were lost
   monsterstack.swarm.say:
     refuse: true
     lines: "{{ guard_refusal | format((guard_probed.report | default({})).failed | default(0)) }}"

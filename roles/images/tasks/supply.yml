@@ -3,7 +3,7 @@
   ansible.builtin.include_tasks: load.yml
   when: images_mode == 'load'
 
-- name: Supply | Ask the registries for the digests
+- name: Supply | Resolve the digests
   ansible.builtin.import_tasks: resolve.yml
 
 - name: Supply | Build and push what is missing

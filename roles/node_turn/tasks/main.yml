@@ -48,7 +48,7 @@
     - name: Record the drain time and lost requests
       ansible.builtin.set_fact:
         node_turn_cost: "{{ inventory_hostname }}: {% if ansible_check_mode %}a dry run did nothing{% else
-          %}without work after {{ (__node_turn_drained.seconds | default(0)) }} s,
+          %}drained after {{ (__node_turn_drained.seconds | default(0)) }} s,
           {{ (__node_turn_restored | default({})).availability | default('not back') }}{{ '' if guard_probed.report is not defined
-          else ', through the others ' ~ guard_probed.report.failed ~ ' of ' ~ guard_probed.report.requests
+          else ', through the other nodes ' ~ guard_probed.report.failed ~ ' of ' ~ guard_probed.report.requests
           ~ ' requests failed, longest gap ' ~ guard_probed.report.longest_gap ~ ' s' }}{% endif %}"

@@ -1,12 +1,12 @@
 ---
-- name: Join | Look at each host again
+- name: Join | Gather facts again
   ansible.builtin.import_role:
     name: monsterstack.swarm.survey
     tasks_from: look.yml
   vars:
     survey_services: false  # the plan would keep the labels of their data from the machines that were restored
 
-- name: Join | Decide who joins
+- name: Join | Plan the joins
   monsterstack.swarm.cluster_plan:
     managers: "{{ recovery_managers }}"
     workers: "{{ recovery_workers }}"
@@ -21,7 +21,7 @@
   delegate_to: "{{ recovery_plan.primary }}"
   run_once: true
 
-- name: Join | Everybody who is not in it
+- name: Join | Join the missing nodes
   ansible.builtin.include_role:
     name: monsterstack.swarm.swarm
   vars:
@@ -33,7 +33,7 @@
     swarm_purge_labels: false
     swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(ansible_play_hosts, recovery_pins) }}"
 
-- name: Join | Give them the labels that they had, and remove what they were
+- name: Join | Restore their labels and remove the stale nodes
   monsterstack.swarm.swarm_twins:
   delegate_to: "{{ recovery_plan.primary }}"
   run_once: true

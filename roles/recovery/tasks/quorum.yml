@@ -16,7 +16,7 @@
   any_errors_fatal: false  # a host that cannot leave is left out, and the others join
 
 # A manager that came back may have made this one a member of the old quorum again, until it left.
-- name: Quorum | Look whether it is still alone
+- name: Quorum | Check that it is still the only manager
   monsterstack.swarm.host_info:
   register: __recovery_seen
   when: recovery_leave | length > 0 and inventory_hostname == recovery_manager

@@ -24,7 +24,7 @@
     - name: Certificate | The CA's own
       when: registry_ca_certificate | length == 0
       block:
-        - name: Certificate | Ask for the CA's
+        - name: Certificate | Create the CA's signing request
           community.crypto.openssl_csr_pipe:
             privatekey_path: "{{ __registry_ca_key_file }}"
             common_name: CA of {{ registry_host }}
@@ -43,7 +43,7 @@
             selfsigned_not_after: +3650d
             mode: "0644"
 
-    - name: Certificate | Ask for the registry's
+    - name: Certificate | Create the registry's signing request
       community.crypto.openssl_csr_pipe:
         privatekey_content: "{{ __registry_key_pem }}"
         common_name: "{{ registry_host }}"

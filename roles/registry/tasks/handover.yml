@@ -8,7 +8,7 @@
     registries: "{{ __registry_addresses }}"
   register: __registry_handed
 
-- name: Handover | Say which do not
+- name: Handover | Report the services that keep the old login
   monsterstack.swarm.say:
     lines: "{{ __registry_handed.left }}"
   when: __registry_handed.left | length > 0

@@ -15,7 +15,7 @@
       delay: 2
       throttle: 1  # where a host stands for each of several stacks, all of them write one file
   rescue:
-    - name: Login | Say why not
+    - name: Login | Report the failure
       monsterstack.swarm.say:
         refuse: true
         lines: >-
@@ -42,7 +42,7 @@
       delay: 2
       throttle: 1
   rescue:
-    - name: Login | Say which not, and why
+    - name: Login | Report the failed logins
       monsterstack.swarm.say:
         refuse: true
         lines: |-

@@ -9,7 +9,7 @@
         secrets: "{{ __registry_secrets }}"
       when: __registry_plan.missing | length > 0
 
-    - name: Service | What runs now
+    - name: Service | Inspect the service
       community.docker.docker_swarm_service_info:
         name: registry
       register: __registry_before
@@ -59,7 +59,7 @@
     stack: registry
   when: __registry_made is changed and not ansible_check_mode
 
-- name: Service | What Swarm has of it now
+- name: Service | Inspect the updated service
   community.docker.docker_swarm_service_info:
     name: registry
   register: __registry_service

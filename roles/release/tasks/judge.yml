@@ -1,5 +1,5 @@
 ---
-- name: Judge what runs
+- name: Evaluate the running stack
   ansible.builtin.import_role:
     name: monsterstack.swarm.stack
     tasks_from: judge.yml

@@ -1,3 +1,3 @@
 ---
-- name: Do what the playbook means
+- name: Run the playbook's operation
   ansible.builtin.import_tasks: do/{{ 'changes' if release_judges_first | bool else release_do }}.yml

@@ -11,7 +11,7 @@
     tasks_from: login.yml
   when: __inputs.unknown | length > 0
 
-- name: Ask for the images
+- name: Resolve the images
   ansible.builtin.import_role:
     name: monsterstack.swarm.images
     tasks_from: resolve.yml

@@ -6,7 +6,7 @@
   tags: [always]
 
 # What asks for a release by name was refused by the survey.
-- name: Say that a stopped stack stays as it is
+- name: Print that a stopped stack stays as it is
   monsterstack.swarm.say:
     lines: >-
       The stack {{ __stack }} is stopped, so nothing of it is released.

@@ -5,7 +5,7 @@
     lines: "{{ __shared_storage_plan.refusals }}"
   when: __shared_storage_plan.refusals | length > 0
 
-- name: Say what would change
+- name: Print what would change
   monsterstack.swarm.say:
     lines: "{{ inventory_hostname }}: the shared storage would be {{ __shared_storage_plan.source or 'removed' }}."
   changed_when: true

@@ -18,6 +18,6 @@
     force: "{{ stack_force }}"
   register: stack_adopted
 
-- name: Adopt | Say what became of it
+- name: Adopt | Print the result
   monsterstack.swarm.say:
     lines: "{{ stack_adopted.lines }}"

@@ -4,7 +4,7 @@
   when: stack_record.rolls_back
 
 # Only its node knows what a health check said, or why a pull failed: Swarm reports "No such image" for every cause.
-- name: Failure | Ask the nodes why their tasks ended
+- name: Failure | Read from the nodes why their tasks ended
   monsterstack.swarm._task_cause_info:
     container: "{{ item.container | default(omit) }}"
     task: "{{ item.task | default(omit) }}"

@@ -1,40 +1,40 @@
 ---
 # Called by name, without the lock: evaluates what runs. It ends without a verdict if a release is needed.
 # The role ends where it would skip the rest: a no-op run skips no task.
-- name: Judge | Compare the stack file with what runs
+- name: Evaluate | Compare the stack file with what runs
   monsterstack.swarm._release_plan:
     step: judge
   register: stack_plan
 
-- name: Judge | Leave changes to a run with the lock
+- name: Evaluate | Leave changes to a run with the lock
   ansible.builtin.meta: end_role
   when: not stack_plan.work.settled
 
-- name: Judge | Take the verdict from the comparison
+- name: Evaluate | Take the verdict from the comparison
   monsterstack.swarm.stack_verdict:
     stack: "{{ stack_plan.work.stack }}"
     settled: "{{ stack_plan.settled }}"
   register: stack_result
 
-- name: Judge | Make the outcome
+- name: Evaluate | Make the outcome
   monsterstack.swarm._release_finish:
     after: verdict
   register: stack_record
 
-- name: Judge | End here without a smoke test
+- name: Evaluate | End here without a smoke test
   ansible.builtin.meta: end_role
   when: stack_plan.work.smoke | length == 0
 
-- name: Judge | Check the responses
+- name: Evaluate | Check the responses
   ansible.builtin.import_tasks: smoke.yml
 
-- name: Judge | Add the smoke test to the outcome
+- name: Evaluate | Add the smoke test to the outcome
   monsterstack.swarm._release_finish:
   register: stack_record
 
-- name: Judge | End here if the stack is healthy
+- name: Evaluate | End here if the stack is healthy
   ansible.builtin.meta: end_role
   when: stack_record.next | length == 0
 
-- name: Judge | Fail the run
+- name: Evaluate | Fail the run
   ansible.builtin.include_tasks: failure.yml

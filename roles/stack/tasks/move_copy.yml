@@ -59,7 +59,7 @@
       delegate_to: "{{ stack_nodes[__stack_move.receiver] }}"
       register: __stack_copied
 
-    - name: Copy | Say what was set aside
+    - name: Copy | Print what was set aside
       monsterstack.swarm.say:
         lines: "{{ __stack_copied.lines }}"
       when: __stack_copied.lines | length > 0

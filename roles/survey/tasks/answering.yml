@@ -5,5 +5,5 @@
   vars:
     survey_services: false
 
-- name: Go on with those that answer
+- name: Continue with the hosts that respond
   ansible.builtin.meta: clear_host_errors

@@ -1,6 +1,6 @@
 ---
 # Called by name, for all hosts: a play of which no host is left ends the run.
-- name: Look whether it answers
+- name: Check whether it responds
   ansible.builtin.import_tasks: look.yml
   vars:
     survey_services: false

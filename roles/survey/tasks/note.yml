@@ -1,6 +1,6 @@
 ---
 # Called by name, on the manager of a new cluster. Which cluster the credentials belong to, beside them: another one's run with them is refused.
-- name: Ask which cluster was made
+- name: Read the new cluster's ID
   community.docker.docker_swarm_info:
   register: __survey_made
   no_log: true  # the answer holds the join tokens

@@ -1,6 +1,6 @@
 ---
 # Also called by name, on all nodes at once. The module `doctor` reads the results.
-- name: Checkup | Send packets between all nodes, ask for services, look at disks and certificates
+- name: Checkup | Test network paths, services, disks and certificates
   vars:
     __swarm_count: "{{ swarm_node_addresses | length }}"
     __swarm_rounds: "{{ (__swarm_count | int / ansible_forks | int) | round(0, 'ceil') | int }}"

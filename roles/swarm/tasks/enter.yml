@@ -1,5 +1,5 @@
 ---
-- name: Enter | Say what would be made and joined
+- name: Enter | Print what would be made and joined
   monsterstack.swarm.say:
     lines: >-
       {{ 'makes a cluster' if inventory_hostname == swarm_plan.init else

@@ -18,7 +18,7 @@
       register: __swarm_init
       no_log: true  # it prints a join token
   rescue:
-    - name: Init | Say why not
+    - name: Init | Report the failure
       monsterstack.swarm.say:
         refuse: true
         lines: "{{ inventory_hostname }} cannot make a Swarm: {{ __swarm_init.stderr | default(__swarm_init.msg, true) }}"

@@ -1,7 +1,7 @@
 ---
 # Through the plan's primary: any manager that answers, not the first of the inventory. Asked, not set:
 # docker_swarm with state=present would post what it is given as the swarm's whole settings.
-- name: Join | Ask a manager for the tokens
+- name: Join | Read the join tokens
   community.docker.docker_swarm_info:
   delegate_to: "{{ swarm_plan.primary }}"
   run_once: true

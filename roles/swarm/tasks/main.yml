@@ -17,7 +17,7 @@
   ansible.builtin.include_tasks: unlock_key.yml
   when: swarm_autolock | bool and not ansible_check_mode
 
-- name: Label the nodes and set who takes work
+- name: Set the nodes' labels and availability
   ansible.builtin.import_tasks: nodes.yml
 
 # New managers have joined by now, so the swarm never has fewer than before and after.

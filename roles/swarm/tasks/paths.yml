@@ -9,7 +9,7 @@
       vars:
         __swarm_patience: 30  # it ends as soon as all have heard each other; new nodes are busy
 
-    - name: Paths | Name what does not pass
+    - name: Paths | Report blocked paths
       monsterstack.swarm.doctor:
         managers: "{{ swarm_node_addresses | select('in', swarm_managers) }}"
         workers: "{{ swarm_node_addresses | reject('in', swarm_managers) }}"

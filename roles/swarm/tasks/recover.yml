@@ -1,9 +1,9 @@
 ---
 # Called by name, on the one manager that survived.
-- name: Recover | Make a cluster of one out of what this manager knows
+- name: Recover | Force a new cluster from this manager's state
   when: not ansible_check_mode
   block:
-    - name: Recover | Make a cluster of one out of what this manager knows
+    - name: Recover | Force a new cluster from this manager's state
       # Docker's client, as in init.yml. The cluster keeps its id, services, secrets and networks. Without --autolock: it
       # fails otherwise (moby/moby#36852), and the inventory's wish is applied later.
       ansible.builtin.command:
@@ -19,7 +19,7 @@
       register: __swarm_recovered
       no_log: true  # it prints a join token
   rescue:
-    - name: Recover | Say why not
+    - name: Recover | Report the failure
       monsterstack.swarm.say:
         refuse: true
         lines: "{{ inventory_hostname }} cannot make a cluster of its own: {{ __swarm_recovered.stderr | default(__swarm_recovered.msg, true) }}"

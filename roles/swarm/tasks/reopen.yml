@@ -6,7 +6,7 @@
     restarts: 8
   register: __swarm_unlocked
 
-- name: Reopen | Say what does not work
+- name: Reopen | Report the failure
   monsterstack.swarm.say:
     refuse: true
     lines: >-

@@ -18,7 +18,7 @@
         timeout: "{{ swarm_join_timeout }}"
       delegate_to: "{{ swarm_plan.primary }}"
   always:
-    - name: Role | Give work back to {{ __swarm_host }}
+    - name: Role | Reactivate {{ __swarm_host }}
       monsterstack.swarm.node_drain:
         node: "{{ swarm_plan.node_ids[__swarm_host] }}"
         state: restored

@@ -1,6 +1,6 @@
 ---
 # Called by name, on a locked manager.
-- name: Unlock | Refuse without the key
+- name: Unlock | Reject without the key
   monsterstack.swarm.say:
     refuse: true
     lines: >-

@@ -2,7 +2,7 @@
 - name: Unlock key | Fetch and keep it
   when: inventory_hostname == swarm_plan.primary
   block:
-    - name: Unlock key | Ask for the unlock key
+    - name: Unlock key | Read the unlock key
       community.docker.docker_swarm_info:
         unlock_key: true
       register: __swarm_unlock
@@ -45,7 +45,7 @@
             mode: "0600"
           no_log: true
 
-    - name: Unlock key | Say that the inventory has another one
+    - name: Unlock key | Print that the inventory has another one
       monsterstack.swarm.say:
         lines: >-
           swarm_unlock_key of the inventory is not the cluster's unlock key. The right one is in

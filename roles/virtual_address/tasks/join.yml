@@ -15,7 +15,7 @@
   when: not ansible_check_mode and virtual_address_host_info.os.package_manager == 'dnf'
 
 # The check first: without it keepalived would take the node for one that fails.
-- name: Join | The check of this node, and the rules for answers under way
+- name: Join | Install the health check and the rules for responses in flight
   ansible.builtin.copy:
     content: "{{ __virtual_address_texts[item.path] }}"
     dest: "{{ item.path }}"
@@ -43,7 +43,7 @@
   when: not ansible_check_mode
 
 # keepalived itself says whether it could read the file; a running one keeps its address over a reload.
-- name: Join | What keepalived does
+- name: Join | Configure keepalived
   ansible.builtin.copy:
     content: "{{ __virtual_address_texts[__virtual_address_config] }}"
     dest: "{{ __virtual_address_config }}"

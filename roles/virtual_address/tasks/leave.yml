@@ -1,5 +1,5 @@
 ---
-- name: Leave | Stop what moves the address here
+- name: Leave | Stop keepalived
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: stopped

@@ -554,7 +554,7 @@ def test_where_the_label_is_the_copy_of_the_node_that_had_it_counts(
     w1, w2 = ["0/w1/shop_data.tar"], ["0/w2/shop_data.tar"]
     assert files == {"w1": {"w1": w1, "w2": w2}, "w2": {"w2": w1}, "m1": {"m1": w1, "w2": w2}}[now]
     assert plan.errors == []
-    left = "shop_data of w2 is not put back, because that of w1 goes to w2"
+    left = "shop_data of w2 is not restored, because that of w1 goes to w2"
     assert (left in " ".join(plan.notices)) == (now == "w2")
 
 

@@ -74,7 +74,7 @@ WRONG = {
     "no certificate": (Pair(SERVER.key, "none"), NOW, "the certificate is no PEM"),
     "no key": (Pair("none", SERVER.certificate), NOW, "the key is no PEM"),
     "too late": (SERVER, NOW + datetime.timedelta(days=900), "ended on"),
-    "too early": (SERVER, NOW - datetime.timedelta(days=1), "this computer's clock"),
+    "too early": (SERVER, NOW - datetime.timedelta(days=1), "the controller's clock"),
 }
 
 

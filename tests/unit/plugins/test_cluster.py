@@ -292,7 +292,7 @@ NOTICES: dict[str, tuple[list[Host], str]] = {
             host("w1", "A"),
         ],
         "w1 is in maintenance (drain). If locks.yml shows nobody at work, that run did not end: "
-        "repeat its command, or give the node its work back: "
+        "repeat its command, or reactivate the node: "
         "ansible-playbook playbooks/maintenance.yml -e do=nothing -e node=w1",
     ),
     "a node that the inventory does not know": (

@@ -75,7 +75,7 @@ def test_words_are_typed_never_inherited(
 
 
 LIMITS: dict[str, tuple[list[str], str | None]] = {
-    "one node": (["w1"], "leaves out m1, w2, without which quorum and room cannot be judged"),
+    "one node": (["w1"], "leaves out m1, w2, without which quorum and capacity cannot be checked"),
     "all nodes, not the controller": (["m1", "w1", "w2"], "leaves out localhost"),
     "other hosts": (["db"], "leaves out m1, w1, w2"),
     "everything": (["m1", "w1", "w2", "localhost"], None),

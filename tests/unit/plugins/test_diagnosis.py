@@ -662,7 +662,7 @@ def test_the_report_is_json_and_counts() -> None:
     assert report["counts"]["error"] == 1
     assert report["when"] == "2026-11-24T22:40:00Z"
     assert diagnosis.lines(case, findings)[-1].startswith(
-        "3 of 3 nodes looked at, 6 paths between them: 1 error"
+        "3 of 3 nodes checked, 6 paths between them: 1 error"
     )
 
 

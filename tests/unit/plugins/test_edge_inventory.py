@@ -54,9 +54,9 @@ NODES = {
     "no group": ([], "", []),
     "the stack's own constraint": (["w1"], "", ["edge_env has no NODES"]),
     "labelled": (["w1"], "node.labels.edge == true", []),
-    "not labelled": (["w1", "m1"], "node.labels.edge == true", ["m1: visitors are led there"]),
+    "not labelled": (["w1", "m1"], "node.labels.edge == true", ["m1: clients go there"]),
     # keepalived ran on the managers, which had no proxy, and no node ever took the address.
-    "labelled, and no group": ([], "node.labels.edge == true", ["m1: visitors are led there"]),
+    "labelled, and no group": ([], "node.labels.edge == true", ["m1: clients go there"]),
     "what only the hosts know": (["m1"], "engine.labels.a == b", []),
 }
 

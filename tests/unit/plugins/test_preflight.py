@@ -528,7 +528,7 @@ def listens(port: int, process: str | None) -> list[dict[str, Any]]:
 
 HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
     "good": ([seen("m1"), seen("w1")], []),
-    "not looked at": ([host("m1")], ["notice m1: could not be looked at"]),
+    "not looked at": ([host("m1")], ["notice m1: could not be checked"]),
     "system, no engine": (
         [seen("m1", os=ALPINE, engine=machine("m1", engine="absent")["engine"])],
         ["error m1: Alpine is not a supported system. Use a system of docs/servers.md"],
@@ -784,7 +784,7 @@ FROM = {
     "left out": (
         ("10.0.0.0/8",),
         [
-            "warning m1/docker_engine_published_from: the networks leave out this computer, which "
+            "warning m1/docker_engine_published_from: the networks leave out the controller, which "
             "the host knows as 192.0.2.254. The smoke test and the probe will fall back to "
             "a manager: add it, or its network, or set probe_from: manager."
         ],

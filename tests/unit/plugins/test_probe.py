@@ -148,7 +148,7 @@ def test_summary_counts_every_request_once() -> None:
     assert report["seconds"] == {"p50": 0.01, "p95": 0.5, "p99": 0.5, "max": 0.5}
     assert [failure["at"] for failure in report["failures"]] == [2, 3]
     text = "\n".join(probe.lines(report))
-    for words in ("5 requests", "2 failed", "version 2.0: 2 answers", "1 x timeout through n1"):
+    for words in ("5 requests", "2 failed", "version 2.0: 2 responses", "1 x timeout through n1"):
         assert words in text
     json.dumps(report)
 

@@ -144,7 +144,7 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
     "a quorum without it": (
         [host("m1", OLD), host("m2"), host("m3", OLD)],
         "m2",
-        ["has a quorum: m1 answers", "m2 that is cut off"],
+        ["has a quorum: m1 answers", "m2 that is partitioned"],
     ),
     "one of the quorum is slow": (
         [DEAD1, host("m2"), host("m3", error="context deadline exceeded")],

@@ -134,7 +134,7 @@ def test_who_works_on_a_node_is_told() -> None:
     (problem,) = view(status)["problems"]
     ended = (
         "and that run did not end: ansible-playbook playbooks/maintenance.yml -e node=w4 "
-        "-e do=nothing gives its work back"
+        "-e do=nothing reactivates it"
     )
     assert problem["text"] == f"{beginning}{ended}"
     owner = {"owner": "ann@desk, process 100, maintenance.yml", "age": 30, "renewed": 3, "ends": 90}
@@ -168,7 +168,7 @@ def test_the_view_is_plain_data() -> None:
 def test_the_table() -> None:
     table = status_page.table(view(status_sample.ill()))
     lines = table.splitlines()
-    assert lines[0].startswith("2026-11-24 22:40:00 UTC, as m1 sees it: not all is well")
+    assert lines[0].startswith("2026-11-24 22:40:00 UTC, as m1 sees it: unhealthy")
     assert "! w3 is down" in lines
     node = next(line for line in lines if line.startswith("w1 "))
     assert node.split()[:6] == ["w1", "a", "worker", "ready", "active", "26.1.5"]

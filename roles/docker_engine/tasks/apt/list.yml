@@ -21,7 +21,7 @@
   check_mode: false
 
 # No module lists the versions that are not the candidate.
-- name: Apt | Ask for the engine's versions
+- name: Apt | List the engine's versions
   ansible.builtin.command:
     argv: [apt-cache, madison, "{{ __docker_engine_names[0] }}"]
   register: __docker_engine_offered

@@ -16,7 +16,7 @@
   when: __docker_engine_wanted.repository
 
 # The module's list has another shape than apt's. The pin of an earlier run must hide no version.
-- name: Dnf | Ask for the engine's versions
+- name: Dnf | List the engine's versions
   ansible.builtin.command:
     argv: [dnf, --quiet, --refresh, --disableexcludes=all, repoquery, --queryformat, "%{evr}", "{{ __docker_engine_names[0] }}"]
   register: __docker_engine_offered

@@ -1,6 +1,6 @@
 ---
 # Included, because most runs of site.yml end after the first of them.
-- name: Judge what runs, where nothing is to be released
+- name: Evaluate the running stack without its lock
   ansible.builtin.include_tasks:
     file: unchanged.yml
     apply:
@@ -14,6 +14,6 @@
   when: __release_judged and __cluster.exposed_files | length == 0
   tags: [always]
 
-- name: Do what else there is to do
+- name: Release the stack if needed
   ansible.builtin.include_tasks: needed.yml
   tags: [always]
