@@ -341,7 +341,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     commands,
     docker_rules,
     host,
-    lock,
     peer_rules,
     sysctl,
     system,
@@ -354,9 +353,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import TABLE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-    look_at_releases,
-)
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 # By package manager: cloud-init ships the templates of all families, and uses one.
@@ -516,6 +512,7 @@ def look_at_services(
     All tasks at once: asked for by a service that has just gone, the engine gives none at all.
     Raises EngineError.
     """
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
     from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import published
 
     services, tasks = client.get("/services"), client.get("/tasks")
@@ -543,6 +540,9 @@ def look_at_stacks(
     from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
         history,
         services,
+    )
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
+        look_at_releases,
     )
 
     names = [secret["Spec"]["Name"] for secret in secrets]
