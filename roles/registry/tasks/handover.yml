@@ -13,7 +13,7 @@
     lines: "{{ __registry_handed.left }}"
   when: __registry_handed.left | length > 0
 
-- name: Handover | Note it, so that the next run need not do it
+- name: Handover | Record the new login
   monsterstack.swarm.stack_secrets:
     stack: registry
     key: "{{ registry_secret_key }}"

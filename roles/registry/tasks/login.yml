@@ -3,7 +3,7 @@
 - name: Login | On the manager that makes releases
   when: inventory_hostname == registry_manager and not ansible_check_mode
   block:
-    - name: Login | Of the user that deploys
+    - name: Login | Log in as the deploying user
       community.docker.docker_login:
         registry_url: "{{ 'https://index.docker.io/v1/' if __registry_address == 'docker.io' else __registry_address }}"
         username: "{{ registry_user }}"
@@ -28,7 +28,7 @@
 - name: Login | At the registries of others
   when: inventory_hostname == registry_manager and not ansible_check_mode and __registry_others | length > 0
   block:
-    - name: Login | At each of them
+    - name: Login | Log in at each registry
       community.docker.docker_login:
         registry_url: "{{ 'https://index.docker.io/v1/' if item == 'docker.io' else item }}"
         username: "{{ __registry_other.username }}"

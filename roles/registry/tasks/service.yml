@@ -2,7 +2,7 @@
 - name: Service | On its manager
   when: inventory_hostname == registry_manager and not (ansible_check_mode and __registry_plan.certificate)
   block:
-    - name: Service | Certificate, key and login as secrets
+    - name: Service | Store certificate, key and login as secrets
       monsterstack.swarm.stack_secrets:
         stack: registry
         key: "{{ registry_secret_key }}"
@@ -14,7 +14,7 @@
         name: registry
       register: __registry_before
 
-    - name: Service | The registry itself
+    - name: Service | Deploy the registry
       community.docker.docker_swarm_service:
         name: registry
         image: "{{ __registry_container.image }}"
@@ -65,7 +65,7 @@
   register: __registry_service
 
 # Not before it is there: a run that was interrupted compares once more.
-- name: Service | Note it, so that the next run need not compare
+- name: Service | Record the registry's settings
   ansible.builtin.copy:
     content: "{{ __registry_plan.made_of }} {{ __registry_service.service.Spec | to_json(sort_keys=true) | hash('sha256') }}\n"
     dest: "{{ __registry_note }}"

@@ -1,11 +1,11 @@
 ---
-- name: Trust | Folder of the engine for this registry
+- name: Trust | Create the certificate folder
   ansible.builtin.file:
     path: /etc/docker/certs.d/{{ __registry_address }}
     state: directory
     mode: "0755"
 
-- name: Trust | The CA
+- name: Trust | Install the CA
   ansible.builtin.copy:
     content: "{{ __registry_ca_pem }}\n"
     dest: /etc/docker/certs.d/{{ __registry_address }}/ca.crt
@@ -24,7 +24,7 @@
     label: "{{ item.key }}"
   when: item.value[registry_host] | default(registry_node_address) != registry_node_address
 
-- name: Trust | The name leads to this node, the routing mesh leads on
+- name: Trust | Point the registry's name at this node
   ansible.builtin.lineinfile:
     path: "{{ item }}"
     # The resolver takes a name's first line. One that has other names too is somebody else's, and stays.

@@ -1,6 +1,6 @@
 ---
 # Called by name: Swarm moves no task to a node that is new or was away.
-- name: Spread | One service after the other
+- name: Spread | Rebalance one service at a time
   monsterstack.swarm.service_spread:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"

@@ -1,6 +1,6 @@
 ---
 # Called by name, for a stack that stop.yml has stopped.
-- name: Start | Its services, with the replicas that they had
+- name: Start | Restore the services' replicas
   monsterstack.swarm.stack_state:
     stack: "{{ stack_name }}"
     state: started

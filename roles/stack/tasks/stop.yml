@@ -1,6 +1,6 @@
 ---
 # Called by name. Scale, secrets and volumes stay.
-- name: Stop | All services, until their containers have ended
+- name: Stop | Stop all services
   monsterstack.swarm.stack_state:
     stack: "{{ stack_name }}"
     state: stopped

@@ -1,6 +1,6 @@
 ---
 # Called by name, on a manager that stays: the nodes that the plan removes leave the swarm, as far as they answer.
-- name: Leave | Move its work off
+- name: Leave | Drain the node
   monsterstack.swarm.node_drain:
     node: "{{ __swarm_leaving[0].id }}"
     state: drained
@@ -8,12 +8,12 @@
     force: "{{ swarm_force }}"
   when: __swarm_leaving | length > 0
 
-- name: Leave | Make a worker of a manager
+- name: Leave | Demote the manager
   monsterstack.swarm.swarm_members:
     demote: "{{ swarm_plan.remove | map(attribute='id') }}"
 
 # What it thinks of itself, where it is there to be asked.
-- name: Leave | Let it leave
+- name: Leave | Leave the swarm
   community.docker.docker_swarm:
     state: absent
   delegate_to: "{{ swarm_plan.remove | map(attribute='name') | first | default(inventory_hostname) }}"

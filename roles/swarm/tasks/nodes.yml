@@ -1,5 +1,5 @@
 ---
-- name: Nodes | Labels and availability of all, in one call
+- name: Nodes | Set labels and availability
   monsterstack.swarm.swarm_nodes:
     nodes: "{{ swarm_nodes }}"
     purge_labels: "{{ swarm_purge_labels }}"

@@ -3,7 +3,7 @@
 # moved in good order before Swarm would stop them all at once.
 - name: Role | Change it without work on the node
   block:
-    - name: Role | Move the work off {{ __swarm_host }}
+    - name: Role | Drain {{ __swarm_host }}
       monsterstack.swarm.node_drain:
         node: "{{ swarm_plan.node_ids[__swarm_host] }}"
         state: drained

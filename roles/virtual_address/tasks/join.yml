@@ -28,13 +28,13 @@
     label: "{{ item.path }}"
 
 # Whoever takes the address out of the inventory after an interruption has all of it removed.
-- name: Join | Note that something is there
+- name: Join | Mark the setup as begun
   ansible.builtin.copy:
     content: begun
     dest: "{{ __virtual_address_done }}"
     mode: "0644"
 
-- name: Join | Run it
+- name: Join | Start the health check
   ansible.builtin.systemd_service:
     name: edge-health.service
     state: restarted  # an interrupted run may have left the old one running
@@ -51,14 +51,14 @@
     validate: keepalived --config-test --use-file %s
   when: not ansible_check_mode
 
-- name: Join | Run it
+- name: Join | Start or reload keepalived
   ansible.builtin.systemd_service:
     name: keepalived.service
     state: reloaded
     enabled: true
   when: not ansible_check_mode
 
-- name: Join | Note that all of it is there
+- name: Join | Mark the setup as complete
   ansible.builtin.copy:
     content: "{{ __virtual_address_done_text }}"
     dest: "{{ __virtual_address_done }}"

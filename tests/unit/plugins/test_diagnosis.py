@@ -314,7 +314,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     "an engine cannot start": (
         silent_engine("failed"),
         [
-            ("error", ["w2: its Docker Engine cannot start", "invalid character '}'", "Mend"]),
+            ("error", ["w2: its Docker Engine cannot start", "invalid character '}'", "Fix"]),
             ("warning", ["w2: /etc/docker/daemon.json cannot be read", "Correct the file"]),
         ],
     ),
