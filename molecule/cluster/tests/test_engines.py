@@ -84,7 +84,8 @@ def test_an_unresponsive_engine_loses_nothing(who, how, tmp_path, undo):
         # A service that can run only there is down, and the verdict may say so.
         assert failed == {victim.name} or victim in (registry, shop.data_worker()), run.output
 
-    if how == "hung":
+    # The release of a template logs in at the registry, which it may name anywhere.
+    if how == "hung" and victim != registry:
         tag = str(int(time.time()))
         run = shop.play("rolling_update.yml", f"tag={tag}")
         seconds["rolling_update"] = run.seconds
