@@ -25,7 +25,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes im
     typed,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import REGISTRY_HOST
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import kept_scale
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import (
+    kept_scale,
+    same_image,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
     kept_images,
     path_in_registry,
@@ -161,7 +164,7 @@ def stack_inputs(
     }
     images = {**{key: image["repository"] for key, image in build.items()}, **upstream}
     known = kept_images(
-        current.get("images") or {},
+        _by_image_name(current.get("images") or {}, images, upstream),
         running_tag=current.get("tag") or "",
         tag=tag,
         build=build,
@@ -254,6 +257,22 @@ def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
         if route or tunnel:
             login = {key: str(link.get(key) or "") for key in ("user", "secret")}
             found.append({"name": str(link["name"]), "url": url, "tunnel": tunnel, **login})
+    return found
+
+
+def _by_image_name(
+    running: Mapping[str, str], names: Collection[str], upstream: Mapping[str, str]
+) -> dict[str, str]:
+    """The running references, which are recorded by service, also by the names of `images`.
+
+    A template may give `image.postgres` to the service db, or one image to several services.
+    """
+    others = {reference for service, reference in running.items() if service not in names}
+    found = dict(running)
+    for name, wanted in upstream.items():
+        same = [reference for reference in others if same_image(wanted, reference)]
+        if name not in running and len(same) == 1:
+            found[name] = same[0]
     return found
 
 

@@ -175,6 +175,26 @@ def test_images_known_and_unknown(
     assert found.images["web"] == "shop/web"
 
 
+MOVED = CACHE.replace("ab", "cd")
+# Each row: the images of the services that run, what is asked for, what `image.cache` keeps.
+RENAMED = {
+    "one service": ({"db": CACHE}, {}, CACHE),
+    "two services": ({"db": CACHE, "queue": CACHE}, {}, CACHE),
+    "with a new tag": ({"db": CACHE}, {"tag": "3.0"}, CACHE),
+    "two digests": ({"db": CACHE, "queue": MOVED}, {}, None),
+    "another version": ({"db": CACHE.replace("8.0", "7.0")}, {}, None),
+    "what registries have newer": ({"db": CACHE}, {"pull": True}, None),
+    "a service of that name comes first": ({"db": CACHE, "cache": MOVED}, {}, MOVED),
+    "a service with an image of its own": ({"web": CACHE}, {}, None),
+}
+
+
+@pytest.mark.parametrize(("images", "asked", "kept"), RENAMED.values(), ids=RENAMED)
+def test_an_image_that_is_not_named_like_its_service_keeps_its_digest(images, asked, kept):
+    running = {**RUNNING, "current": {**RUNNING["current"], "images": images}}
+    assert inputs({}, running, **asked).known.get("cache") == kept
+
+
 def test_a_stack_of_one_word() -> None:
     """All but the tag is optional, and an empty key is no other thing than none."""
     for more in ({}, dict.fromkeys(("settings", "build", "images", "pins", "backup", "smoke"))):
