@@ -20,6 +20,7 @@ import urllib.request
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from cryptography import x509
@@ -334,6 +335,20 @@ def program(tmp_path, monkeypatch):
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
     return module
+
+
+@pytest.mark.parametrize(
+    ("suggested", "due"), [(None, 80), (30, 30), (85, 85), (119, 90), (9999, 90)]
+)
+def test_a_certificate_is_due_well_before_it_expires(program, monkeypatch, suggested, due):
+    """In seconds of a lifetime of 120."""
+    monkeypatch.setattr(program, "validity", lambda _pem: (0.0, 120.0))
+    monkeypatch.setattr(program.Schedule, "_ask", lambda *_args: (suggested, 0.0))
+    schedule, found = program.Schedule(), []
+    for now in (due - 1, due):
+        monkeypatch.setattr(program, "time", SimpleNamespace(time=lambda now=now: now))
+        found.append(schedule.is_due(NAMES[0], "a certificate"))
+    assert found == [False, True]
 
 
 def test_the_wait_grows_from_a_minute_to_a_day(program):

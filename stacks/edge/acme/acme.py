@@ -6,8 +6,8 @@ manager, no shared storage. certbot does the ACME part (RFC 8555).
 * Every few seconds each asks the others what they have, and takes what is newer. So a node that is
   lost takes nothing along, and a new one has everything at once.
 * The node in charge changes every RETRY_SECONDS, in the order of the addresses. It orders what is
-  missing or due. The CA says when a certificate is due (ARI); if it does not, that is when a third
-  of the lifetime is left.
+  missing or due. The CA says when a certificate is due (ARI), but a quarter of the lifetime is
+  always kept in reserve. If the CA does not say, it is due when a third is left.
 * After a failed order all nodes back off together, from a minute to a day, or for as long as the
   CA's Retry-After says.
 * The certification authority may ask any node for the answer to its challenge (HTTP-01). Who does
@@ -107,7 +107,8 @@ class Schedule:
             renew = renew if suggested is None else suggested
             again = min(max(again, now + FIRST_WAIT), now + DAY / 2)
         self._known[name] = (pem, renew, again)
-        return now >= min(renew, end)
+        # The CA's window may reach until the certificate expires, and an order takes time.
+        return now >= min(renew, end - (end - begin) / 4)
 
     def _ask(self, name: str, pem: str) -> tuple[float | None, float]:
         command = [sys.executable, "-P", str(Path(__file__).with_name("renewal_time.py"))]
