@@ -351,6 +351,22 @@ def test_a_certificate_is_due_well_before_it_expires(program, monkeypatch, sugge
     assert found == [False, True]
 
 
+@pytest.mark.parametrize("switched_off", [False, True])
+def test_the_proxy_keeps_its_certificates_after_a_stop_unless_acme_was_switched_off(
+    program, tmp_path, switched_off
+):
+    program.FILE = tmp_path / "acme.yml"
+    program.Handler.certificates = kept = program.Certificates()
+    kept.show()
+    if switched_off:
+        program.FILE.unlink()
+    renewed = certificates.make_ca("any", datetime.datetime.now(datetime.UTC)).certificate
+    assert kept.take(NAMES[0], renewed)
+    with pytest.raises(SystemExit):
+        program.stop()
+    assert program.FILE.exists() != switched_off
+
+
 def test_the_wait_grows_from_a_minute_to_a_day(program):
     failure, minutes = None, []
     for _attempt in range(2000):

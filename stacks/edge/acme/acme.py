@@ -191,6 +191,7 @@ class Certificates:
         self._folder = STATE / "certificates" / AUTHORITY
         self._folder.mkdir(parents=True, exist_ok=True)
         self._lock = threading.Lock()
+        self._unwanted = False
 
     def all(self) -> dict[str, str]:
         files = {name: self._file(name) for name in NAMES}
@@ -203,6 +204,7 @@ class Certificates:
             if name not in NAMES or (mine and validity(mine) >= validity(pem)):
                 return False
             _write(self._file(name), pem)
+            self._unwanted = self._unwanted or not FILE.exists()
             self.show()
             return True
 
@@ -210,6 +212,12 @@ class Certificates:
         """Give the proxy what is here; it takes texts where it expects paths."""
         every = [{"certFile": one, "keyFile": one} for one in self.all().values()]
         _write(FILE, json.dumps({"tls": {"certificates": every}}), OWNER)
+
+    def leave(self) -> None:
+        """The service `files` removes FILE when ACME is switched off, a while before this service
+        ends. A renewal in between must not leave the proxy a certificate that nobody renews."""
+        if self._unwanted:
+            FILE.unlink(missing_ok=True)
 
     def _file(self, name: str) -> Path:
         return self._folder / f"{name}.pem"
@@ -475,11 +483,17 @@ def trust() -> None:
         os.environ["REQUESTS_CA_BUNDLE"] = str(STATE / "root.pem")
 
 
+def stop(*_signal: object) -> None:
+    Handler.certificates.leave()
+    sys.exit()
+
+
 def main() -> None:
     if sys.argv[1:] == ["healthy"]:
         sys.exit(ask(("127.0.0.1", PORT), "/healthz") is None)
     Handler.certificates = Certificates()
     Handler.certificates.show()
+    signal.signal(signal.SIGTERM, stop)
     Handler.failures = Failures()
     trust()
     server = ThreadingHTTPServer((os.environ.get("ADDRESS", ""), PORT), Handler)
