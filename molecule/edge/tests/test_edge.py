@@ -187,6 +187,8 @@ def test_acme_is_switched_on_and_renews_without_loss(undo):
     }
     private = until_when()
     spare_the_first_manager()
+    for node in cluster().managers:  # the next Pebble knows none of these accounts
+        undo(node.run, "rm -rf /var/lib/docker/volumes/edge_acme/_data/*")
     undo(site, "stack=edge")
     with Visitors("") as seen:
         site("stack=edge", json.dumps({"edge_env": values}))
