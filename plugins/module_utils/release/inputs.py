@@ -425,9 +425,9 @@ def _recorded(name: str, running: Mapping[str, Any], release: Any) -> dict[str, 
     if release is None:
         found = running.get("current" if is_beyond(running) else "previous")
         text = (
-            f"The stack {name} has no good release behind the one that runs, and a rollback never "
-            "leads to one that was rolled back from. Name another one with -e release=N if that is "
-            "meant."
+            f"The stack {name} has no earlier good release with other images or config files. A "
+            "rollback skips releases that differ only in environment, replicas or other settings, "
+            "and those that were rolled back. Choose any of them with -e release=N."
         )
     else:
         releases = running.get("releases") or ()

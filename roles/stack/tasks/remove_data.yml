@@ -10,7 +10,7 @@
   when: stack_host_info.engine.state | default('running') == 'running'
 
 # An environment may have passwords.
-- name: Remove data | Compose files that were left for people
+- name: Remove data | Remove the rendered stack files
   ansible.builtin.file:
     path: "{{ stack_dir }}/{{ stack_name }}"
     state: absent
