@@ -14,7 +14,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from tests.machines.cluster import PROJECT, Run, assert_as_meant, cluster, environment, result_of
+from tests.machines.cluster import (
+    PROJECT,
+    Run,
+    assert_as_meant,
+    cluster,
+    environment,
+    extra,
+    result_of,
+)
 from tests.machines.monsterstack import SERVICES, STACK
 
 
@@ -127,7 +135,7 @@ def words(folder: Path, sources: Sources, *more: str) -> list[str]:
         f"stacks_dir={sources.root / 'stacks'}",
         "-e",
         f"probe_dir={folder / 'probe'}",
-        *(word for one in more for word in ("-e", one)),
+        *extra(*more),
     ]
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from tests.machines import health
-from tests.machines.cluster import PROJECT, Run, cluster, environment, until
+from tests.machines.cluster import PROJECT, Run, cluster, environment, extra, until
 from tests.machines.rollouts import Background
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("locks"), pytest.mark.fault("A4")]
@@ -42,7 +42,7 @@ class Holder:
             '"$@" && code=0 || code=$?; sleep 5; exit $code',
             str(folder),
             *["ansible-playbook", "-i", str(cluster().inventory), HOLD],
-            *(word for one in (f"go_on={self.go_on}", *words) for word in ("-e", one)),
+            *extra(f"go_on={self.go_on}", *words),
         ]
         private = {
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(folder / "cp"),
@@ -133,7 +133,7 @@ def test_nobody_works_beside_a_maintenance(tiny, tmp_path, undo):
     tiny.write({"web": tiny.web()})
     go_on, victim = tmp_path / "go-on", cluster().workers[-1].name
     given = (f"do={HERE / 'tasks/turn.yml'}", f"node={victim}", f"go_on={go_on}", "rebalance=false")
-    words = [word for one in given for word in ("-e", one)]
+    words = extra(*given)
     maintenance = Background(tmp_path, "playbooks/maintenance.yml", *words)
     undo(maintenance.process.wait, 300)
     undo(go_on.touch)
