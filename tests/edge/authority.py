@@ -13,7 +13,11 @@ from dataclasses import dataclass
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
 
 DIRECTORY, MANAGEMENT, _NAMES, NAMES_MANAGEMENT = 14000, 15000, 15053, 15055  # ports
-ENVIRONMENT = {"PEBBLE_VA_NOSLEEP": "1"}  # or it waits some seconds before each question
+ENVIRONMENT = {
+    "PEBBLE_VA_NOSLEEP": "1",  # or it waits some seconds before each question
+    # Or it rejects 5% of all requests. certbot retries once, so about one order in fifty fails.
+    "PEBBLE_WFE_NONCEREJECT": "0",
+}
 
 
 @dataclass(frozen=True)

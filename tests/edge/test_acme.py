@@ -176,7 +176,7 @@ def test_renewed_three_times_and_once_without_who_renewed_last(
     assert len(set(seen)) == 4
     # What status.yml and doctor.yml tell of the name without one.
     refusals = edge.refusals(programs.said(ADDRESSES[0]).splitlines())
-    assert list(refusals) == [REFUSED]
+    assert list(refusals) == [REFUSED], refusals
     assert REFUSED in refusals[REFUSED]
 
 
