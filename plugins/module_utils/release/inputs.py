@@ -164,7 +164,7 @@ def stack_inputs(
     }
     images = {**{key: image["repository"] for key, image in build.items()}, **upstream}
     known = kept_images(
-        _by_image_name(current.get("images") or {}, images, upstream),
+        _by_image_name(current.get("images") or {}, images, upstream, asked.load),
         running_tag=current.get("tag") or "",
         tag=tag,
         build=build,
@@ -261,7 +261,7 @@ def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
 
 
 def _by_image_name(
-    running: Mapping[str, str], names: Collection[str], upstream: Mapping[str, str]
+    running: Mapping[str, str], names: Collection[str], upstream: Mapping[str, str], load: bool
 ) -> dict[str, str]:
     """The running references, which are recorded by service, also by the names of `images`.
 
@@ -270,24 +270,35 @@ def _by_image_name(
     others = {reference for service, reference in running.items() if service not in names}
     found = dict(running)
     for name, wanted in upstream.items():
-        same = [reference for reference in others if same_image(wanted, reference)]
+        same = [reference for reference in others if _is_image(wanted, reference, load)]
         if name not in running and len(same) == 1:
             found[name] = same[0]
     return found
+
+
+def _is_image(wanted: str, running: str, load: bool) -> bool:
+    """A loaded image is in the cluster's registry, with its path and tag but another digest."""
+    want, have = (
+        (path_in_registry(one.name), one.tag or "latest")
+        for one in map(parse_reference, (wanted, running))
+    )
+    return same_image(wanted, running) or (load and want == have)
 
 
 def _former_images(
     definition: Mapping[str, Any], running: Mapping[str, str], asked: Asked
 ) -> dict[str, str]:
     """The earlier defaults that the stack runs, and that this run is not asked to update."""
+    images = definition.get("images") or {}
+    names = {*images, *(definition.get("build") or ())}
     return {
         key: former
         for key, formers in (definition.get("former_images") or {}).items()
         for former in formers
-        if key in (definition.get("images") or {})
+        if key in images
         and key
         in kept_images(
-            running,
+            _by_image_name(running, names, {key: former}, asked.load),
             running_tag="",
             tag="",
             build=(),

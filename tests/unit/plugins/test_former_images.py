@@ -26,11 +26,12 @@ CASES = {
 }
 
 
+@pytest.mark.parametrize("service", ["redis", "cache"])
 @pytest.mark.parametrize(("runs", "named", "asked", "image", "stays"), CASES.values(), ids=CASES)
-def test_redis(runs, named, asked, image, stays):
+def test_redis(runs, named, asked, image, stays, service):
     own = yaml.safe_load(FILE.read_text())["stack_definition"]
     definition = {key: own[key] for key in ("images", "former_images")}
-    current = {"tag": "1.0", "images": {"redis": f"{runs}@sha256:{'ab' * 32}"}} if runs else None
+    current = {"tag": "1.0", "images": {service: f"{runs}@sha256:{'ab' * 32}"}} if runs else None
     inventory = {"images": {"redis": named}} if named else {}
     found = stack_inputs("shop", definition, inventory, Asked(**asked), {"current": current})
     assert (found.upstream["redis"], "redis" in found.known) == (image, stays)
