@@ -45,6 +45,14 @@ def _changes(running: Mapping[str, Any], tag: str, asked: bool, deployed: bool) 
     return f"kept tag {tag}, {'with the changes above' if deployed else 'which the cluster runs'}"
 
 
+def _numbers(record: Mapping[str, Any], before: Mapping[str, Any]) -> list[str]:
+    """Releases can share a tag, so `rollback.yml -e release=N` takes their number."""
+    number, last = record.get("number"), before.get("number")
+    if not number or number == last:
+        return []
+    return [f"  recorded as number {number}" + (f"; number {last} ran before" if last else "")]
+
+
 def link_lines(
     links: Iterable[Mapping[str, Any]],
     passwords: Mapping[str, str],
@@ -129,6 +137,8 @@ def release_summary(
             lines.append(
                 f"    all on {service['nodes'][0]}: rebalance.yml spreads what may run elsewhere"
             )
+    if deployed and not dry:
+        lines += _numbers(result.get("record") or {}, running.get("current") or {})
     has = "would have" if dry else "has"
     for name, entry in sorted((scale or {}).items()):
         lines.append(

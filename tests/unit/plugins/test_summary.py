@@ -120,6 +120,23 @@ def test_release_summary_says_that_services_were_put_right() -> None:
     assert lines[0].endswith("converged (kept tag 1.0, with the changes above)")
 
 
+NUMBERS = {
+    "the first": (1, None, {"deployed": True}, ["  recorded as number 1"]),
+    "a later one": (5, 3, {"deployed": True}, ["  recorded as number 5; number 3 ran before"]),
+    "a manual change undone": (3, 3, {"deployed": True}, []),
+    "no-op": (3, 3, {}, []),
+    "dry run": (4, 3, {"deployed": True, "dry": True}, []),
+}
+
+
+@pytest.mark.parametrize(("number", "before", "run", "expected"), NUMBERS.values(), ids=NUMBERS)
+def test_release_summary_has_the_numbers_that_a_rollback_takes(number, before, run, expected):
+    result = {**RESULT, "record": {"number": number, "tag": "1.0"}}
+    running = {"current": before and {"number": before, "tag": "1.0"}}
+    lines = release_summary(result, "shop", "1.0", False, running, HOSTS, HOSTS, 80, {}, **run)
+    assert [line for line in lines if "number" in line] == expected
+
+
 @pytest.mark.fault("C1")
 @pytest.mark.parametrize(("nodes", "said"), [(["w1", "w1"], True), (["w1", "alpha"], False)])
 def test_release_summary_says_what_ended_on_one_node(nodes: list[str], said: bool) -> None:
