@@ -103,7 +103,7 @@ def check_hosts(
     """System, memory, disk, clocks, names, settings of the engine and ports of each host."""
     known = [host for host in hosts if host.info]
     findings = [
-        notice(host.name, "could not be checked, and is left out of the checks")
+        notice(host.name, "could not be checked: no facts were gathered from it")
         for host in hosts
         if not host.info
     ]

@@ -19,10 +19,10 @@
       monsterstack.swarm.say:
         refuse: true
         lines: >-
-          {{ inventory_hostname }}: the registry {{ __registry_address }} lets {{ registry_user }} not in
+          {{ inventory_hostname }}: the registry {{ __registry_address }} did not accept the login of {{ registry_user }}
           ({{ __registry_login.msg }}). Check registry_user and registry_password{{ '.' if registry_mode == 'external' else
-          ': if another controller changed them, this one needs its values (docs/disaster.md, Another controller). Only if these here are
-          to count, site.yml gives them to the registry.' }}
+          '. If another controller changed them, copy its credentials (docs/disaster.md, Another controller). To replace the
+          login of the registry with these values, run site.yml.' }}
 
 # Who is logged in already asks nothing of the registry: it may be down while nothing new is pulled.
 - name: Login | At the registries of others
