@@ -4,6 +4,15 @@
 - name: Reject what cannot work
   ansible.builtin.import_tasks: refuse.yml
 
+# With pipelining, the first module that needs a temporary file would create this directory and print a warning.
+- name: Create Ansible's temporary directory
+  ansible.builtin.file:
+    path: ~/.ansible/tmp
+    state: directory
+    mode: "0700"
+  changed_when: false  # it is no part of the host's configuration
+  when: not ansible_check_mode
+
 - name: Open Swarm's ports for the other nodes
   ansible.builtin.include_tasks: peers.yml
   when: "'peers' in __docker_engine_plan.parts"
