@@ -56,9 +56,9 @@ def _parser() -> argparse.ArgumentParser:
     verb("console", "what a machine printed since it was switched on").add_argument(
         "node", metavar="NODE"
     )
-    verb("off", "pull the plug; the disk stays", "+")
+    verb("off", "cut the power; the disk stays", "+")
     verb("on", "switch on again and wait until it answers", "+")
-    verb("wipe", "pull the plug and empty the disk: 'on' then starts a new system", "+")
+    verb("wipe", "cut the power and empty the disk: 'on' then starts a new system", "+")
     verb("cut", "separate these machines, together, from all others", "+")
     verb("join", "connect these machines with the others again", "+")
     forward = verb("forward", "127.0.0.1:LOCALPORT leads to a machine's port, until 'down'")
