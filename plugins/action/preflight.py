@@ -360,7 +360,7 @@ def _result(action: ActionBase, findings: list[Finding], fail: bool) -> dict[str
     """The findings by level; a refusal has nothing but its errors: people read it."""
     by_level = {
         level: [str(finding) for finding in findings if finding.level == level]
-        for level in ("error", "warning", "notice")
+        for level in ("error", "notice")
     }
     result: dict[str, Any] = {
         "changed": False,
@@ -368,8 +368,9 @@ def _result(action: ActionBase, findings: list[Finding], fail: bool) -> dict[str
         "errors": by_level["error"],
         "notices": by_level["notice"],
     }
-    if by_level["warning"]:
-        result["warnings"] = by_level["warning"]
+    # In the lint's words: Ansible then prints a warning that both find only once.
+    if warnings := [one.with_rule() for one in findings if one.level == "warning"]:
+        result["warnings"] = warnings
     if by_level["error"] and fail:
         return printing.refuse(action, by_level["error"])
     return result

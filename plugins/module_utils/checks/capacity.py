@@ -236,9 +236,9 @@ def check_room(
         grown = replace(demand, replicas=demand.replicas + more)
         others = [other for other in checked if other.service != service.name]
         if fit([*others, grown], nodes):
-            text = f"an update starts {more} more before it stops the old"
-            text += ", and there is no capacity for that"
-            remedy = "Its updates will wait for a place: lower the reservations, add a node, or "
+            text = f"an update starts {more} more task{'s' if more > 1 else ''} before it stops "
+            text += "an old one, and there is no capacity for that"
+            remedy = "Its updates will wait for capacity: lower the reservations, add a node, or "
             remedy += "use the order stop-first."
             findings.append(warning(f"service {service.name}", text, remedy, "place-update"))
     return findings

@@ -327,7 +327,7 @@ def outcome(findings: Sequence[Finding]) -> dict[str, Any]:
     result: dict[str, Any] = {}
     parts: list[str] = []
     for level in LEVELS:
-        said = [f"{finding} [{finding.rule}]" for finding in gathered if finding.level == level]
+        said = [finding.with_rule() for finding in gathered if finding.level == level]
         result[f"{level}s"] = said
         if said or level != "notice":
             number = "no" if level == "error" and not said else str(len(said))

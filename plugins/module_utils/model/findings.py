@@ -27,6 +27,10 @@ class Finding:
         text += "" if text.endswith((".", "?")) else "."
         return f"{text} {self.remedy}".strip()
 
+    def with_rule(self) -> str:
+        """The text, and the name that `lint.ignore` takes if there is one."""
+        return f"{self} [{self.rule}]" if self.rule else str(self)
+
 
 def error(where: str, problem: str, remedy: str, rule: str = "") -> Finding:
     return Finding("error", where, problem, remedy, rule)

@@ -182,7 +182,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         SWARM,
         [
             "warning service web: start-first needs a place more than max_replicas_per_node",
-            "warning service web: an update starts 1 more before it stops the old",
+            "warning service web: an update starts 1 more task before it stops an old one",
         ],
     ),
     "spread by a label that no node has": (

@@ -950,7 +950,7 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
         THREE,
         service(2, "0.6", "1M", order="start-first", **WORKERS_ONLY),
         {},
-        ["warning service web: an update starts 1 more before it stops the old"],
+        ["warning service web: an update starts 1 more task before it stops an old one"],
     ),
     "bad constraint": (
         THREE,

@@ -1,0 +1,17 @@
+"""Ansible drops a repeated warning only if its text is the same."""
+
+from ansible_collections.monsterstack.swarm.plugins.action.preflight import _result
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import warning
+
+
+def test_preflight_and_lint_word_a_finding_alike():
+    findings = [warning("service web", "no capacity", "Add a node.", "place-update")]
+    expected = ["service web: no capacity. Add a node. [place-update]"]
+    assert _result(None, findings, fail=True)["warnings"] == expected
+    assert lint.outcome(findings)["warnings"] == expected
+
+
+def test_a_warning_without_a_rule_names_none():
+    findings = [warning("w1", "little memory", "Add some.")]
+    assert _result(None, findings, fail=True)["warnings"] == ["w1: little memory. Add some."]
