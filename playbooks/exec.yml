@@ -35,7 +35,7 @@
     - name: Fail if no task runs
       monsterstack.swarm.say:
         refuse: true
-        lines: No node that answers runs a task of {{ __stack }}_{{ service }}. The playbook status.yml shows what runs, and where.
+        lines: No responding node runs a task of {{ __stack }}_{{ service }}. The playbook status.yml shows what runs, and where.
       when: not __with_task
 
     # Ansible rejects a result that is not UTF-8, so iconv drops such bytes.

@@ -73,7 +73,7 @@
         lines:
           - "{{ 'would be removed' if ansible_check_mode else 'removed' }}: {{ (stack_removed.removed + __gone) | join(', ')
             or 'nothing, there was no such stack' }}"
-          - "volumes left, of whatever stack: {{ __left | join(', ') or 'none' }}{{ ', on the nodes that were asked. Not asked: '
+          - "volumes left, of all stacks: {{ __left | join(', ') or 'none' }}{{ ', on the nodes that responded. Not checked: '
             ~ __unasked | join(', ') if __unasked else '' }}"
           - "{{ ('The swarm would go' if ansible_check_mode else 'The swarm is gone') ~ '; the engines stay.' ~ __unleft if swarm | default(false) | bool
             else 'The swarm, its registry with its images, and the engines stay.' }}"

@@ -3,7 +3,7 @@
   monsterstack.swarm.say:
     refuse: true
     lines: >-
-      The edge leads nobody to the stack {{ __stack }}, so there is nobody to show a page to. Give the stack a route in its
+      The edge has no route to the stack {{ __stack }}, so no client would get the page. Give the stack a route in its
       definition.yml, write `stacks: [{{ __stack }}, edge]` to the inventory, and run site.yml.
   when: state | bool and not (__inputs.routes and __endpoint.edge_runs)
 

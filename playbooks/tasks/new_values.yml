@@ -5,7 +5,7 @@
     refuse: true
     lines: >-
       {{ __others | join(', ') }}: what runs is not the image that the stack's files or its last release name, and this run is about
-      secrets alone. Write the one that is to run into the files (after a rollback they still name the bad one), then run site.yml.
+      secrets alone. Write the right image into the files (after a rollback they still name the bad one), then run site.yml.
   when: __others | length > 0 and not __force
   vars:
     __others: "{{ (__inputs.unknown | select('in', __stack_running.running | default({})) | list

@@ -28,7 +28,7 @@
 - name: Print what is left to do
   monsterstack.swarm.say:
     lines: "{{ [__removed ~ ': would be removed from the swarm.'] if ansible_check_mode
-      else [__removed ~ ': not in the swarm any more. ' ~ ('Nobody has looked at the disks there.' if __gone
+      else [__removed ~ ': not in the swarm any more. ' ~ ('The disks there were not inspected.' if __gone
         else 'Engine, images and volumes there are as they were.')]
       + (['Take ' ~ __ours | join(', ') ~ ' out of the inventory: else the next site.yml ' ~ ('waits for them' if __gone
         else 'lets them join again') ~ '. It closes the firewall to them, if that is on.'] if __ours else [])

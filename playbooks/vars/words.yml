@@ -31,7 +31,7 @@ playbooks:
   rebalance.yml: spreads tasks over nodes that are new or were away
   node_remove.yml: removes a node
   node_replace.yml: gives a reinstalled machine its old place
-  locks.yml: shows who works on the cluster or a stack
+  locks.yml: shows the locks of the cluster and its stacks
   status.yml: shows nodes, services, tasks and releases
   stats.yml: shows CPU, memory and I/O of every task on all nodes, against its limits
   logs.yml: shows what the tasks of a stack wrote, on all nodes, merged by time
@@ -96,7 +96,7 @@ words:
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml]
   pull:
     kind: bool
-    help: asks the registries anew which image each tag means; on in rolling_update.yml without a tag
+    help: resolves every tag to its current digest; on in rolling_update.yml without a tag
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
   services:
     kind: names
@@ -156,7 +156,7 @@ words:
   canary:
     kind: bool
     default: false
-    help: updates one task first, and goes on only if it answers well
+    help: updates one task first, and continues only if it responds correctly
     playbooks: [rollback.yml, rolling_update.yml]
   canary_seconds:
     kind: number
@@ -211,7 +211,7 @@ words:
     kind: text
     one_of: [controller, manager]
     default: controller
-    help: who requests the page in probes and smoke tests
+    help: where probes and smoke tests send their requests from
     inventory: true
   fail_on_loss:
     kind: bool
@@ -238,7 +238,7 @@ words:
     least: 0
     most: 86400
     default: 90
-    help: seconds for which new tasks may end again and again before their service is called failed
+    help: seconds for which new tasks may keep exiting before their service counts as failed
     inventory: true
   confirm:
     kind: name
@@ -273,7 +273,7 @@ words:
   dead:
     kind: bool
     default: false
-    help: says that the named machines will never answer again
+    help: marks the named machines as permanently lost
     playbooks: [node_remove.yml]
   data:
     kind: text
@@ -349,7 +349,7 @@ words:
   newer:
     kind: bool
     default: false
-    help: asks the registries whether they have newer images for the tags that run
+    help: checks the registries for newer images for the tags that run
     playbooks: [status.yml]
   report:
     kind: file
@@ -361,7 +361,7 @@ words:
     playbooks: [lint.yml]
   offline:
     kind: bool
-    help: asks no host and compares with the inventory alone; on where this computer has no cluster's credentials
+    help: contacts no host and compares with the inventory alone; on where the controller has no cluster's credentials
     playbooks: [lint.yml]
   table:
     kind: file
@@ -373,7 +373,7 @@ words:
     least: 0
     most: 86400
     default: 0
-    help: seconds to wait for others who work on the cluster or the stack
+    help: seconds to wait for the lock of the cluster or the stack
     playbooks:
       [adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,

@@ -247,9 +247,7 @@ class ActionModule(ActionBase):
                 raise
             stacks = context.resolve(problem=problem.message)
             self._register(survey_inputs={"stacks": stacks})
-            self._warnings.append(
-                f"{problem.message} This run goes on from what the cluster has recorded."
-            )
+            self._warnings.append(f"{problem.message} This run uses the cluster's record instead.")
             self._check_credentials()
 
     def _check_credentials(self) -> None:
@@ -290,9 +288,9 @@ class ActionModule(ActionBase):
         stored = context.hosts.facts(context.hosts.plan["primary"]).get("secrets") or ()
         if not credentials.in_swarm({}, stack, stored):
             return
-        text = f"without its {FILE}, nobody can tell which secrets of {stack} exist only in Swarm."
+        text = f"without its {FILE}, it is not known which secrets of {stack} exist only in Swarm."
         if flag(context.values, "swarm"):
-            remedy = "Nothing has been touched. Correct the file, or keep the swarm."
+            remedy = "Nothing was changed. Correct the file, or keep the swarm."
             raise RejectedError(printing.refuse(self, f"swarm: {text} {remedy}"))
         remedy = "They all stay. Correct the file and run this again to remove them."
         self._warnings.append(f"secrets: {text} {remedy}")
@@ -304,10 +302,10 @@ class ActionModule(ActionBase):
         options = {"folder": context.run.folders.credentials, "outgoing": True}
         if outgoing := context.lookup(f"{OURS}credential", *context.inputs["renewable"], **options):
             yield (
-                "rotate_secrets.yml has not come to its end: the earlier value of "
-                f"{', '.join(one['name'] for one in outgoing)} is right as well "
-                f"({outgoing[0]['file']}). This goes on from there: "
-                "ansible-playbook playbooks/rotate_secrets.yml"
+                "rotate_secrets.yml did not finish: the old value of "
+                f"{', '.join(one['name'] for one in outgoing)} is still valid "
+                f"({outgoing[0]['file']}). To resume, run: ansible-playbook "
+                "playbooks/rotate_secrets.yml"
             )
 
     def _work(self) -> None:

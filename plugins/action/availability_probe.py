@@ -40,8 +40,8 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe_relay imp
 
 # Where a host is to ask and the task has none, only this computer.
 NOBODY = (
-    "probe_from=manager: no manager answers from a running swarm ({}), so none can ask. The "
-    "playbook doctor.yml looks for the reason."
+    "probe_from=manager: no manager of a running swarm responds ({}), so none can send the "
+    "requests. Run doctor.yml to find the cause."
 )
 
 
@@ -151,8 +151,8 @@ class ActionModule(ActionBase):
                 return {"changed": False, "verdict": word, "why": why}
             if time.monotonic() > deadline:
                 why = (
-                    f"{why}, in {args['timeout']:.0f} s, and nothing seen is not good: its answers "
-                    f"must say X-Version: {args['version']} for {args['seconds']:g} s"
+                    f"{why}, in {args['timeout']:.0f} s, so it cannot pass: its responses must "
+                    f"have X-Version: {args['version']} for {args['seconds']:g} s"
                 )
                 return {"changed": False, "verdict": word, "why": why}
             time.sleep(0.2)
@@ -178,7 +178,7 @@ class ActionModule(ActionBase):
         if problem:
             # A report of a part of the time must not pass for one of all of it.
             who = report["asked_from"]
-            lines.insert(0, f"The probe from {who} did not see all of the time: {problem}.")
+            lines.insert(0, f"The probe from {who} did not cover the whole time: {problem}.")
         if problem or (report["failed"] and args["fail_on_loss"]):
             return printing.refuse(self, lines, report=report)
         if args["print_report"]:
@@ -205,8 +205,8 @@ def _advice(head: Mapping[str, Any], samples: list[probe.Sample]) -> str:
     """What to do where this computer got not one answer."""
     if not _on_host(head) and probe.is_unheard(samples):
         return (
-            ". The controller got no response. Either no node serves the page: playbooks/"
-            "doctor.yml looks for the reason. Or this computer reaches the nodes through another "
-            f"host alone (a bastion): then {FROM_A_MANAGER}"
+            ". The controller got no response. Either no node serves the endpoint: run "
+            "playbooks/doctor.yml to find the cause. Or the controller reaches the nodes only "
+            f"through a bastion: then {FROM_A_MANAGER}"
         )
     return ""

@@ -84,7 +84,7 @@ class ActionModule(ActionBase):
                 args["state"],
             )
             if names := ", ".join(args["not_kept"]):
-                plan.notices.append(f"not kept, because nobody asked to keep them: {names}.")
+                plan.notices.append(f"not backed up, because they were not requested: {names}.")
         else:
             archives = [
                 Archive(path.name, Path(one["folder"]).name, one["manifest"], one["path"])

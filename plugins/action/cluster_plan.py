@@ -81,7 +81,7 @@ class ActionModule(ActionBase):
                 and (wishes.remove or plan.replace or purges)
             ):
                 plan.errors.append(
-                    f"{text} They say which nodes' disks are needed, and nothing has been touched. "
+                    f"{text} They name the nodes whose disks are needed. Nothing was changed. "
                     "Correct the file, or make it readable for the user of this run."
                 )
             else:

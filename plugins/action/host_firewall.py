@@ -49,18 +49,18 @@ class ActionModule(ActionBase):
             confirmed, why = self._log_in_anew("seen", task_vars, left)
         if confirmed is None:
             text = (
-                f"{name} takes no new login since its firewall was loaded ({why}). It was told to "
-                f"take the earlier rules back after {REVERT_SECONDS} s, and still does not "
-                "answer: look at its console."
+                f"{name} accepts no new login since its firewall was loaded ({why}). It was set "
+                f"to restore the earlier rules after {REVERT_SECONDS} s, and still does not "
+                "respond: check its console."
             )
         elif confirmed.get("failed"):
             return confirmed
         else:
             text = (
                 f"{name}: the new firewall would have locked the controller out. No new login "
-                f"succeeded within {REVERT_SECONDS} s, so the host took its earlier rules back "
-                f"by itself, and answers again after {time.monotonic() - began:.0f} s. Look at "
-                "what comes before the rule for SSH (docker_engine_firewall_rules) and at "
+                f"succeeded within {REVERT_SECONDS} s, so the host restored its earlier rules, "
+                f"and responded again after {time.monotonic() - began:.0f} s. Check what comes "
+                "before the rule for SSH (docker_engine_firewall_rules), and "
                 "docker_engine_firewall_ssh_port; the rules that failed are kept on the host in "
                 "/run/monsterstack-swarm-firewall/reverted.nft."
             )

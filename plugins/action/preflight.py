@@ -307,7 +307,7 @@ def _passed_over(finding: Finding) -> Finding:
     """An error in a stack's files, for a run that does not deploy them."""
     if finding.level != "error":
         return finding
-    remedy = f"{finding.remedy} This run goes on from what the cluster has recorded, and may have "
+    remedy = f"{finding.remedy} This run uses the cluster's record instead, and may have "
     remedy += "no probe and no smoke test."
     return dataclasses.replace(finding, level="warning", remedy=remedy)
 

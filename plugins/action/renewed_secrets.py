@@ -71,9 +71,8 @@ class ActionModule(ActionBase):
         # Before the first change: whatever ends this run later, this line is above its end.
         said = printing.say(
             self._display,
-            f"Until this run ends well, the earlier value of {', '.join(names)} is right as well. "
-            "If it does not, this goes on from there: "
-            "ansible-playbook playbooks/rotate_secrets.yml",
+            f"The old value of {', '.join(names)} stays valid until this run succeeds. If it "
+            "fails, resume with: ansible-playbook playbooks/rotate_secrets.yml",
         )
         return {**said, "changed": dry or renew(args["folder"], own)}
 

@@ -108,9 +108,9 @@ class ActionModule(ActionBase):
         )
         identity_file, key_file = keys.files
         lines = [
-            f"{kept.path}, {round(kept.bytes / 2**20, 1)} MiB, read back and whole",
+            f"{kept.path}, {round(kept.bytes / 2**20, 1)} MiB, read back and verified",
             f"{beside} only with {keys.opened_with}: keep a copy of that elsewhere",
-            f"the engine of {host} stood still for {state['stopped_seconds']} s"
+            f"the engine of {host} was stopped for {state['stopped_seconds']} s"
             if state
             else "it has only volumes, so no engine was stopped",
         ]
@@ -186,8 +186,8 @@ class ActionModule(ActionBase):
             else "there is no such file"
         )
         text = (
-            "What is there goes on to be used. If it is not the restored cluster's, the run ends "
-            "before it changes a service: move these files away then, and run this again."
+            "The existing files stay in use. If they are not the restored cluster's, the run "
+            "fails before it changes a service: then move them away, and run this again."
             if own
             else "Credentials that are not in the inventory will be missing: put the file beside "
             "the other one."
@@ -217,11 +217,11 @@ def _refuse_others(paths: list[Path], folder: Path) -> None:
     others = [path for path in paths if path.is_file() and path.suffix != ".cluster"]
     if paths and not missing + others:
         return
-    text = "Say which archive: -e archive=….cluster."
+    text = "Name the archive: -e archive=….cluster."
     if paths:
         text = " ".join(
             [f"There is no archive {path}." for path in missing]
-            + [f"{path} is no archive: its name does not end in .cluster." for path in others]
+            + [f"{path} is not an archive: its name does not end in .cluster." for path in others]
         )
     names = [one.name for one in there(folder) if one.suffix == ".cluster"]
     raise ArchiveError(f"{text} In {folder} there are: {', '.join(names) or 'none'}")

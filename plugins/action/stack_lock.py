@@ -97,7 +97,7 @@ class ActionModule(OwnedAction):
         result = self._ask(args, task_vars)
         for one in result.get("recovered") or []:
             self._display.warning(
-                f"{did} the lock of the {one['scope']} from {one['owner']}: it ran out."
+                f"{did} the lock of the {one['scope']} from {one['owner']}: it expired."
             )
         dead = {} if result.get("failed") else self._dead(result["others"])
         # Where somebody else is alive nothing is taken over for nothing.

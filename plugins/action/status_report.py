@@ -52,7 +52,7 @@ class ActionModule(ActionBase):
                 f"{name}: {(one or {}).get('error') or 'cannot be reached'}"
                 for name, one in statuses.items()
             )
-            msg = f"no manager tells anything of a Swarm ({said}). playbooks/doctor.yml says why."
+            msg = f"no manager reports a swarm ({said}). playbooks/doctor.yml says why."
             if {(one or {}).get("error") for one in statuses.values()} == {status.NO_MANAGER}:
                 msg = f"none of {', '.join(statuses)} is a manager of a swarm. site.yml makes one."
             return printing.refuse(self, msg)
@@ -76,7 +76,7 @@ class ActionModule(ActionBase):
             page = status_page.render(view, Path(args["template"]).read_text(encoding="utf-8"))
             if problem := reports.write(args["page"], page):
                 return printing.refuse(self, [*lines, problem])
-            lines += ["", f"The same for a browser: {args['page']}"]
+            lines += ["", f"As an HTML page: {args['page']}"]
         # A page for people is no part of any host's state, so this is never a change.
         printed = printing.say(self._display, lines)
         return {**printed, "view": view, "table": deprecated.value(table, "table of status_report")}

@@ -18,9 +18,8 @@ SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required":
 SHARED = ("__cluster", "__run", "survey_credentials_plan", "survey_plan")
 
 KEPT = (
-    "The engines of {} keep the settings that somebody else gave them. "
-    "ansible-playbook playbooks/maintenance.yml -e do=engine gives them those of the inventory: it "
-    "restarts one after the other, without work on it."
+    "The engines of {} keep their existing settings. To apply the inventory's, which drains and "
+    "restarts one engine at a time, run: ansible-playbook playbooks/maintenance.yml -e do=engine"
 )
 
 

@@ -210,10 +210,11 @@ class LookupModule(LookupBase):
         folder = Path(self.get_option("folder"))
         if self.get_option("running"):
             raise AnsibleError(
-                f"edge: browsers trust a private CA that the controller does not have. Bring "
+                "edge: browsers trust a private CA that the controller does not have. Bring "
                 f"{CA}.key and {CA}.pem from the controller that has them to {folder}, or give "
-                "them in the inventory (edge_ca_key, edge_ca_certificate). If they are lost for "
-                "good: -e new_credentials=true makes a new CA, which every browser has to be told."
+                "them in the inventory (edge_ca_key, edge_ca_certificate). If they are "
+                "permanently lost: -e new_credentials=true makes a new CA, which every browser "
+                "must then trust."
             )
         return self._keep(folder, CA, certificates.make_ca("CA of the edge", self._now))
 

@@ -48,14 +48,13 @@ class LookupModule(LookupBase):
     def run(self, _terms: list[Any], **_variables: Any) -> list[str]:
         if _compat.cli_option("start_at_task"):
             raise AnsibleOptionsError(
-                "--start-at-task passes over the tasks that look at the hosts, which all others "
-                "need. Leave it away: a run that was interrupted can be typed again as it was."
+                "--start-at-task skips preflight, which all other tasks need. Remove it: to "
+                "resume an interrupted run, repeat its command."
             )
         # Ansible's own words for many tasks, those that judge among them.
         for tag in {"always", "tagged", "all"} & set(_compat.cli_option("skip_tags") or ()):
             raise AnsibleOptionsError(
-                f"--skip-tags {tag} passes over the tasks that look at the hosts, which all others "
-                "need. Leave it away."
+                f"--skip-tags {tag} skips preflight, which all other tasks need. Remove it."
             )
         load_once()  # the first that is evaluated in a run, before there is any fork
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

@@ -145,7 +145,7 @@ class LookupModule(LookupBase):
             return file
         if not _state(file) and (other := _misnamed(file)):
             raise AnsibleOptionsError(
-                f"{other} would not be read. Rename it to {FILE} if its settings are to count, "
+                f"{other} would not be read. Rename it to {FILE} if its settings should apply, "
                 "else move it out of that folder."
             )
         stacks = file.parent.parent
@@ -170,7 +170,7 @@ class LookupModule(LookupBase):
             return former
         raise AnsibleOptionsError(
             f"{file.parent} has {FILE} and {FORMER_FILE}, which is its earlier name, and only one "
-            f"can count. Move what is still right into {FILE} and delete {FORMER_FILE}."
+            f"can apply. Move what is still right into {FILE} and delete {FORMER_FILE}."
         )
 
     def _read(self, file: Path) -> Any:

@@ -158,8 +158,8 @@ def copied(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     free = shutil.disk_usage(found[0][1]).free
     if needed + folders.SPARE_BYTES > free:
         raise TransferError(
-            f"the copy needs {(needed + folders.SPARE_BYTES) // 2**20} MiB, and the target "
-            f"has {free // 2**20} MiB free. Make room there."
+            f"the copy needs {(needed + folders.SPARE_BYTES) // 2**20} MiB, and the target has "
+            f"{free // 2**20} MiB free. Free space there."
         )
     for source, staging, target in found:
         progress.event(f"copying to {target}")

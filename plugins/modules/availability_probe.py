@@ -328,7 +328,7 @@ def read(params: dict[str, Any]) -> dict[str, Any]:
     if params["forget"]:
         folder.forget()
     if not folder.samples_file.exists():
-        text = "what it saw is not there any more (was the host restarted?)"
+        text = "its samples are gone (was the host restarted?)"
         return {"text": "", "offset": params["offset"], "ended": True, "problem": text}
     folder.renew(options["lease"])
     if params["end"]:

@@ -668,7 +668,7 @@ def main() -> None:
         engine["engine"]["running"] and engine["swarm"]["state"] in ("active", "locked")
     ):
         if time.monotonic() > deadline:
-            module.fail_json(msg=f"after {wait} s it is no node of a swarm.")
+            module.fail_json(msg=f"after {wait} s it is not a node of a swarm.")
         time.sleep(2)
         engine = look_at_engine(module)
     while wait and time.monotonic() < deadline and is_alone_in_mesh(module, engine["swarm"]):

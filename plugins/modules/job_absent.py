@@ -96,9 +96,10 @@ def run(module: AnsibleModule, engine: Engine) -> list[str]:
 
     if drain.mode_of(there).endswith("Job") and wait(complaint, time.monotonic() + seconds, keep):
         raise ServiceError(
-            f"{name} of an earlier run is still at work after {seconds} s, and must not be stopped "
-            f"halfway. 'docker service logs {name}' on a manager tells what it does. When it has "
-            f"ended, run this again; if it hangs, end it yourself: 'docker service rm {name}'."
+            f"{name} of an earlier run is still running after {seconds} s, and must not be "
+            f"stopped halfway. 'docker service logs {name}' on a manager tells what it does. When "
+            "it has ended, run this again; if it hangs, end it yourself: 'docker service rm "
+            f"{name}'."
         )
     engine.delete(f"/services/{there['ID']}")
     if wait(complaint, time.monotonic() + seconds, keep):

@@ -384,8 +384,8 @@ def main() -> None:
             socket.inet_pton(socket.AF_INET, one)
     except OSError:
         module.fail_json(
-            msg=f"{one} is no IPv4 address: the packets of this check need the addresses that the "
-            "nodes have in the Swarm, not names."
+            msg=f"{one} is not an IPv4 address: the packets of this check need the addresses that "
+            "the nodes have in the Swarm, not names."
         )
     mtu = interface_mtu(address)
     tcp = Background(lambda: ports_of(peers, params["managers"]))

@@ -220,7 +220,11 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     # What is not whole before is not asked for a settling time.
     problems += drain.not_whole(moved, snapshot, settle=0)
     if problems and not force:
-        more = " (another node, fewer replicas or smaller reservations make room)" if room else ""
+        more = (
+            (" (another node, fewer replicas or smaller reservations free capacity)")
+            if room
+            else ""
+        )
         raise DrainError(
             f"{name} is not drained: {'; '.join(problems)}. Repair that first{more}, or use "
             "-e force=true."
@@ -240,7 +244,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
         refuse_now(engine, node["ID"], refuse)
     except (DrainError, EngineError, LockLostError) as problem:
         set_availability(engine, node["ID"], was, None)
-        raise DrainError(f"{name} takes work as before ({was}): {problem}") from problem
+        raise DrainError(f"{name} takes tasks as before ({was}): {problem}") from problem
     progress.event(f"{name}: drained")
     return {**result, "changed": True, "availability": "drain"}
 
@@ -322,7 +326,7 @@ def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dic
     complaint = wait(lambda: not_ready(engine, node["ID"]), time.monotonic() + timeout, keep)
     if complaint:
         raise DrainError(
-            f"{name} gets no work back: after {timeout} s {complaint}. Look at 'journalctl -u "
+            f"{name} gets no tasks again: after {timeout} s {complaint}. Check 'journalctl -u "
             f"docker' there. It keeps its availability ({availability(node)})."
         )
     if label:

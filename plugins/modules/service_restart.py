@@ -103,7 +103,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         if mode.endswith("Job") and not wanted:
             lines.append(f"{name}: left alone, it is a job and would run once more")
         elif mode == "Replicated" and not drain.replicas_of(service):
-            lines.append(f"{name}: left alone, it is to have no task")
+            lines.append(f"{name}: left alone, it has 0 replicas")
         else:
             done.append(name)
             if module.check_mode:

@@ -130,8 +130,8 @@ def refuse_others(engine: Engine, stack: str) -> None:
     if others:
         named = ", ".join(name or "services without a stack" for name in others)
         raise AbsentError(
-            f"The swarm has more than the stack {stack}: {named}. Nothing has been touched. Leave "
-            "the swarm as it is, or remove those stacks first, each with a run of its own."
+            f"The swarm has more than the stack {stack}: {named}. Nothing was changed. Leave the "
+            "swarm as it is, or remove those stacks first, each with a run of its own."
         )
 
 
@@ -146,8 +146,8 @@ def refuse_guests(engine: Engine, stack: str, networks: Iterable[Mapping[str, An
             if used.get("Target") in mine:
                 raise AbsentError(
                     f"The service {spec['Name']} uses the network {mine[used['Target']]} of the "
-                    f"stack {stack}. Nothing has been touched. Take it out of that network, or "
-                    "remove its stack first."
+                    f"stack {stack}. Nothing was changed. Take it out of that network, or remove "
+                    "its stack first."
                 )
 
 

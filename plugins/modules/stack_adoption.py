@@ -144,7 +144,7 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     records, _ids, state = look_at_releases(engine, stack)
     if current := history.current_record(records):
         text = f"The cluster knows the stack {stack} already: release {current['number']} "
-        text += f"({current['tag']}). There is nothing to take over."
+        text += f"({current['tag']}). There is nothing to adopt."
         return {"changed": False, "number": current["number"], "lines": [text]}
     services = engine.get("/services", filters=stack_filter(stack))
     running = {short_name(stack, one["Spec"]["Name"]): one["Spec"] for one in services}

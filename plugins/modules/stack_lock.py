@@ -221,8 +221,8 @@ def take_lock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     if missing and not create(engine, stack, owner):
         name = lock.config_name(stack)
         raise LockError(
-            f"the Swarm config {name} is no lock of this collection, and a lock needs its name. "
-            f"See 'docker config inspect {name}'."
+            f"the Swarm config {name} is not a lock of this collection, and a lock needs its "
+            f"name. See 'docker config inspect {name}'."
         )
     return {
         "changed": False,
@@ -327,7 +327,7 @@ def free(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     ):
         raise LockError(
             f"{name} is in use: {said}. Its owner has just renewed or released it, so that run is "
-            "at work. Wait until it is over, or end it on its controller (Ctrl-C): its lock is "
+            "active. Wait until it is over, or end it on its controller (Ctrl-C): its lock is "
             "then gone after two minutes at the latest."
         )
     lock.remove(engine, found.id)

@@ -84,7 +84,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     if absent:
         module.fail_json(
             msg=f"not ready: {', '.join(absent)}. Every node needs a certificate of the new CA, "
-            "and the swarm would wait for these for ever: start them, or remove them."
+            "and the swarm would wait for these forever: start them, or remove them."
         )
     resumed = bool(swarm.get("RootRotationInProgress"))
     so_far = " (a rotation was under way already)" if resumed else ""

@@ -132,7 +132,7 @@ class Members:
         why = wait(complaint, time.monotonic() + self.timeout, self.renewal.keep)
         if why:
             raise MemberError(
-                f"{node_id} was told to be a {role}, but after {self.timeout:.0f} s {why}. Look at "
+                f"{node_id} was told to be a {role}, but after {self.timeout:.0f} s {why}. Check "
                 "'journalctl -u docker' there, then run this again."
             )
 
@@ -180,7 +180,7 @@ class Members:
         why = wait(complaint, time.monotonic() + self.timeout, self.renewal.keep)
         if why:
             raise MemberError(
-                f"{node['hostname']} is not removed: after {self.timeout:.0f} s {why}. Look at "
+                f"{node['hostname']} is not removed: after {self.timeout:.0f} s {why}. Check "
                 "'journalctl -u docker' there and run this again, or switch it off first."
             )
         try:

@@ -147,7 +147,7 @@ def main() -> None:
     try:
         run(module, Engine(module.params["docker_host"]))
     except EngineError as error:
-        module.fail_json(msg=f"the nodes' earlier selves could not be removed: {error}")
+        module.fail_json(msg=f"the stale nodes could not be removed: {error}")
 
 
 if __name__ == "__main__":

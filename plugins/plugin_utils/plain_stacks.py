@@ -88,13 +88,13 @@ def files_of(folder: Path) -> list[str]:
 def given_values(given: Any, variable: str) -> tuple[dict[str, str], list[Finding]]:
     """The values that the inventory gives, as text. `variable` is the inventory's name for them."""
     if not isinstance(given, Mapping):
-        text, remedy = "it is no dictionary", "Write NAME: value, each on a line of its own."
+        text, remedy = "it is not a dictionary", "Write NAME: value, each on a line of its own."
         return {}, [error(variable, text, remedy)]
     values: dict[str, str] = {}
     findings: list[Finding] = []
     for name, value in given.items():
         if value is None or isinstance(value, Mapping | list | tuple):
-            findings.append(error(f"{variable}.{name}", "it is no text", "Write one value."))
+            findings.append(error(f"{variable}.{name}", "it is not text", "Write one value."))
         elif isinstance(value, float):
             # 1.10 is 1.1 by now.
             text = "it is a number, which loses its last zeros"
@@ -234,7 +234,7 @@ def _pass_over(result: PlainStack, folder: Path, project: includes.Project, chos
     result.passed_over = unread
     if not chosen and (first.stem in ("compose", "docker-compose") or not files_of(folder)):
         for name in filter(is_override, unread):
-            text = "it is passed over, as by docker stack deploy. To merge it, or to confirm "
+            text = "it is ignored, as by docker stack deploy. To merge it, or to confirm "
             text += f"that it stays out, list the stack's `files` in {FILE}"
             result.read.remarks.append(notice(str(folder / name), text, "file-unread"))
 

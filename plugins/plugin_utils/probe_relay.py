@@ -55,7 +55,7 @@ class Relay:
                 out.write(json.dumps(head) + "\n")
                 problem = self._fetch(owner, begun, out.write)
         except BaseException as error:
-            problem = f"what it saw was not fetched to the end ({error!r})"
+            problem = f"its samples were not fetched completely ({error!r})"
             raise
         finally:
             self.folder.end(problem)
@@ -79,7 +79,7 @@ class Relay:
             elif end:
                 give_up = give_up or time.monotonic() + self.lease
                 if time.monotonic() > give_up:
-                    return f"{why}; what it saw last was not fetched"
+                    return f"{why}; its last samples were not fetched"
 
     def _wait(self, owner: int) -> None:
         """Until it is time to fetch: at once when the end is wished for."""
@@ -96,8 +96,8 @@ class Relay:
             said = self.ask(asked)
         except AnsibleError as error:
             time.sleep(LOOK_SECONDS)
-            return {}, f"the host does not answer ({error})"
+            return {}, f"the host does not respond ({error})"
         if said.get("failed") or "ended" not in said:
             time.sleep(LOOK_SECONDS)
-            return {}, f"the host did not tell what it saw ({said.get('msg') or 'no reason'})"
+            return {}, f"the host did not send its samples ({said.get('msg') or 'no reason'})"
         return said, None

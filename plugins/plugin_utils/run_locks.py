@@ -36,9 +36,9 @@ LOOK_SECONDS = 0.5
 TO_TERMINAL = os.O_WRONLY | os.O_NOCTTY | os.O_NONBLOCK
 # Ansible ends at once, and its tasks with it: the process that renews the locks is what is left.
 INTERRUPTED = (
-    "This run has ended in the middle of its work on the stack {stack}. If Swarm was updating "
-    "services, it goes on with that by itself, and nothing evaluates it. The next site.yml or "
-    "rolling_update.yml says what it finds, and releases the stack anew."
+    "This run was interrupted while it changed the stack {stack}. If Swarm was updating services, "
+    "it continues by itself, and nothing evaluates the result. The next site.yml or "
+    "rolling_update.yml reports the state, and releases the stack again."
 )
 
 

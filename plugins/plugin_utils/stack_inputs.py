@@ -142,7 +142,9 @@ def announce(display: Any, stacks: Mapping[str, Mapping[str, Any]]) -> None:
     """Print which recorded release a rollback leads to."""
     for one in stacks.values():
         if recorded := one["recorded"]:
-            text = f"back to release {recorded['number']} ({one['tag']}, {recorded['when']})"
+            text = (
+                f"rolling back to release {recorded['number']} ({one['tag']}, {recorded['when']})"
+            )
             printing.say(display, text)
 
 
@@ -301,7 +303,7 @@ def _take_one(
     if not isinstance(given, Mapping | str) or (isinstance(given, str) and "{{" not in given):
         remedy = "Write NAME: value below it, or take it out."
         where = inventory_variable(name, "secrets")
-        described.findings.append(error(where, "it is no dictionary", remedy))
+        described.findings.append(error(where, "it is not a dictionary", remedy))
     inventory, wrong = of_inventory(templar, name, OVERRIDES)
     inputs = stack_inputs(
         name,

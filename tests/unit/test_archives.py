@@ -136,7 +136,7 @@ def test_a_backup(tmp_path: Path) -> None:
     earlier = (tmp_path / "out/swarm_unlock_key.earlier").read_text()
     assert earlier == "SWMKEY-2\nSWMKEY-1\n"
     assert not (tmp_path / "out/backup_identity").exists()
-    assert "the engine of m2 stood still for 3.2 s" in backup.done.output
+    assert "the engine of m2 was stopped for 3.2 s" in backup.done.output
     assert "SWMKEY" not in backup.done.output
     (state,) = [call for call in backup.done.of("node_archive") if call["args"].get("swarm")]
     assert state["host"] == "m2"
@@ -179,7 +179,7 @@ def recovered(folder: Path, *options: str) -> Played:
         "force": False,
         "rejoin": ["m1"],
         "answering": ["m1", "m2"],
-        "notices": ["m3 does not answer."],
+        "notices": ["m3 does not respond."],
     }
     alone = [{"id": "id", "leader": True, "reachability": "reachable"}]
     answers: Answers = {
@@ -205,7 +205,7 @@ def test_a_manager_that_came_back_leaves_and_joins_again(tmp_path: Path) -> None
     assert (left["host"], left["args"]["state"]) == ("m1", "absent")
     looks = [call["host"] for call in done.of("host_info")]
     assert looks[3] == "m2", "after m1 has left"
-    assert sorted(looks[4:]) == ["m1", "m2"], "who does not answer is left out"
+    assert sorted(looks[4:]) == ["m1", "m2"], "who does not respond is left out"
     working = done.order("docker_swarm", "stack_lock", "swarm_nodes", "swarm_twins")
     assert working == ["docker_swarm", "stack_lock", "swarm_nodes", "swarm_twins", "stack_lock"]
     assert "The swarm A has a quorum again: m1, m2." in done.output

@@ -208,7 +208,7 @@ def test_nothing_outlives_a_run_that_was_killed(bench: Bench) -> None:
     # A question that was on its way may have come in after that.
     until(place.has_ended, SHORT_LEASE + 20)
     assert Page.asked - killed < SHORT_LEASE + 20
-    assert "nobody had asked" in place.problem()
+    assert "results were not fetched" in place.problem()
 
 
 def test_a_report_of_a_part_says_so(bench: Bench) -> None:
@@ -221,9 +221,7 @@ def test_a_report_of_a_part_says_so(bench: Bench) -> None:
     output, _none = process.communicate(timeout=60)
     assert process.returncode == 2, output
     said = " ".join(output.split())
-    assert (
-        "The probe from m1 did not see all of the time: what it saw is not there any more" in said
-    )
+    assert "The probe from m1 did not cover the whole time: its samples are gone" in said
     assert bench.report["requests"] >= 20
     assert f"probe: {bench.report['requests']} requests" in said
 
@@ -299,8 +297,8 @@ def test_a_connection_that_stays_cut_is_given_up_and_said(bench: Bench) -> None:
     away.cut = True
     problem = here.stop(20)
     thread.join()
-    assert "the host does not answer (Connection timed out)" in problem
-    assert "was not fetched" in problem
+    assert "the host does not respond to (Connection timed out)" in problem
+    assert "were not fetched" in problem
     assert len(here.read()[1]) > 10
 
 
@@ -312,7 +310,7 @@ def test_a_controller_that_comes_back_too_late_gets_what_was_seen(bench: Bench) 
     until(place.has_ended, 5)
     seen = len(place.read()[1])
     away.cut = False
-    assert "nobody had asked for what it saw for 1 s" in here.wait(10)
+    assert "results were not fetched for 1 s" in here.wait(10)
     thread.join()
     assert len(here.read()[1]) == seen
 
@@ -326,7 +324,7 @@ def test_a_relay_that_breaks_says_so(bench: Bench) -> None:
     away.broken = OSError("No space left on device")
     problem = here.wait(10)
     thread.join()
-    assert "not fetched to the end" in problem
+    assert "not fetched completely" in problem
     assert "No space left on device" in problem
 
 
@@ -362,13 +360,13 @@ SMOKES: dict[str, tuple[dict[str, Any], bool | None, bool, list[str]]] = {
         {"addresses": [NOBODY], "inside": [NOBODY]},
         True,
         False,
-        ["Not every node answers as it should"],
+        ["Not every node responds correctly"],
     ),
     "one node is off the way": (
         {"addresses": [NOBODY, HERE], "inside": [HERE]},
         False,
         False,
-        ["Not every node answers as it should"],
+        ["Not every node responds correctly"],
     ),
     "a filtered port": ({"addresses": [NOBODY], "inside": [HERE]}, None, True, []),
     "filtered at one node": ({"addresses": [NOBODY, HERE], "inside": [HERE, HERE]}, None, True, []),
@@ -505,7 +503,7 @@ def test_a_manager_that_cannot_ask_is_named(
     """This computer has no engine that is in a swarm, or none at all."""
     code, said = play_probe(tmp_path, settings, *words)
     assert code == 2, said
-    assert "probe_from=manager: no manager answers from a running swarm (m1)" in said
+    assert "probe_from=manager: no manager of a running swarm responds (m1)" in said
 
 
 def test_a_closed_port_without_a_manager_is_probed_from_here(tmp_path: Path) -> None:

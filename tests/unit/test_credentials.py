@@ -172,8 +172,8 @@ def test_a_fresh_controller_is_refused_and_makes_nothing(controller: Controller)
     assert done.returncode == 2, done.stdout
     assert f"the cluster {CLUSTER} exists" in said
     for name in FILES:
-        assert name in said.split("Nothing has been touched", maxsplit=1)[0]
-    for way in ("1. Bring the folder", "2. Give each value", "3. If they are lost for good"):
+        assert name in said.split("Nothing was changed", maxsplit=1)[0]
+    for way in ("1. Bring the folder", "2. Give each value", "3. If they are permanently lost"):
         assert way in said
     for variable in ("registry_ca_certificate", "secret_key", "monsterstack_secrets.id_salt"):
         assert variable in said
@@ -237,9 +237,9 @@ def test_a_rotation_that_has_not_ended_is_told(controller: Controller) -> None:
     done = controller.run()
     assert done.returncode == 0, done.stdout
     said = words_of(done)
-    assert "the earlier value of redis_password is right as well" in said
+    assert "the old value of redis_password is still valid" in said
     assert f"({controller.credentials}/monsterstack.redis_password.previous)" in said
-    assert f"This goes on from there: {ROTATE}" in said
+    assert f"To resume, run: {ROTATE}" in said
 
 
 def rotate(
@@ -274,8 +274,8 @@ def test_a_rotation_says_before_it_changes_anything_what_an_end_would_leave(tmp_
     done = rotate(folder, "-vvv")
     assert done.returncode == 2, done.stdout
     said = words_of(done).partition("fatal: ")[0]
-    assert "the earlier value of p, q is right as well" in said
-    assert f"this goes on from there: {ROTATE} -i m1," in said
+    assert "The old value of p, q stays valid" in said
+    assert f"resume with: {ROTATE} -i m1," in said
     assert (folder / "p").read_text() == "p before\n"
 
 
@@ -320,7 +320,7 @@ def test_a_rotation_goes_on_where_it_was_interrupted(
 
 # Each row: the files, what the inventory gives, options, and what is said.
 UNTOUCHED: dict[str, tuple[list[str], dict[str, str], list[str], str]] = {
-    "a dry run": (["p", "q"], {}, ["--check"], "the earlier value of p, q is right as well"),
+    "a dry run": (["p", "q"], {}, ["--check"], "The old value of p, q stays valid"),
     "all are the inventory's": (
         [], {"p": "x", "q": "x"}, [], "has no secret that this playbook could"
     ),
@@ -400,7 +400,7 @@ def test_an_older_password_does_not_reach_the_registry(controller: Controller) -
     controller.put(registry_password="older")
     done = controller.run()
     assert done.returncode == 2, done.stdout
-    assert "registry_password is not what the cluster's registry asks for" in words_of(done)
+    assert "registry_password is not what the cluster's registry expects" in words_of(done)
     assert "-e new_credentials=true hands it to the registry" in words_of(done)
     assert controller.run("-e", "new_credentials=true").returncode == 0
     # The inventory is where it may be changed.
@@ -441,7 +441,7 @@ def test_all_that_a_controller_lacks_is_named_at_once(controller: Controller) ->
     said = words_of(
         controller.run(stacks=EDGE, secrets=IDLE, given={**VALUES, **NAMED}, stack="edge")
     )
-    assert "edge_ca.key, edge_ca.pem. Nothing has been touched" in said
+    assert "edge_ca.key, edge_ca.pem. Nothing was changed" in said
     assert controller.run(stacks=EDGE, secrets=IDLE, given=VALUES).returncode == 0
 
 

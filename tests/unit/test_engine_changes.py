@@ -77,7 +77,7 @@ def test_which_engines_get_new_settings(dry: bool, tmp_path: Path) -> None:
     done = ansible_playbook("-i", tmp_path / "hosts.json", *words, tmp_path / "play.json")
     assert done.returncode == 0, done.stdout
     (plan,) = map(json.loads, re.findall("^planned=(.*)$", done.stdout, re.M))
-    (kept,) = re.findall("The engines of (.*) keep the settings", done.stdout)
+    (kept,) = re.findall("The engines of (.*) keep their existing settings", done.stdout)
     work = set(plan["work"]["docker_engine"])
     assert set(plan["grouped"]) == set(plan["turns"]) <= work
     assert plan["lock"] is True

@@ -60,7 +60,7 @@ def test_a_rollback_keeps_the_recorded_secrets_and_scale(tmp_path):
     }
     done = play(tmp_path, "rollback.yml", files)
     assert done.code == 0, done.output
-    assert done.output.count("goes on from what") == 1, done.output
+    assert done.output.count("uses the cluster's record") == 1, done.output
     read, *_others, recorded = (call["args"] for call in done.of("stack_release"))
     assert (read["release"], read["secret_names"]) == (1, {"api_token": TOKEN})
     assert (recorded["secrets"], recorded["scale"]) == ([TOKEN], SCALE)
@@ -71,7 +71,7 @@ def test_a_stack_with_a_broken_template_can_be_stopped(tmp_path):
     files = {"compose.yml.j2": "services: {% if %}", "definition.yml": "stack_definition: {tag: a}"}
     done = play(tmp_path, "stop.yml", files)
     assert done.code == 0, done.output
-    assert done.output.count("goes on from what") == 1, done.output
+    assert done.output.count("uses the cluster's record") == 1, done.output
     assert [call["args"]["state"] for call in done.of("stack_state")] == ["stopped"]
 
 

@@ -23,7 +23,7 @@ INVENTORY = {
 }
 LINES = [
     "b/ansible_host: 192.0.2.1 is the address of a too. Give each node its own.",
-    "b/node_availability: 'away' is no availability. Use one of active, pause, drain.",
+    "b/node_availability: 'away' is not an availability. Use one of active, pause, drain.",
 ]
 PRINTED = """
 - hosts: localhost
@@ -134,7 +134,7 @@ def test_a_module_that_fails_by_itself_says_why_once(
     people = done.stderr if callback == "json" else done.stdout + done.stderr
     (line,) = [line for line in people.splitlines() if "/nowhere.sock" in line]
     assert line.startswith("localhost: "), people
-    assert "does not answer" in line
+    assert "does not respond" in line
     if callback == "json":
         (result,) = json.loads(done.stdout)["plays"][0]["tasks"][0]["hosts"].values()
         assert result["msg"] == line

@@ -23,14 +23,14 @@ TURNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
         "false",
         WELL,
         ["drained", "restored"],
-        "It takes work as before (active). The nodes after it were left alone.",
+        "It takes tasks as before (active). The nodes after it were left alone.",
     ),
     "its engine is silent afterwards": (
         "false",
         SILENT,
         ["drained"],
-        "Its engine does not answer (journalctl -u docker), so it gets no work. Repair it, then: "
-        "ansible-playbook monsterstack.swarm.maintenance -i HOSTS -e do=nothing -e node=w1",
+        "Its engine does not respond (journalctl -u docker), so it gets no work. Repair it, "
+        "then: ansible-playbook monsterstack.swarm.maintenance -i HOSTS -e do=nothing -e node=w1",
     ),
 }
 
@@ -114,7 +114,7 @@ def test_a_node_is_put_back_after_an_include_that_is_missing(tmp_path: Path) -> 
     done = turn(tmp_path, [{"ansible.builtin.include_tasks": "missing.yml"}], WELL)
     assert done.code == 2, done.output
     assert [call["args"]["state"] for call in done.of("node_drain")] == ["drained", "restored"]
-    assert "It takes work as before (active)." in " ".join(done.output.split())
+    assert "It takes tasks as before (active)." in " ".join(done.output.split())
 
 
 SLIPS = {

@@ -43,11 +43,11 @@ TYPED: dict[str, Faults] = {
     "words of the command line": {
         "where nothing is put back": (
             {"aside": True},
-            ["aside: this word is not read by site.yml", "It belongs to restore.yml"],
+            ["aside: this extra variable is not read by site.yml", "It belongs to restore.yml"],
         ),
         "a stack that would begin empty": (
             {"without": "shop"},
-            ["without: this word is not read by site.yml", "It belongs to restore.yml"],
+            ["without: this extra variable is not read by site.yml", "It belongs to restore.yml"],
         ),
         "the earlier word for it": ({"data": "aside"}, ["data", "lost"]),
         "a truth that is none": ({"canary": "ture"}, ["canary", "true or false"]),
@@ -107,7 +107,7 @@ TYPED: dict[str, Faults] = {
             ["images_archives", "docker save"],
         ),
         "a number for a tag": ({"tag": 2.1}, ["tag", "2.1"]),
-        "a number for a key": ({"secret_key": 1234}, ["secret_key: it is no text", "in quotes"]),
+        "a number for a key": ({"secret_key": 1234}, ["secret_key: it is not text", "in quotes"]),
     },
     "the registry's port and more": {
         "the registry's port": ({"monsterstack_settings": {"port": 5443}}, ["5443"]),
@@ -126,13 +126,13 @@ TYPED: dict[str, Faults] = {
     "replicas in words": {
         "replicas in words": (
             {"monsterstack_settings": {"frontend": {"replicas": "three"}}},
-            ["service frontend, replicas: 'three' is no number"],
+            ["service frontend, replicas: 'three' is not a number"],
         ),
     },
     "a number for a service": {
         "a number for a service": (
             {"monsterstack_settings": {"frontend": 5}},
-            ["monsterstack_settings.frontend: 5 is no dictionary", "replicas"],
+            ["monsterstack_settings.frontend: 5 is not a dictionary", "replicas"],
         ),
     },
     "an unknown key": {
@@ -181,10 +181,10 @@ INVENTORIES: dict[str, tuple[dict[str, Any], dict[str, Any], dict[str, list[str]
             "two spellings of one address": ["short/ansible_host", "is the address of long too"],
             "an address of nobody": ["nobody/ansible_host: 0.0.0.0 leads"],
             "a port that is none": [
-                "port/ansible_port: 'abc' is no port",
+                "port/ansible_port: 'abc' is not a port",
                 "from 1 to 65535",
             ],
-            "labels that are none": ["labels/node_labels: 'ssd' is no dictionary"],
+            "labels that are none": ["labels/node_labels: 'ssd' is not a dictionary"],
         },
     ),
 }
@@ -217,19 +217,19 @@ UNWATCHED: dict[str, tuple[str, dict[str, Any], Any, list[str]]] = {
         "site.yml",
         {"canary": True},
         {"path": "/"},
-        ["canary: this word is not read by site.yml"],
+        ["canary: this extra variable is not read by site.yml"],
     ),
     "scale.yml": (
         "playbooks/scale.yml",
         {"canary": True, "web": "2"},
         {"path": "/"},
-        ["canary: this word is not read by scale.yml"],
+        ["canary: this extra variable is not read by scale.yml"],
     ),
     "without its probe": (
         "rolling_update.yml",
         {**WATCH, "probe": False},
         {"path": "/"},
-        ["canary: with probe=false nobody watches", "Leave out one of"],
+        ["canary: with probe=false nothing watches", "Leave out one of"],
     ),
     "a stack without one": (
         "rolling_update.yml",
@@ -242,8 +242,8 @@ UNWATCHED: dict[str, tuple[str, dict[str, Any], Any, list[str]]] = {
         {"canary": True},
         {"path": "/"},
         [
-            "canary: this word is not read by rotate_secrets.yml",
-            "More may happen without it than you mean",
+            "canary: this extra variable is not read by rotate_secrets.yml",
+            "Without it the run may change more than you intend",
         ],
     ),
     "a rollback of such a stack": (
@@ -358,7 +358,7 @@ def test_words_of_the_inventory_are_refused(
     tmp_path: Path, playbook: str, inherited: dict[str, Any]
 ) -> None:
     done = run(tmp_path, playbook, **inherited)
-    refused_first(done, [f"{word}: the inventory sets a word" for word in inherited])
+    refused_first(done, [f"{word}: the inventory sets a variable" for word in inherited])
 
 
 @pytest.mark.fault("A8")
@@ -394,7 +394,7 @@ UNNAMED: dict[str, tuple[str, list[str], str]] = {
     "a misspelt release": (
         "rolling_update.yml",
         ["tga=2.0"],
-        "tga is a word of no playbook here. Did you mean tag=2.0?",
+        "tga is a variable of no playbook here. Did you mean tag=2.0?",
     ),
     "a service that has no tag": (
         "rolling_update.yml",
@@ -405,8 +405,12 @@ UNNAMED: dict[str, tuple[str, list[str], str]] = {
     "a misspelt service": ("scale.yml", ["frontned=6"], "frontend, imagebackend, not frontned"),
     "a folder for a report": ("doctor.yml", ["report=/"], "report: / is a folder. Name a file in"),
     "another name for node": ("maintenance.yml", ["do=reboot", "host=n1"], "Write -e node="),
-    "no work": ("maintenance.yml", ["do=rebot"], "do=rebot: there is no such work"),
-    "nobody is dead": ("site.yml", ["dead=true"], "dead: this word is not read by site.yml"),
+    "no work": ("maintenance.yml", ["do=rebot"], "do=rebot: there is no such action"),
+    "nobody is dead": (
+        "site.yml",
+        ["dead=true"],
+        "dead: this extra variable is not read by site.yml",
+    ),
 }
 
 
@@ -450,7 +454,7 @@ def test_options_that_pass_over_every_judge(tmp_path: Path, options: list[str]) 
     assert done.returncode != 0, done.stdout
     assert "PLAY [" not in done.stdout
     assert f"{' '.join(options[:1])}" in done.stdout
-    assert "Leave it away" in done.stdout
+    assert "Remove it" in done.stdout
 
 
 # Each row: a playbook, a word that it does not read, what the refusal says of it.
@@ -472,7 +476,9 @@ def test_a_word_that_nothing_reads_is_refused(
     tmp_path: Path, playbook: str, word: str, piece: str
 ) -> None:
     done = run(tmp_path, playbook, "-e", word)
-    refused_first(done, [f"{word.split('=')[0]}: this word is not read by {playbook}", piece])
+    refused_first(
+        done, [f"{word.split('=')[0]}: this extra variable is not read by {playbook}", piece]
+    )
 
 
 @pytest.mark.fault("A8")
@@ -488,7 +494,7 @@ def test_a_misspelt_word_is_refused_without_a_survey(
     tmp_path: Path, playbook: str, word: str, meant: str
 ) -> None:
     done = run(tmp_path, playbook, "-e", f"{word}=x")
-    refused_first(done, [f"{word}: nothing here reads this word", f"Did you mean {meant}?"])
+    refused_first(done, [f"{word}: nothing here reads this variable", f"Did you mean {meant}?"])
     assert "Query" not in done.stdout
 
 
@@ -505,7 +511,9 @@ def test_playbooks_of_others_pass_on_what_ours_read(tmp_path: Path) -> None:
     )
     given = {"other_variables": ["table"]}
     done = run(tmp_path, tmp_path / "mine.yml", "-e", words, **given)
-    refused_first(done, ["release: this word is not read by rolling_update.yml and status.yml"])
+    refused_first(
+        done, ["release: this extra variable is not read by rolling_update.yml and status.yml"]
+    )
     assert "table:" not in done.stdout
     assert "tag:" not in done.stdout
     assert "page:" not in done.stdout
@@ -535,9 +543,9 @@ def test_folders_are_taken_as_they_are(tmp_path: Path, word: str, value: str) ->
 @pytest.mark.fault("A8")
 def test_replicas_are_typed_never_inherited(tmp_path: Path) -> None:
     done = run(tmp_path, "scale.yml", frontend=9)
-    refused_first(done, ["Say how many replicas of which service"])
+    refused_first(done, ["Name a service and its number of replicas"])
     done = run(tmp_path / "both", "scale.yml", "-e", "frontend=none", frontend=9, imagebackend=8)
-    refused_first(done, ["frontend=none is no number of replicas"])
+    refused_first(done, ["frontend=none is not a number of replicas"])
     assert "imagebackend=8" not in done.stdout
 
 
@@ -563,8 +571,8 @@ def test_every_fault_of_a_template_is_named_before_a_host_is_asked(tmp_path: Pat
         "services.web.read_only: 'true' is not right here",
         "services.web.ports.published: '8080' is not right here",
         "services.worker.deploy.replicas: '2' is not right here",
-        "'soon' is no duration",
-        "'later' is no duration",
+        "'soon' is not a duration",
+        "'later' is not a duration",
     ):
         assert fault in said
     assert "Gather facts" not in said

@@ -385,7 +385,7 @@ def test_the_node_of_a_failed_task_is_asked_why(tmp_path: Path) -> None:
     done = released(tmp_path, answers, stack_nodes={"host1": "m1"})
     assert done.code == 2, done.output
     assert [call["args"]["container"] for call in done.of("_task_cause_info")] == ["4c00"]
-    said = "web on host1: the kernel ended a process for its memory; its limit is 32 MiB"
+    said = "web on host1: the kernel killed a process that ran out of memory; its limit is 32 MiB"
     assert said in done.output
 
 

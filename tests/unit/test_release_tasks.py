@@ -45,7 +45,7 @@ def test_new_values_are_made_under_the_stacks_lock() -> None:
 
 # Each row: the words, and what is said of the release that they lead to.
 ROLLBACKS = {
-    "the one before": ([], "back to release 1 (1.0, on Monday)"),
+    "the one before": ([], "rolling back to release 1 (1.0, on Monday)"),
     "none of that number": (["-e", "release=7"], "The stack monsterstack has no release 7."),
 }
 

@@ -373,7 +373,7 @@ def test_a_part_does_nothing_alone(playbook: str, tmp_path: Path) -> None:
 
 TEXTS = {
     "holes": ("run 'docker swarm leave --force' on w1", ["docker swarm leave --force"]),
-    "a sentence": ("docker stats shows who takes it", ["docker stats"]),
+    "a sentence": ("docker stats shows what uses it", ["docker stats"]),
     "words": (
         "node_replace.yml -e node=w1 -e data=lost",
         ["-e node", "-e data=lost"],

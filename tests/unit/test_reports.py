@@ -45,7 +45,7 @@ RELEASES: dict[str, tuple[dict[str, Any], int, list[str]]] = {
         {**GONE, "releases": {}}, 0, ["The stack monsterstack was never released[.]"]
     ),
     "no manager answers": (
-        SILENT, 2, [r"no manager tells anything of a Swarm \(m1: the engine is silent\).*"]
+        SILENT, 2, [r"no manager reports a swarm \(m1: the engine is silent\).*"]
     ),
 }  # fmt: skip
 
@@ -63,7 +63,7 @@ def test_status(tmp_path: Path) -> None:
     answers: Answers = {f"{OURS}.swarm_info": [({}, RUNS)]}
     done = run(tmp_path, "status.yml", answers, "-e", f"page={page}")
     assert done.code == 0, done.output
-    assert done.output.count(f"\nThe same for a browser: {page}\n") == 1
+    assert done.output.count(f"\nAs an HTML page: {page}\n") == 1
     assert "sees it: healthy" in done.output
     assert "</html>" in page.read_text()
 

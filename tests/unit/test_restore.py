@@ -155,7 +155,7 @@ def test_what_opens_archives_may_be_elsewhere(controller: Controller, tmp_path: 
     (controller.credentials / "backup_key").write_text("key\n")
     refused = controller.restore(mine)
     assert refused.returncode != 0, refused.stdout
-    assert "name its place in backup_identity_file" in " ".join(refused.stdout.split())
+    assert "set its path in backup_identity_file" in " ".join(refused.stdout.split())
     done = controller.restore(mine, words=[f"backup_identity_file={tmp_path / 'mine.txt'}"])
     assert done.returncode == 0, done.stdout
     restored = (controller.credentials / "redis_password").read_text()
@@ -220,7 +220,7 @@ def test_what_is_no_archive_is_refused(controller: Controller, tmp_path: Path) -
     assert done.returncode != 0, done.stdout
     assert f"There is no archive {tmp_path / 'away.cluster'}." in done.stdout
     other = there.with_suffix(".credentials")
-    assert f"{other} is no archive: its name does not end in .cluster." in done.stdout
+    assert f"{other} is not an archive: its name does not end in .cluster." in done.stdout
 
 
 @pytest.mark.fault("A12", "C4")
@@ -260,5 +260,7 @@ def test_words_of_a_restore(word: str, taken: bool, controller: Controller, tmp_
     controller.inventory.write_text(json.dumps({"managers": m1, "workers": w1}))
     done = controller.run(PROJECT / "playbooks/restore.yml", *words, "--check")
     assert done.returncode != 0, done.stdout
-    assert ("data: this word is not read by restore.yml" in done.stdout) == (not taken), done.stdout
+    assert ("data: this extra variable is not read by restore.yml" in done.stdout) == (not taken), (
+        done.stdout
+    )
     assert ("PLAY [Gather facts and plan the run]" in done.stdout) == taken, done.stdout

@@ -39,7 +39,7 @@ def test_an_inventory_speaks_of_several_stacks(tmp_path: Path) -> None:
 
 def test_a_probe_needs_a_port(tmp_path: Path) -> None:
     done = run(tmp_path, "site.yml", *second_stack(tmp_path, "  probe: {path: /}\n"))
-    refused_first(done, ["neither settings.port nor a route of the edge to ask at"])
+    refused_first(done, ["neither settings.port nor a route of the edge to send requests to"])
 
 
 # Each row: what stands in the stack's file, pieces of the refusal.
@@ -209,7 +209,7 @@ def test_values_of_the_inventory_that_cannot_be_meant(tmp_path: Path) -> None:
     given = {"monsterstack_settings": {"port": "{{ nope }}"}, "monsterstack_secrets": None}
     done = run(tmp_path, "site.yml", **given)
     refused_first(done, ["monsterstack_settings: it cannot be evaluated: 'nope' is undefined."])
-    assert "monsterstack_secrets: it is no dictionary." in done.stdout
+    assert "monsterstack_secrets: it is not a dictionary." in done.stdout
 
 
 def test_a_plain_stack_file(tmp_path: Path) -> None:
@@ -283,7 +283,7 @@ def test_what_an_inventory_says_of_the_edge(tmp_path: Path) -> None:
     refused_first(
         done, ["edge_env: Let's Encrypt gives a certificate for *.example.com only through"]
     )
-    assert "virtual_address: 192.0.2.10 does not say how long" in done.stdout
+    assert "virtual_address: 192.0.2.10 has no prefix length" in done.stdout
     given = {
         "stacks": ["shop", "edge"],
         "edge_env": {"ACME_EMAIL": "ops@example.com", "ACME_DNS_HOOK": "/x"},

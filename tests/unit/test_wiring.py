@@ -544,4 +544,4 @@ def test_the_engines_socket_can_be_set_once(tmp_path: Path) -> None:
     }
     done = Stage(tmp_path, {}).play([play])
     assert done.code == 2, done.output
-    assert "the Docker Engine at /nowhere does not answer" in " ".join(done.output.split())
+    assert "the Docker Engine at /nowhere does not respond" in " ".join(done.output.split())

@@ -77,8 +77,8 @@ SHOP = Stack(
     {"build": {"web": {}, "api": {}}, "settings": {"port": 80, "web": {"replicas": 2}}},
     {"api": {"replicas": 3}, "web": {"memory": "1G"}},
 )
-ONE_NODE = "Say which one node is to go: -e node=NAME."
-ANEW = "Say which machine was installed anew: -e node=NAME."
+ONE_NODE = "Name the one node to remove: -e node=NAME."
+ANEW = "Name the reinstalled machine: -e node=NAME."
 # Each row: the playbook, what was typed, how each refusal begins.
 ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
     "no word needed": ("site", {}, []),
@@ -87,20 +87,20 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
         {"node": "w1,workers", "dead": True},
         ["node=w1,workers: workers is a group"],
     ),
-    "nobody is dead": ("site", {"dead": "yes"}, ["dead says that the machines"]),
+    "nobody is dead": ("site", {"dead": "yes"}, ["dead marks the machines"]),
     "nobody has to be": ("site", {"dead": "no"}, []),
     "a command": ("exec", {"service": "web", "cmd": "ls"}, []),
-    "no command": ("exec", {"service": "web"}, ["Say what to run, and in which service: -e serv"]),
+    "no command": ("exec", {"service": "web"}, ["Name the command and the service: -e serv"]),
     "logs since": ("logs", {"since": "1h30m"}, []),
-    "no span of time": ("logs", {"since": "10min"}, ["since: '10min' is no duration; write it"]),
+    "no span of time": ("logs", {"since": "10min"}, ["since: '10min' is not a duration; write it"]),
     "a plain stack file": ("adopt", {}, []),
     "all playbooks": ("help", {}, []),
     "one of them": ("help", {"playbook": "site"}, []),
     "by its file": ("help", {"playbook": "site.yml"}, []),
     "no such one": ("help", {"playbook": "x"}, ["playbook=x: there is no such playbook."]),
     "work": ("maintenance", {"do": "reboot", "node": "w1, m1"}, []),
-    "no work": ("maintenance", {}, ["Say what is to be done on each node"]),
-    "unknown work": ("maintenance", {"do": "rebot"}, ["do=rebot: there is no such work. Say"]),
+    "no work": ("maintenance", {}, ["Name the action for each node"]),
+    "unknown work": ("maintenance", {"do": "rebot"}, ["do=rebot: there is no such action. Name"]),
     "no such file and node": (
         "maintenance",
         {"do": "/no/x.yml", "node": "w9"},
@@ -118,13 +118,13 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
     "nobody is new": ("node_replace", {}, [ANEW]),
     "a new one": ("node_replace", {"node": "w1"}, []),
     "an unknown one": ("node_replace", {"node": "w1,w9"}, [ANEW]),
-    "no page": ("probe", {}, ["/stacks/shop/definition.yml names nothing under `probe`"]),
+    "no page": ("probe", {}, ["/stacks/shop/definition.yml defines no `probe`"]),
     "a release": ("rolling_update", {"tag": "2", "services": "web"}, []),
     "neither release nor service": (
         "rolling_update",
         {"services": "db,web"},
         [
-            "Say which release with the word tag: tga is a word of no playbook here.",
+            "Name the release with -e tag: tga is a variable of no playbook here.",
             "services=db,web: there are images of web, api, not of db.",
         ],
     ),
@@ -135,23 +135,21 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
         "scale",
         {"service": "db", "replicas": 3},
         [
-            "Say how many replicas of which service: ansible-playbook playbooks/scale.yml "
-            "-e web=NUMBER."
-            " The stack shop can scale web, api, not tga, db."
+            "Name a service and its number of replicas: ansible-playbook playbooks/scale.yml -e "
+            "web=NUMBER. The stack shop can scale web, api, not tga, db."
         ],
     ),
     "no replicas": (
         "scale",
         {"web": 0, "api": "x"},
-        ["web=0 is no number of replicas from 1 to 9999.", "api=x is no number"],
+        ["web=0 is not a number of replicas from 1 to 9999.", "api=x is not a number"],
     ),
     "no service": (
         "scale",
         {"port": 3},
         [
-            "Say how many replicas of which service: ansible-playbook playbooks/scale.yml "
-            "-e web=NUMBER."
-            " The stack shop can scale web, api, not tga."
+            "Name a service and its number of replicas: ansible-playbook playbooks/scale.yml -e "
+            "web=NUMBER. The stack shop can scale web, api, not tga."
         ],
     ),
     "confirmed": ("teardown", {"confirm": "shop"}, []),
@@ -194,7 +192,7 @@ def test_nobody_types_what_the_playbooks_say_themselves() -> None:
     typed = ("-i", "inventory/local", "-e", "survey_operation=none")
     done = ansible_playbook("playbooks/teardown.yml", *typed)
     assert done.returncode == 2, done.stdout
-    assert "survey_operation: the playbooks say this themselves. Leave it out." in done.stdout
+    assert "survey_operation: the playbooks set this themselves. Leave it out." in done.stdout
 
 
 def test_services_are_judged_where_nothing_is_built() -> None:

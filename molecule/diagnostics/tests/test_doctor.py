@@ -73,8 +73,8 @@ def test_lost_endpoints_are_named_and_the_advice_keeps_the_data(undo):
     )
     doctor = Doctor()
     doctor.assert_errors(
-        f"service {STORE}: its name leads nowhere on ",
-        f"{node.name}/{WEB}: .*address {vip} does not answer",
+        f"service {STORE}: its name does not resolve on ",
+        f"{node.name}/{WEB}: .*address {vip} does not respond",
     )
     assert doctor.to_force == set(broken)
 

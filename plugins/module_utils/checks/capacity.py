@@ -38,7 +38,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement
 ON_WORKERS = Constraint("node.role", False, "worker")
 LABEL = "node.labels."
 # For a node that does not answer.
-LEAVE = "Leave labels where they are: the data are there. While it is down, the tasks stay pending."
+LEAVE = (
+    "Do not move the labels: the data is on that node. While it is down, the tasks stay pending."
+)
 
 
 # Room for what the services reserve
@@ -58,7 +60,7 @@ def demands(services: Iterable[Service], has_workers: bool) -> tuple[list[Demand
                 findings.append(error(where, str(problem), "Correct it.", "place-constraint"))
                 continue
             if constraint == ON_WORKERS and not has_workers:
-                text = "is to run on workers, and there are none: the managers do the work"
+                text = "should run on workers, and there are none: it runs on the managers"
                 findings.append(notice(f"service {service.name}", text, "place-managers"))
                 continue
             constraints.append(constraint)
@@ -113,7 +115,7 @@ def check_pins(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]
             if (given.lower() == "true") == (own in [node["id"] for node in holders]):
                 continue
             names = ", ".join(sorted(node["hostname"] for node in holders))
-            text = f"{label} is a label of one node, {names}, whose disk has what it stands for"
+            text = f"{label} is a label of one node, {names}, whose disk has the pinned data"
             remedy = f"Take {label} out of node_labels: the label stays where it is."
             findings.append(error(f"{host.name}/node_labels", text, remedy))
     return findings
@@ -291,7 +293,8 @@ def _demands_on(
                 # Another node with that label would begin without the data of this one.
                 rule, names = "place-away", ", ".join(away[label])
                 text = (
-                    f"needs the node with the label {label}, {names}, which this run did not hear"
+                    f"needs the node with the label {label}, {names}, which did not respond to "
+                    "this run"
                 )
                 remedy = LEAVE
             else:
@@ -311,23 +314,25 @@ def _lack(
     demand: Demand, shortage: Shortage, nodes: Sequence[Node], silent: Sequence[str]
 ) -> Finding:
     where = f"service {demand.service}"
-    unheard = f"; {', '.join(silent)} did not answer, so nothing there counts" if silent else ""
-    bring = "Bring back what did not answer (doctor.yml says what is wrong)"
+    unheard = (
+        (f"; {', '.join(silent)} did not respond, so its capacity is not counted") if silent else ""
+    )
+    bring = "Restore the unresponsive nodes (doctor.yml says what is wrong)"
     rules = " and ".join(str(constraint) for constraint in demand.constraints)
     if not shortage.reasons:
         text = f"no node that takes tasks meets {rules}" if rules else "no node takes tasks"
         idle = eligible([replace(node, available=True) for node in nodes], demand.constraints)
         # Another node with that label would begin without the data of these.
         if idle and all(node.down for node in idle):
-            text = f"{text}; {', '.join(node.name for node in idle)} would and does not answer"
+            text = f"{text}; {', '.join(node.name for node in idle)} would and does not respond"
             return warning(where, text, LEAVE, "place-away")
         if idle:
             names = ", ".join(node.name for node in idle if not node.down)
             text += f"; {names} would and takes none, paused or drained"
             remedy = (
-                "Leave labels where they are: the data are there. Wait for whoever works on it "
-                "(locks.yml shows who), or give it node_availability: active in the inventory and "
-                "run site.yml."
+                "Do not move the labels: the data is on that node. Wait for its maintenance to "
+                "end (locks.yml shows the owner), or give it node_availability: active in the "
+                "inventory and run site.yml."
             )
             return error(where, text, remedy, "place-none")
         # Whoever gave another node that role or label would move work, or data, for a node that is
@@ -337,8 +342,8 @@ def _lack(
         return error(where, text + unheard, remedy, "place-none")
     each = f"{demand.cpus:g} CPU and {mebibytes(demand.memory)}"
     text = (
-        f"{shortage.wanted} tasks reserve {each} each, and only {shortage.placed} find room"
-        f"{f' where {rules}' if rules else ''} ({'; '.join(shortage.reasons)})"
+        f"{shortage.wanted} tasks reserve {each} each, and only {shortage.placed} "
+        f"fit{f' where {rules}' if rules else ''} ({'; '.join(shortage.reasons)})"
     )
     remedy = "Lower its reservations or replicas, or add a node."
     remedy = f"{bring}. Else: {remedy.lower()}" if silent else remedy

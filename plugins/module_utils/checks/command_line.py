@@ -67,7 +67,7 @@ def check_phrases(taken: Mapping[str, Collection[str]]) -> list[Finding]:
     return [
         error(
             name,
-            f"Ansible takes a part of its value for words of their own ({', '.join(others)})",
+            f"Ansible reads a part of its value as separate variables ({', '.join(others)})",
             f"Give it an -e of its own, with a second pair of quotes: -e '{name}=\"…\"'.",
         )
         for name, others in sorted(taken.items())
@@ -79,11 +79,11 @@ def check_dropped(dropped: Iterable[tuple[Sequence[str], str]]) -> list[Finding]
     return [
         error(
             ", ".join(words) or f"-e {text}",
-            "Ansible drops what stands after the space" if words else "Ansible drops it",
+            "Ansible drops everything after the space" if words else "Ansible drops it",
             f"Put a value with spaces into a second pair of quotes, -e '{words[-1]}=\"…\"', and "
-            "part names by commas."
+            "separate names with commas."
             if words
-            else f"Write a word with its value: -e {text.split()[0]}=….",
+            else f"Write the variable with its value: -e {text.split()[0]}=….",
         )
         for words, text in dropped
     ]
@@ -107,12 +107,15 @@ def check_inherited(
         holders = [host for host, names in variables.items() if name in names]
         if holders:
             where = name if len(holders) == len(variables) else f"{', '.join(holders)}/{name}"
-            text = "the inventory sets a word that counts only where it is typed (-e)"
+            text = "the inventory sets a variable that is accepted only as an extra variable (-e)"
             remedy = "Take it out of group_vars and host_vars; if another playbook needs it, give "
             remedy += "it another name there."
             findings.append(error(where, text, remedy))
         elif name in around:
-            text = "a playbook around this one sets a word that counts only where it is typed (-e)"
+            text = (
+                "an importing playbook sets a variable that is accepted only as an extra variable "
+                "(-e)"
+            )
             remedy = "Take it out of that playbook's variables."
             findings.append(error(name, text, remedy))
     return findings
@@ -135,9 +138,9 @@ def check_readers(
     return [
         error(
             name,
-            f"this word is not read by {readers}",
+            f"this extra variable is not read by {readers}",
             f"{_did_you_mean(name, taken)}It belongs to {', '.join(words[name].playbooks)}. "
-            f"More may happen without it than you mean.{takes}",
+            f"Without it the run may change more than you intend.{takes}",
         )
         for name in sorted(set(typed) & set(words))
         if words[name].playbooks and not set(words[name].playbooks) & set(run)
@@ -186,7 +189,7 @@ def check_limit(
         text = "leaves out localhost, where most of the checks are made"
     else:
         return []
-    remedy = "Leave it away: nodes that are as they should be are not touched."
+    remedy = "Remove it: nodes that need no change are not touched."
     if by_node:
         kept = [name for name in nodes if name in played] if missing else []
         remedy = f"Write -e node={','.join(kept) or 'NAME'} instead."

@@ -103,7 +103,9 @@ def _recorded(seen: _Seen) -> dict[str, Any]:
     whole = next((record for record in seen.records if record["number"] == number), None)
     if not whole:
         known = ", ".join(str(record["number"]) for record in seen.records) or "none"
-        raise NoRecordError(f"the stack {stack} has no release {number}. Recorded are: {known}.")
+        raise NoRecordError(
+            f"the stack {stack} has no release {number}. Recorded releases: {known}."
+        )
     if not (kept := whole.get("compose")):
         raise NoRecordError(f"the release {number} of {stack} was recorded without its file.")
     if options["volumes"] is not None:

@@ -35,7 +35,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text impo
 HOST_NAME = re.compile(r"([*][.])?[A-Za-z0-9.:_-]+$")
 NEW_CERTIFICATE = "a new one, or give neither it nor registry_key, so that one is made."
 FROM_FOLDER = (
-    "Give its value, or take the {} out, so that the file of the credentials folder counts."
+    "Give its value, or take the {} out, so that the file in the credentials folder is used."
 )
 
 
@@ -44,7 +44,7 @@ def check_credentials(values: Values, stack: str) -> Iterator[Finding]:
     if values.get("registry_mode") == "external" and not values.get("registry_password"):
         text = "a registry that exists already (registry_mode=external) has a password that "
         remedy = "Give it, with registry_user, from a vault."
-        yield error("registry_password", f"{text}nobody here can make up", remedy)
+        yield error("registry_password", f"{text}cannot be generated", remedy)
     if not str(values.get("secret_key", "-") or "").strip():
         text = "it has no value, and what is named with it could be guessed"
         yield error("secret_key", text, FROM_FOLDER.format("variable"))
@@ -69,7 +69,7 @@ def check_credentials(values: Values, stack: str) -> Iterator[Finding]:
         ("edge_ca_key", "edge_ca_certificate", "edge_ca_key"),
     ):
         if bool(values.get(key)) != bool(values.get(certificate)):
-            text = f"{key} and {certificate} belong together, and one of them is given alone"
+            text = f"{key} and {certificate} belong together, and only one of them is set"
             yield error(where, text, "Give both or none.")
 
 
@@ -112,7 +112,7 @@ def check_edge_names(values: Values) -> Iterator[Finding]:
     if not isinstance(names, (list, tuple)) or not all(HOST_NAME.match(str(n)) for n in names):
         remedy = "Write, for example, edge_names: [grafana.example.com]; "
         remedy += "bücher.example is xn--bcher-kva.example."
-        yield error("edge_names", "it is no list of names as browsers send them", remedy)
+        yield error("edge_names", "it is not a list of host names", remedy)
 
 
 def needs_route_names(values: Values, env: Mapping[str, Any], deploys: bool) -> bool:
@@ -161,11 +161,11 @@ def check_archives(values: Values) -> Iterator[Finding]:
 def check_probing(values: Values, inputs: Mapping[str, Any], stacks: int) -> Iterator[Finding]:
     """canary and fail_on_loss, which need the probe. `stacks` counts those of the run."""
     probes, has_probe = flag(values, "probe", True), inputs["probe"] is not None
-    none = f"{inputs['folder']}/{FILE} names nothing under `probe`, so nobody"
+    none = f"{inputs['folder']}/{FILE} defines no `probe`, so nothing"
     if flag(values, "canary"):
         if not probes:
             remedy = "Leave out one of canary=true and probe=false."
-            yield error("canary", "with probe=false nobody watches the canary", remedy)
+            yield error("canary", "with probe=false nothing watches the canary", remedy)
         if not has_probe:
             remedy = "Add {path: /, contains: …} there, or leave canary=true out."
             yield error("canary", f"{none} can watch the canary", remedy)
@@ -195,9 +195,7 @@ def check_stack(
     others = values.get("other_variables") or ()
     if not flag(values, "release_scaled") and set(numbers) - set(others):
         text = "only scale.yml takes numbers of replicas by the names of services"
-        remedy = (
-            f"Leave it away. A number for good stands in {inventory_variable(name, 'settings')}."
-        )
+        remedy = f"Remove it. A permanent number belongs in {inventory_variable(name, 'settings')}."
         yield error(", ".join(numbers), text, remedy)
 
 
@@ -215,7 +213,7 @@ def check_definition(inputs: Mapping[str, Any]) -> Iterator[Finding]:
             "Write the published port to settings.port, give the stack a route and list edge under "
             "`stacks`, or leave out probe and smoke."
         )
-        yield error(file, f"{text}nor a route of the edge to ask at", remedy)
+        yield error(file, f"{text}nor a route of the edge to send requests to", remedy)
 
 
 def _pair(values: Values, key: str, certificate: str) -> Pair | None:

@@ -63,7 +63,7 @@ def check_edge_values(given: Mapping[str, Any], own: Mapping[str, str]) -> list[
         if like and not re.fullmatch(like[1], text):
             findings.append(error(where, f"it is not {like[2]}", "Correct it."))
         elif name == "DRAIN" and seconds(int(text) if text.isdecimal() else text) > MOST_DRAIN:
-            problem = f"Docker ends a proxy {MOST_DRAIN + 10} s after it was asked to stop"
+            problem = f"Docker kills a proxy {MOST_DRAIN + 10} s after the stop signal"
             findings.append(error(where, problem, f"Write {MOST_DRAIN}s or less."))
     return findings
 
@@ -74,7 +74,7 @@ def check_shared_address(
     """Whether the addresses (as 192.0.2.10/24) can be the edge's."""
     findings: list[Finding] = []
     if addresses and not has_edge:
-        text = "without the stack edge nobody answers there, so no node would take it"
+        text = "without the stack edge nothing listens there, so no node would take it"
         findings.append(error(ADDRESS, text, "Add edge to `stacks`, or take the address out."))
     owners = {
         ipaddress.ip_address(host.address): host.name
@@ -101,11 +101,11 @@ def _unfit(text: str, owners: Mapping[Any, str]) -> str:
     try:
         known = ipaddress.ip_interface(text)
     except ValueError:
-        return f"{text} is no address"
+        return f"{text} is not an address"
     if not length.isdecimal():
-        return f"{text} does not say how long its network's part is"
+        return f"{text} has no prefix length"
     if known.ip.is_loopback or known.ip.is_multicast or known.ip.is_unspecified:
-        return f"{address} is no address that others reach"
+        return f"{address} is not an address that others reach"
     ends = (known.network.network_address, known.network.broadcast_address)
     if known.version == 4 and known.ip in ends and known.network.num_addresses > 2:
         return f"{address} belongs to the network {known.network} itself"
@@ -119,7 +119,10 @@ def check_led(
     runs = any(EDGE in ((host.info or {}).get("stacks") or {}) for host in hosts)
     if EDGE in {*listed, stack} or not runs:
         return []
-    text = f"the edge runs, and no longer leads {', '.join(names)} there: `stacks` does not list it"
+    text = (
+        f"the edge runs, and no longer routes to {', '.join(names)} there: `stacks` does not list "
+        "it"
+    )
     remedy = f"Add {EDGE} to `stacks` in the inventory, or take the routes out of definition.yml."
     return [warning(f"stack {stack}", text, remedy)]
 

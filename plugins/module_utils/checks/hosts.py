@@ -51,7 +51,9 @@ def check_pool(
             pool.append(ipaddress.IPv4Network(text))
         except ValueError:
             where = "swarm_address_pool"
-            findings.append(error(where, f"{text} is no network", "Write one like 10.201.0.0/16."))
+            findings.append(
+                error(where, f"{text} is not a network", "Write one like 10.201.0.0/16.")
+            )
             continue
         if not made_with and subnet_size < pool[-1].prefixlen:
             problem = f"a network of /{subnet_size} does not fit into {text}"
@@ -133,12 +135,12 @@ def check_hosts(
         if info["disk_free_bytes"] < disk_min:
             # No error: nothing may have to be pulled, or the node is to be removed for that.
             text = f"has {mebibytes(info['disk_free_bytes'])} left where Docker keeps its data"
-            remedy = "No image can be pulled there. docker system df shows what takes the room."
+            remedy = "No image can be pulled there. docker system df shows what uses the space."
             findings.append(warning(host.name, text, remedy))
         if info.get("containerd_free_bytes", disk_min) < disk_min:
             text = f"has {mebibytes(info['containerd_free_bytes'])} left where containerd keeps its"
             text += f" data ({engine['containerd_root']})"
-            remedy = "No image can be pulled there. docker system df shows what takes the room."
+            remedy = "No image can be pulled there. docker system df shows what uses the space."
             findings.append(warning(host.name, text, remedy))
         if str(engine.get("firewall_backend") or "").startswith("nftables"):
             text = "firewall-backend is nftables, and Docker with it joins no swarm"
@@ -185,7 +187,7 @@ def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
     if lost or (joined and host.advertise and known != joined):
         text = f"it joined the swarm as {joined}, and "
         text += (
-            "has that address no more: nobody reaches it"
+            "no longer has that address, so it is unreachable"
             if lost
             else f"keeps that address although swarm_advertise_address is {host.advertise}"
         )
@@ -239,7 +241,7 @@ def _check_names(hosts: Sequence[InventoryHost]) -> list[Finding]:
     return [
         error(
             ", ".join(names),
-            f"these hosts all call themselves {hostname}",
+            f"these hosts all have the host name {hostname}",
             "Give each its own host name (hostnamectl set-hostname): Swarm shows nodes by it.",
         )
         for hostname, names in by_name.items()

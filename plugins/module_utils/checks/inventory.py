@@ -55,15 +55,15 @@ def check_groups(hosts: Sequence[InventoryHost]) -> list[Finding]:
     managers = [host.name for host in hosts if host.group == "managers"]
     count = len(managers)
     if not count:
-        text = "the group has no host, so there is nobody to lead the swarm"
+        text = "the group has no host, so the swarm has no manager"
         findings.append(error("managers", text, "Put 1, 3, 5 or 7 hosts into it."))
     elif count > MOST_MANAGERS:
-        text = f"{count} managers agree slower and survive no more than people can look after"
+        text = f"{count} managers slow every decision down and add no useful fault tolerance"
         findings.append(error("managers", text, "Use at most 7, and make the others workers."))
     workers = {host.name for host in hosts if host.group == "workers"}
     for name in dict.fromkeys(managers):
         if name in workers:
-            text = "the host stands in the groups managers and workers"
+            text = "the host is in the groups managers and workers"
             findings.append(error(name, text, "Take it out of one of them."))
     return findings
 
@@ -83,7 +83,7 @@ def check_names(
 
     Some inventory plugins make a group of each host, with that host alone: that is no other name.
     """
-    text = "a group with other hosts has this name too, so nobody knows which of them is meant"
+    text = "a group with other hosts has this name too, so the name is ambiguous"
     return [
         error(name, text, "Rename the host or the group.")
         for name in dict.fromkeys(host.name for host in hosts)
@@ -101,7 +101,7 @@ def check_group_names(
         close = difflib.get_close_matches(group.lower(), ("managers", "workers"), 1, 0.85)
         left = [name for name in names if name not in nodes]
         if close and left:
-            text = f"nothing reads a group of this name, so {', '.join(left)} would be no node"
+            text = f"nothing reads a group of this name, so {', '.join(left)} would not be a node"
             findings.append(error(f"group {group}", text, f"Did you mean {close[0]}?"))
     return findings
 
@@ -120,10 +120,10 @@ def check_addresses(hosts: Sequence[InventoryHost]) -> list[Finding]:
                 findings.append(error(where, text, remedy))
             continue
         if not is_ip(address) and set(address) <= set("0123456789."):
-            text = f"{address} is no IP address"
+            text = f"{address} is not an IP address"
             findings.append(error(where, text, "Correct it."))
         elif _leads_nowhere(address) and not host.local:
-            text = f"{address} leads every host to itself"
+            text = f"{address} is a loopback address"
             remedy = "Set it to the address that the other nodes reach it by."
             findings.append(error(where, text, remedy))
         # 2001:db8::1 and 2001:DB8:0::1 are one.
@@ -150,21 +150,21 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
     if port not in (None, "") and not (
         re.fullmatch("[0-9]{1,5}", str(port)) and 0 < int(port) < 65536
     ):
-        text = f"{port!r} is no port"
+        text = f"{port!r} is not a port"
         findings.append(error(f"{name}/ansible_port", text, "Write a number from 1 to 65535."))
     labels = variables.get("node_labels")
     if labels and not isinstance(labels, Mapping):
-        text = f"{labels!r} is no dictionary"
+        text = f"{labels!r} is not a dictionary"
         remedy = "Write one, for example node_labels: {ssd: 'true'}."
         findings.append(error(f"{name}/node_labels", text, remedy))
     for label, value in labels.items() if isinstance(labels, Mapping) else ():
         if isinstance(value, (Mapping, list, tuple)):
             where, remedy = f"{name}/node_labels.{label}", "Write one value, or several labels."
-            findings.append(error(where, f"{value!r} is no text", remedy))
+            findings.append(error(where, f"{value!r} is not text", remedy))
     for variable in ("zone", "node_availability", "ansible_host", "swarm_advertise_address"):
         value = variables.get(variable)
         if isinstance(value, (Mapping, list, tuple)):
-            text = f"{value!r} is no text"
+            text = f"{value!r} is not text"
             findings.append(error(f"{name}/{variable}", text, "Write one value."))
     for variable, most in (("virtual_address_id", 255), ("virtual_address_priority", 254)):
         value = str(variables.get(variable, 1))
@@ -173,7 +173,7 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
             findings.append(error(f"{name}/{variable}", text, remedy))
     networks = variables.get("docker_engine_published_from")
     if networks and not isinstance(networks, (list, tuple)):
-        text = f"{networks!r} is no list"
+        text = f"{networks!r} is not a list"
         remedy = "Write one, for example [192.0.2.0/24]."
         findings.append(error(f"{name}/docker_engine_published_from", text, remedy))
     return findings
@@ -197,17 +197,17 @@ def check_placement_variables(
     findings: list[Finding] = []
     for host in hosts:
         if host.availability is not None and host.availability not in AVAILABILITIES:
-            text = f"{host.availability!r} is no availability"
+            text = f"{host.availability!r} is not an availability"
             where = f"{host.name}/node_availability"
             findings.append(error(where, text, f"Use one of {', '.join(AVAILABILITIES)}."))
     working = [host for host in hosts if host.group == "workers"] or list(hosts)
     zoned = {host.name for host in working if host.labels.get(ZONE)}
     if spread_by_zone or zoned:
-        why = "tasks are to be spread by zone" if spread_by_zone else "other hosts have a zone"
+        why = "the stack spreads tasks by zone" if spread_by_zone else "other hosts have a zone"
         for host in working:
             if host.name not in zoned:
                 text = f"the host has no zone, but {why}"
-                remedy = "Set zone to the place where it stands, for example zone: a."
+                remedy = "Set zone to its location, for example zone: a."
                 findings.append(error(f"{host.name}/zone", text, remedy))
     return findings
 
@@ -248,7 +248,7 @@ def check_ports(
             findings.append(error(where, text, remedy, "port-reserved"))
         elif not 0 < number < 65536:
             remedy = "Use one of 1 to 65535."
-            findings.append(error(where, f"{number} is no port", remedy, "port-reserved"))
+            findings.append(error(where, f"{number} is not a port", remedy, "port-reserved"))
     return findings
 
 

@@ -131,8 +131,8 @@ INSTEAD = {
 # What Docker's client says of a port for one address, when the address is gone from the file.
 NO_ADDRESS = "ignoring IP-address"
 FOR_ALL = (
-    "Take the port out where only other services need it: they reach it without. Who may reach "
-    "published ports, docker_engine_published_from says."
+    "Take the port out where only other services need it: they reach it without. "
+    "docker_engine_published_from sets who may reach published ports."
 )
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
 # What a processor runs beside its own kind.
@@ -422,15 +422,15 @@ def _image(service: Service, swarm: Swarm) -> Iterator[Finding]:
         remedy = "Name one. If another stack file does, name both under `files` in definition.yml."
         yield _found("image-name", service, "has no image", remedy)
     elif not REFERENCE.fullmatch(service.image):
-        text = f"{service.image!r} is no name of an image"
-        remedy = "Write NAME:TAG, in small letters. An empty part may be a variable without value."
+        text = f"{service.image!r} is not a name of an image"
+        remedy = "Write NAME:TAG, in lower case. An empty part may be a variable without value."
         yield _found("image-name", service, text, remedy)
     elif problem == "not_found":
         text = f"the registry has no {service.image}"
         yield _found("image-missing", service, text, "Build or push it, or correct the name.")
     elif problem:
         text = f"the registry of {service.image} is {problem}"
-        remedy = "Log in, or see to the registry: the nodes could not pull it."
+        remedy = "Log in, or fix the registry: the nodes could not pull it."
         yield _found("image-registry", service, text, remedy)
     yield from _platform(service, swarm)
 
@@ -486,7 +486,7 @@ def _health(service: Service, swarm: Swarm) -> Iterator[Finding]:
     if check is None or check.disabled:
         if check is None and swarm.facts.get(service.image, Image()).checked:
             return
-        text = "has no health check here, so a task counts as good as soon as it has started"
+        text = "has no health check here, so a task counts as healthy as soon as it has started"
         remedy = "Add one, unless its image has one of its own."
         yield _found("health-missing", service, text, remedy)
         return
@@ -500,8 +500,8 @@ def _health(service: Service, swarm: Swarm) -> Iterator[Finding]:
         re.match("(?:REDIS|VALKEY)_PASSWORD", name) for name in service.environment
     )
     if pings and asks:
-        text = "its health check takes any answer of 'redis-cli ping', also NOAUTH, for health"
-        yield _found("health-redis", service, text, "Log in (REDISCLI_AUTH), and ask for PONG.")
+        text = "its health check treats any response of 'redis-cli ping', also NOAUTH, as healthy"
+        yield _found("health-redis", service, text, "Log in (REDISCLI_AUTH), and check for PONG.")
     # Seen: the update hears of an unhealthy task when its container has stopped, not before.
     notices = check.interval * check.retries + check.timeout + service.stop_grace_period
     if service.update.failure_action != "continue" and service.update.monitor <= notices:
@@ -571,7 +571,7 @@ def _update(service: Service, swarm: Swarm) -> Iterator[Finding]:
     if service.update.order == "start-first" and service.max_replicas_per_node:
         spare = service.max_replicas_per_node * len(_places(service, swarm)) - service.replicas
         if not swarm.free or spare < max(1, service.update.parallelism):
-            text = "start-first needs a place more than max_replicas_per_node may leave"
+            text = "start-first needs one more slot than max_replicas_per_node may leave"
             remedy = "Raise it, use stop-first, or add a node."
             yield _found("update-places", service, text, remedy)
     if service.mode == "replicated" and service.update.failure_action == "pause":
@@ -664,8 +664,8 @@ def _same_data(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Finding]:
                     text += ", which goes only after this release"
                     remedy = (
                         "Keep the volume, and stop the old service first: 'docker service scale "
-                        f"{owner}=0' on a manager. Then run this again. Nobody has those data from "
-                        "then until the release is done."
+                        f"{owner}=0' on a manager. Then run this again. The data is unavailable "
+                        "until the release is done."
                     )
                 yield _found("database-shared", service, text, remedy, key[0])
             others.append((service.name, nodes))
@@ -675,7 +675,7 @@ def _volumes(service: Service, compose: Compose, swarm: Swarm) -> Iterator[Findi
     unnamed = [one.target for one in service.volumes if one.kind == "volume" and not one.source]
     if unnamed:
         text = f"has a new, empty volume at {unnamed[0]} in every task"
-        remedy = "Give the volume a name if anything in it is to stay."
+        remedy = "Give the volume a name if its data should persist."
         yield _found("volume-unnamed", service, text, remedy, unnamed[0])
     own = [
         volume.source
@@ -745,7 +745,7 @@ def _routes(service: Service, compose: Compose) -> Iterator[Finding]:
     guarded = guarded_ports(service.labels)
     for port in service.ports:
         if port.published and port.target in guarded:
-            text = f"port {port.published} of the nodes leads past who its route lets in"
+            text = f"port {port.published} of the nodes bypasses the access rules of its route"
             yield _found("route-open", service, text, "Take it out of `ports`.")
     if not in_edge(compose.networks) & set(service.networks):
         return
@@ -810,7 +810,7 @@ def _preferences(service: Service, swarm: Swarm) -> Iterator[Finding]:
     for preference in service.preferences:
         label = preference.removeprefix("node.labels.")
         if swarm.free and label != preference and not any(n.labels.get(label) for n in swarm.free):
-            text = f"is to be spread by the label {label}, which no node has"
+            text = f"is spread by the label {label}, which no node has"
             remedy = "Give the nodes that label, or spread by another one."
             yield _found("spread-label", service, text, remedy, label)
     if len(service.preferences) < 2:
@@ -823,7 +823,7 @@ def _preferences(service: Service, swarm: Swarm) -> Iterator[Finding]:
         if not (25, 0, 12) <= version < (26,):
             text = (
                 f"has {len(service.preferences)} spread preferences, on which the engine of "
-                f"{node.name} ({node.engine}) can hang: new tasks then stay pending for ever"
+                f"{node.name} ({node.engine}) can hang: new tasks then stay pending forever"
             )
             remedy = "Keep one of them, or update the managers' engines to 28.3 or newer."
             yield _found("spread-twice", service, text, remedy)

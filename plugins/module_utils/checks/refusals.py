@@ -96,8 +96,8 @@ def _of_names(asked: Asked) -> list[str]:
         text = f"node={asked.typed['node']}: {_listed(groups)} is a group of the inventory. "
         return [f"{text}Name single nodes: -e node=NAME or -e node=NAME,NAME. {there}"]
     if asked.dead and not asked.named:
-        text = "dead says that the machines named with -e node= will never answer again, and none "
-        return [f"{text}is named. Name them, or leave the word dead out. {there}"]
+        text = "dead marks the machines named with -e node= as permanently lost, and none "
+        return [f"{text}is named. Name them, or remove -e dead. {there}"]
     return []
 
 
@@ -122,7 +122,7 @@ def _help(asked: Asked) -> list[str]:
 def _exec(asked: Asked) -> list[str]:
     if {"service", "cmd"} <= set(asked.typed):
         return []
-    return ["Say what to run, and in which service: -e service=frontend -e cmd='ls -l /tmp'"]
+    return ["Name the command and the service: -e service=frontend -e cmd='ls -l /tmp'"]
 
 
 def _init(asked: Asked) -> list[str]:
@@ -142,8 +142,8 @@ def _maintenance(asked: Asked) -> list[str]:
     is_file = bool(re.search("[.]ya?ml$", work))
     said: list[str] = []
     if work not in WORKS and not is_file:
-        text = f"do={work}: there is no such work. " if work else ""
-        text += "Say what is to be done on each node: -e do=reboot, -e do=restart (the engine), "
+        text = f"do={work}: there is no such action. " if work else ""
+        text += "Name the action for each node: -e do=reboot, -e do=restart (the engine), "
         text += "-e do=upgrade (the engine's packages), "
         text += "-e do=engine (settings of daemon.json from the inventory), "
         said.append(f"{text}-e do=nothing, or a file of tasks, -e do=my-tasks.yml.")
@@ -163,14 +163,14 @@ def _maintenance_page(asked: Asked) -> list[str]:
             for one in _parted(asked.typed.get("allow"))
             if not is_network(one)
         ]
-    return ["Say whether clients get the maintenance page: -e state=on or -e state=off."]
+    return ["Turn the maintenance page on or off: -e state=on or -e state=off."]
 
 
 def _node_remove(asked: Asked) -> list[str]:
     if len(asked.named) == 1 or (asked.named and asked.dead):
         return []
     text = (
-        "Say which one node is to go: -e node=NAME. Only machines that will never answer again go "
+        "Name the one node to remove: -e node=NAME. Only permanently lost machines can be removed "
     )
     return [f"{text}several at once: -e dead=true. The inventory has {_listed(asked.nodes)}."]
 
@@ -178,7 +178,7 @@ def _node_remove(asked: Asked) -> list[str]:
 def _node_replace(asked: Asked) -> list[str]:
     if asked.named and set(asked.named) <= set(asked.nodes):
         return []
-    text = "Say which machine was installed anew: -e node=NAME."
+    text = "Name the reinstalled machine: -e node=NAME."
     return [f"{text} The inventory has {_listed(asked.nodes)}."]
 
 
@@ -186,14 +186,14 @@ def _probe(asked: Asked) -> list[str]:
     if "probe" in asked.stack.definition:
         return []
     file = f"{asked.stack.folder}/{FILE}"
-    return [f"{file} names nothing under `probe`: add {{path: /, contains: …}}."]
+    return [f"{file} defines no `probe`: add {{path: /, contains: …}}."]
 
 
 def _rolling_update(asked: Asked) -> list[str]:
     said: list[str] = []
     # Without a tag the newest images of the present tags are released: that was not meant here.
     if "tag" not in asked.typed and asked.unknown:
-        text = f"Say which release with the word tag: {_listed(asked.unknown)} is a word of no"
+        text = f"Name the release with -e tag: {_listed(asked.unknown)} is a variable of no"
         versions = [str(asked.typed.get(name)) for name in asked.unknown]
         meant = [f" Did you mean tag={one}?" for one in versions if re.match(r"v?\d", one)]
         said.append(f"{text} playbook here.{(meant or [''])[0]}")
@@ -241,12 +241,14 @@ def _scale(asked: Asked) -> list[str]:
     numbers = {name: typed[name] for name in scalable if name in typed}
     if numbers:
         return [
-            f"{name}={number} is no number of replicas from 1 to 9999."
+            f"{name}={number} is not a number of replicas from 1 to 9999."
             for name, number in numbers.items()
             if not REPLICAS.fullmatch(str(number))
         ]
     example = f"ansible-playbook playbooks/scale.yml -e {[*scalable, 'SERVICE'][0]}=NUMBER"
-    text = f"Say how many replicas of which service: {example}. The stack {asked.stack.name} can "
+    text = (
+        f"Name a service and its number of replicas: {example}. The stack {asked.stack.name} can "
+    )
     text += f"scale {_listed(scalable) or 'nothing'}"
     others = [*asked.unknown, *_parted(asked.typed.get("service"))]
     return [text + (f", not {_listed(others)}." if others else ".")]

@@ -57,7 +57,7 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
     if value is None:
         return [], []
     if not isinstance(value, (list, tuple)):
-        return [], [error(LIST, "it is no list", "Write each stack's name behind a dash.")]
+        return [], [error(LIST, "it is not a list", "Write each stack's name as a list item.")]
     stacks: list[Listed] = []
     findings: list[Finding] = []
     for number, entry in enumerate(value):
@@ -109,15 +109,15 @@ def check_asked(
         if len(own) == 1:
             return []
         text = f"{there}, and {others[0]} is about one of them"
-        return [error("stack", text, f"Say which: {remedy}")]
+        return [error("stack", text, f"Name one: {remedy}")]
     findings = [
-        error(word, f"it is said of one stack, and {there}", f"Say which: {remedy}")
+        error(word, f"it applies to one stack, and {there}", f"Name one: {remedy}")
         for word in OF_ONE
         if word in typed
     ]
     if limited and "site.yml" in run:
         text = f"a host that the run makes itself stands for each stack, and {there}"
-        findings.append(error("--limit", text, f"Leave it away, or name one stack: {remedy}"))
+        findings.append(error("--limit", text, f"Remove it, or name one stack: {remedy}"))
     return findings
 
 
@@ -132,9 +132,11 @@ def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
             continue
         if not isinstance(given.get(key), str) or not NAME_PATTERN.fullmatch(given[key]):
             remedy = "Write a name: letters, digits, '_', '.' and '-', the first a letter or digit."
-            findings.append(error(f"{where}.{key}", "it is no name", remedy))
+            findings.append(error(f"{where}.{key}", "it is not a name", remedy))
     if not isinstance(given.get("env") or {}, Mapping):
-        findings.append(error(f"{where}.env", "it is no dictionary", "Write NAME: value below it."))
+        findings.append(
+            error(f"{where}.env", "it is not a dictionary", "Write NAME: value below it.")
+        )
     return findings
 
 

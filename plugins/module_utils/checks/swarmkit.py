@@ -208,7 +208,7 @@ def _container(stack: _Stack, service: Service, body: Body) -> Problems:
     if not all(one == "host-gateway" or _is_address(one) for one in addresses):
         yield "an entry of extra_hosts has no IP address", "Write NAME:ADDRESS."
     if not all(map(_is_address, _texts(body.get("dns")))):
-        yield "an entry of dns is no IP address", "Write the server's address."
+        yield "an entry of dns is not an IP address", "Write the server's address."
 
 
 def _is_address(text: str) -> bool:
@@ -241,7 +241,7 @@ def _mounts(stack: _Stack, service: Service, body: Body) -> Problems:
             owners = [one.get("uid") or 0, one.get("gid") or 0] if isinstance(one, Mapping) else []
             if not all(text.isdecimal() for text in _texts(owners)):
                 yield (
-                    f"uid or gid of {one['source']} under {kind} is no number",
+                    f"uid or gid of {one['source']} under {kind} is not a number",
                     "Write the number.",
                 )
 
@@ -357,9 +357,9 @@ def _subnets(texts: Sequence[str], taken: Mapping[str, Sequence[Subnet]]) -> Pro
         if ":" in text or text.startswith("0.0.0.0/"):
             continue
         if not (parsed := _parsed([text])):
-            yield f"{text} is no subnet", "Write it like 10.20.0.0/24."
+            yield f"{text} is not a subnet", "Write it like 10.20.0.0/24."
         elif str(parsed[0]) != text:
-            yield f"{text} is no subnet", f"Write {parsed[0]}."
+            yield f"{text} is not a subnet", f"Write {parsed[0]}."
         else:
             for name, others in taken.items():
                 for other in filter(parsed[0].overlaps, others):

@@ -72,7 +72,7 @@ DRY_RUN = ("check", "check_mode", "dry", "dry-run", "dry_run", "dryrun", "noop")
 
 # Settings whose 0 means something else than people expect, and what.
 NOT_ZERO = {
-    "parallelism": "all tasks at once, so a bad release would meet all of them",
+    "parallelism": "all tasks at once, so a bad release would reach all of them",
     "retries": "no number of tries",
 }
 
@@ -121,10 +121,10 @@ def check_typed(typed: Iterable[str], known: Iterable[str]) -> list[Finding]:
     findings: list[Finding] = []
     for name in sorted(set(typed) - known):
         if name.lower() in DRY_RUN:
-            text = "nothing here reads this word, so the run would be no dry one"
+            text = "nothing here reads this variable, so this would not be a dry run"
             findings.append(error(name, text, "For a dry run write --check instead."))
         elif meant := _meant(name, known, 0.75):
-            text = "nothing here reads this word of the command line"
+            text = "nothing here reads this extra variable"
             findings.append(error(name, text, f"Did you mean {meant}?"))
     return findings
 
@@ -157,7 +157,7 @@ def _slips(name: str) -> set[str]:
 def check_own(typed: Iterable[str], inputs: Iterable[str]) -> list[Finding]:
     """Names that the playbooks give to their own roles: typed, they would hold in every one, and
     `survey_operation` would take the place of what has to be confirmed."""
-    text = "the playbooks say this themselves"
+    text = "the playbooks set this themselves"
     return [error(name, text, "Leave it out.") for name in sorted(set(typed) & set(inputs))]
 
 
@@ -245,7 +245,7 @@ def check_services(named: Mapping[str, Iterable[str]], services: Collection[str]
 def check_overrides(name: str, given: Any, defaults: Mapping[str, Any]) -> list[Finding]:
     """Keys of an inventory's dictionary that its default lacks; `name` has dots for the depth."""
     if not isinstance(given, Mapping):
-        return [error(name, f"{given!r} is no dictionary", f"Give some of {_words(defaults)}.")]
+        return [error(name, f"{given!r} is not a dictionary", f"Give some of {_words(defaults)}.")]
     findings: list[Finding] = []
     for key, value in given.items():
         default = defaults.get(key)
@@ -275,7 +275,7 @@ def check_texts(variables: Mapping[str, Any]) -> list[Finding]:
     Values are never shown: these are secrets.
     """
     return [
-        error(name, "it is no text", "Write its value in quotes.")
+        error(name, "it is not text", "Write its value in quotes.")
         for name, value in variables.items()
         if isinstance(value, (bool, int, float, Mapping, list, tuple))
     ]

@@ -18,7 +18,7 @@ KINDS = {
     "text": "text",
     "phrase": "text, also with spaces",
     "name": "name",
-    "names": "names, parted by commas",
+    "names": "names, separated by commas",
     "path": "path",
     "file": "path of a file",
     "bool": "true or false",
@@ -81,9 +81,9 @@ def check_words(given: Mapping[str, Any], words: Mapping[str, Word]) -> list[Fin
             continue
         value = given[name]
         if value is None or (isinstance(value, str) and not value.strip()):
-            rest = ", or leave the word away"
+            rest = ", or remove the variable"
             if word.kind in ("text", "name", "names"):
-                rest = ": without the word more may happen than you mean"
+                rest = ": without it the run may change more than you intend"
             findings.append(error(name, "it was given without a value", f"Give it one{rest}."))
         elif remedy := _misread(value, word):
             findings.append(error(name, f"{value!r} cannot be its value", remedy))
@@ -102,7 +102,7 @@ def _misread(value: Any, word: Word) -> str | None:
         return "Write a text."
     # A tag may come as a number: what that does to it is said where tags are checked.
     if not isinstance(value, str) and word.kind != "text":
-        return "Write a text: in JSON it stands in quotes."
+        return "Write a text: in JSON it needs quotes."
     if not text.isprintable():
         return "Write a text of one line, without characters that print nothing."
     if word.one_of and text not in word.one_of:
@@ -112,7 +112,7 @@ def _misread(value: Any, word: Word) -> str | None:
     if word.kind == "names" and not all(
         NAME_PATTERN.fullmatch(one.strip()) for one in text.split(",")
     ):
-        return "Write names, parted by commas: letters, digits, '_', '.' and '-'."
+        return "Write names, separated by commas: letters, digits, '_', '.' and '-'."
     return None
 
 
@@ -144,10 +144,10 @@ def explain(words: Mapping[str, Word], playbooks: Mapping[str, str], only: str =
         lines.append(f"{playbook:{width}}  {playbooks[playbook]}")
         lines += [f"{'':{width}}  -e {', '.join(taken)}"] if taken else []
     parts = {
-        "Words of the command line, typed after -e:": [
+        "Extra variables, passed with -e:": [
             name for name, word in words.items() if set(word.playbooks) & set(shown)
         ],
-        "Settings that every playbook takes, typed or from the inventory:": [
+        "Settings of every playbook, passed with -e or set in the inventory:": [
             name for name, word in words.items() if word.inventory
         ],
     }

@@ -66,7 +66,7 @@ def recipients(texts: Iterable[str]) -> list[Any]:
         except pyrage.RecipientError:
             # Its text is not shown: it may be the secret key, taken for the public one.
             raise ValueError(
-                f"entry {number} is no public key age1… or ssh-ed25519 …, or several, one a line"
+                f"entry {number} is not a public key age1… or ssh-ed25519 …, or several, one a line"
             ) from None
     return found
 

@@ -132,8 +132,8 @@ class Keys:
         found = self._identities()
         if not all(hasattr(identity, "to_public") for identity in found):
             raise ArchiveError(
-                f"{path} is an SSH key: it opens archives, but to make them its public key has to "
-                "stand in backup_recipients"
+                f"{path} is an SSH key: it opens archives, but to make them its public key must "
+                "be in backup_recipients"
             )
         return [identity.to_public() for identity in found], False
 
@@ -144,10 +144,10 @@ class Keys:
         if head.startswith(age.MAGIC):
             hint = f". The identity that was tried is {self._identity_place}"
             if not self._given["identity"]:
-                hint += ". If the right one is elsewhere, name its place in backup_identity_file"
+                hint += ". If the right one is elsewhere, set its path in backup_identity_file"
             return age.Reader(raw, self._identities(), hint)
         if not head.startswith(sealed.MAGIC):
-            raise age.SealedError("it is no sealed archive of monsterstack.swarm")
+            raise age.SealedError("it is not a sealed archive of monsterstack.swarm")
         if not sealed.HAS_CRYPTOGRAPHY:
             raise ArchiveError(lacking("archives of earlier versions", "cryptography"))
         key = (self._given["key"] or "").strip()
@@ -166,7 +166,7 @@ def secret_of(path: Path, what: str) -> str:
     if not path.is_file():
         raise ArchiveError(
             f"the {what} is not in {path}: without it no archive can be opened. If it is kept "
-            f"elsewhere, name its place in backup_{what}_file"
+            f"elsewhere, set its path in backup_{what}_file"
         )
     try:
         text = path.read_text(encoding="utf-8").strip()
@@ -274,7 +274,7 @@ def read(
             for member in tar:
                 file = tar.extractfile(member)
                 if file is None:
-                    raise ArchiveError(f"{path} holds {member.name}, which is no file")
+                    raise ArchiveError(f"{path} holds {member.name}, which is not a file")
                 if not head:
                     head = json.load(file)
                     there = [name for name in head["files"] if folder and (folder / name).exists()]
@@ -287,7 +287,7 @@ def read(
                 wanted = only is None or member.name in only
                 digest = copy(file, folder / member.name if folder and wanted else None)
                 if digest != known["sha256"]:
-                    raise ArchiveError(f"{member.name} in {path} is not what it was")
+                    raise ArchiveError(f"{member.name} in {path} does not match its checksum")
                 seen.add(member.name)
         reader.read()  # what comes after the last member is part of the seal too
     missing = set(head.get("files", {})) - seen
@@ -311,7 +311,7 @@ def unseal(
     except age.SealedError as error:
         raise ArchiveError(f"{path} does not open: {error}") from None
     except (tarfile.TarError, json.JSONDecodeError, UnicodeDecodeError, KeyError, TypeError):
-        raise ArchiveError(f"{path} opens, but it is no backup of monsterstack.swarm") from None
+        raise ArchiveError(f"{path} opens, but it is not a backup of monsterstack.swarm") from None
     return result
 
 

@@ -97,7 +97,7 @@ def plan_backup(
     stacks = stacks or [stack]
     if not any(host.member for host in hosts if host.group == "managers"):
         plan.errors.append(
-            "There is no cluster yet, so there is nothing to keep: run site.yml first."
+            "There is no cluster yet, so there is nothing to back up: run site.yml first."
         )
         return plan
     nodes: Sequence[Mapping[str, Any]] = next(
@@ -111,7 +111,7 @@ def plan_backup(
         and by_id.get(host.swarm.get("node_id"), {}).get("reachability") == "reachable"
     ]
     if not managers:
-        plan.errors.append("no manager of the inventory answers with a quorum: run site.yml.")
+        plan.errors.append("no manager of the inventory reports a quorum: run site.yml.")
         return plan
     leader = next((h for h in managers if by_id[h.swarm["node_id"]]["leader"]), managers[0])
     chosen = leader
@@ -132,9 +132,7 @@ def plan_backup(
     if copied := [volume["name"] for volume in volumes if volume not in lacks]:
         plan.steps.append(f"copies {', '.join(copied)}")
     if state and chosen.swarm.get("autolock"):
-        plan.steps.append(
-            "takes the lock off the managers for the copy, and puts on one with a new key"
-        )
+        plan.steps.append("turns autolock off for the copy, and on again with a new key")
     if force:
         plan.notices += map(_not_kept, lacks)
     else:
@@ -152,8 +150,8 @@ def plan_backup(
     silent = [host.name for host in hosts if not host.answers]
     if silent:
         plan.notices.append(
-            f"{', '.join(silent)} cannot be asked: what a volume holds there is not kept, and what "
-            "is found elsewhere may be older. Run this again when all answer."
+            f"{', '.join(silent)} cannot be reached: volumes there are not backed up, and copies "
+            "elsewhere may be older. Run this again when all hosts respond."
         )
     stored = _stored(chosen)
     kept = {volume["name"] for volume in volumes}
@@ -217,28 +215,28 @@ def _choose_manager(
     if total == 1:
         plan.notices.append(
             f"{chosen.name} is the only manager: while its state is copied, its engine and the "
-            f"{tasks} tasks on it stand still for some seconds, and nothing can be deployed."
+            f"{tasks} tasks on it stop for some seconds, and nothing can be deployed."
         )
     elif not (spared or force or total == 2):
         plan.errors.append(
-            f"of {total} managers {len(managers)} answer: without one more, which has to stand "
-            "still while its state is copied, there would be no quorum. Start the others first, or "
-            "say -e force=true: then nothing can be deployed during the seconds of the copy, and "
-            "tasks run on."
+            f"of {total} managers {len(managers)} respond: one more must stop while its state is "
+            "copied, and then there would be no quorum. Start the others first, or pass -e "
+            "force=true: then nothing can be deployed during the seconds of the copy, and tasks "
+            "run on."
         )
     elif len(managers) == 1:
-        plan.errors.append("no manager but the leader answers: start the others first.")
+        plan.errors.append("no manager but the leader responds: start the others first.")
     else:
         if not spared:
             plan.without_quorum = True
             plan.notices.append(
                 f"while the state of {chosen.name} is copied, {len(managers) - 1} of {total} "
-                "managers answer, which is no quorum: for some seconds nothing can be deployed."
+                "managers respond, which is not a quorum: for some seconds nothing can be "
+                "deployed."
             )
         if tasks:
             plan.notices.append(
-                f"{chosen.name} runs {tasks} tasks, which stand still with its engine for some "
-                "seconds."
+                f"{chosen.name} runs {tasks} tasks, which stop with its engine for some seconds."
             )
     if stateful := (looked.get(chosen.name) or {}).get("stateful"):
         plan.notices.append(
@@ -282,7 +280,7 @@ def _nodes_with(volume: str, looked: Mapping[str, Mapping[str, Any]]) -> list[st
 def _not_kept(volume: Mapping[str, Any]) -> str:
     return (
         f"the volume {volume['name']} is not kept: no running task of the service "
-        f"{volume['service']} uses it on a host that answers. Start the stack if it is stopped "
+        f"{volume['service']} uses it on a host that responds. Start the stack if it is stopped "
         f"(start.yml), or fix the service ('docker service ps {volume['service']}'). If it runs, "
         "correct both names under `backup` in definition.yml."
     )
@@ -296,8 +294,8 @@ def _check_space(looked: Mapping[str, Mapping[str, Any]], copied_from: str) -> l
             needed += (found.get("swarm") or {}).get("bytes", 0)
         if needed and needed > found.get("free_bytes", 0):
             errors.append(
-                f"{name} has {found.get('free_bytes', 0) >> 20} MiB free, and the copies on their "
-                f"way take {needed >> 20} MiB: make room there."
+                f"{name} has {found.get('free_bytes', 0) >> 20} MiB free, and the temporary "
+                f"copies need {needed >> 20} MiB: free space there."
             )
     return errors
 
@@ -381,10 +379,10 @@ def plan_restore(
             plan.errors.append(f"{host.name} cannot be reached: a restore needs all hosts.")
         elif (host.member or host.asleep) and host.cluster_id != cluster:
             plan.errors.append(
-                f"{host.name} is in the swarm {host.cluster_id}, and a restore needs machines that "
-                "are in none. Take another machine, or take this one out of its swarm in good "
-                "order, with that swarm's inventory: playbooks/node_remove.yml "
-                f"-e node={host.name}."
+                f"{host.name} is in the swarm {host.cluster_id}, and a restore needs machines "
+                "that are in none. Take another machine, or take this one out of its swarm "
+                "gracefully, with that swarm's inventory: playbooks/node_remove.yml -e "
+                f"node={host.name}."
             )
     plan.errors += without_disk(hosts)
     # Whose engine is only stopped has its part of the swarm on the disk.
@@ -479,8 +477,8 @@ def _choose(
         plan.target, plan.resumed = leading[0].name, True
     elif chosen is None or chosen.group != "managers":
         plan.errors.append(
-            f"the swarm's state is from {copied_from}, and no manager of the inventory "
-            "calls itself so: give one that host name."
+            f"the swarm's state is from {copied_from}, and no manager of the inventory has that "
+            "host name: give it to one."
         )
     else:
         plan.target, plan.resumed = chosen.name, chosen in mine
@@ -613,8 +611,8 @@ def _target(
         hostname = carriers[0]
     if hostname not in by_hostname:
         plan.errors.append(
-            f"the volume {name} is from {hostname}, and no host of the "
-            "inventory calls itself so: give one that host name."
+            f"the volume {name} is from {hostname}, and no host of the inventory has that host "
+            "name: give it to one."
         )
         return None
     return by_hostname[hostname].name, label if label and not carriers else ""
@@ -682,9 +680,9 @@ def _occupied(
         names = " ".join(containers)
         stop.append(f"'docker stop {names}' and 'docker rm {names}' on {host}")
         after.append(
-            f"Nobody but you makes {', '.join(containers)} again, of no service: stopped alone, a "
-            "container holds its volumes still. 'docker rm' removes no volume, but what a "
-            "container wrote outside its volumes: 'docker commit' before it keeps that as an image."
+            f"No service recreates {', '.join(containers)}, and a stopped container still holds "
+            "its volumes. 'docker rm' removes no volume, but what a container wrote outside its "
+            "volumes: 'docker commit' before it keeps that as an image."
         )
     return (
         f"the volume {name} on {host} {held}, it belongs to {', '.join(users)}, and nothing is "

@@ -95,7 +95,9 @@ def issue(ca: Pair, names: Sequence[str], now: datetime.datetime) -> Pair:
     """
     authority = read(ca, now)
     if not _may_sign(authority):
-        raise CertificateError("it is no CA's certificate, so browsers trust nothing that it signs")
+        raise CertificateError(
+            "it is not a CA's certificate, so browsers trust nothing that it signs"
+        )
     signer: Any = serialization.load_pem_private_key(ca.key.encode(), None)
     begin = authority.not_valid_before_utc
     begin += (now - begin) // (LIFE * 2 / 3) * (LIFE * 2 / 3)
@@ -145,11 +147,11 @@ def load(pair: Pair) -> Any:
     try:
         certificate = x509.load_pem_x509_certificates(pair.certificate.encode())[0]
     except ValueError as problem:
-        raise CertificateError("the certificate is no PEM text") from problem
+        raise CertificateError("the certificate is not PEM text") from problem
     try:
         key: Any = serialization.load_pem_private_key(pair.key.encode(), None)
     except (ValueError, TypeError) as problem:
-        raise CertificateError("the key is no PEM text without a password") from problem
+        raise CertificateError("the key is not PEM text without a password") from problem
     if _public(key.public_key()) != _public(certificate.public_key()):
         raise CertificateError("the key belongs to another certificate")
     return certificate
@@ -160,11 +162,13 @@ def read(pair: Pair, now: datetime.datetime) -> Any:
     certificate = load(pair)
     if now > certificate.not_valid_after_utc:
         raise CertificateError(
-            f"the certificate ended on {certificate.not_valid_after_utc:%Y-%m-%d}"
+            f"the certificate expired on {certificate.not_valid_after_utc:%Y-%m-%d}"
         )
     if now < certificate.not_valid_before_utc:
         day = f"{certificate.not_valid_before_utc:%Y-%m-%d %H:%M}"
-        raise CertificateError(f"the certificate begins on {day} UTC: check the controller's clock")
+        raise CertificateError(
+            f"the certificate is valid from {day} UTC: check the controller's clock"
+        )
     return certificate
 
 
@@ -178,9 +182,9 @@ def given(certificate: str, key: str) -> Pair:
     try:
         first, *others = x509.load_pem_x509_certificates(pair.certificate.encode())
     except ValueError as problem:
-        raise CertificateError("the certificate is no PEM text") from problem
+        raise CertificateError("the certificate is not PEM text") from problem
     if others and not any(_signed(first, one) for one in others):
-        raise CertificateError("none of the certificates behind the first one has signed it")
+        raise CertificateError("none of the certificates after the first one has signed it")
     return pair
 
 
@@ -190,7 +194,7 @@ def read_given(entries: Any, now: datetime.datetime) -> tuple[list[Pair], list[s
     Raises CertificateError.
     """
     if not isinstance(entries, list) or not all(isinstance(one, Mapping) for one in entries):
-        raise CertificateError("it is no list whose entries have certificate and key")
+        raise CertificateError("it is not a list whose entries have certificate and key")
     pairs, names = [], []
     for number, entry in enumerate(entries, start=1):
         if missing := [key for key in ("certificate", "key") if not entry.get(key)]:
@@ -206,7 +210,7 @@ def read_given(entries: Any, now: datetime.datetime) -> tuple[list[Pair], list[s
 def check_covered(names: Sequence[str], hosts: Sequence[str]) -> None:
     """Raises CertificateError for a host that none of the certificates' names is right for."""
     if bare := [one for one in hosts if not (one.endswith(".invalid") or covers(names, one))]:
-        text = f"none is for {', '.join(bare)}, which a route leads to a stack"
+        text = f"none is for {', '.join(bare)}, which a route names"
         raise CertificateError(f"{text}: they are for {', '.join(names)}")
 
 

@@ -174,17 +174,17 @@ def make_plan(
             plan.errors.append(
                 f"{here.folder}: these are the credentials of the cluster {here.recorded} on "
                 f"{', '.join(sorted(here.hosts))}, and this inventory has other hosts, which are "
-                "in no cluster yet. Nothing has been touched. Give this inventory a folder of its "
-                "own (credentials_dir). Only if that cluster is gone for good: remove "
+                "in no cluster yet. Nothing was changed. Give this inventory a folder of its own "
+                "(credentials_dir). Only if that cluster is permanently gone: remove "
                 f"{here.folder}/{CLUSTER_FILE}."
             )
         return plan
     if here.recorded and here.recorded != cluster_id:
         plan.errors.append(
             f"{here.folder}: these are the credentials of the cluster {here.recorded}, and the "
-            f"hosts of this inventory are in {cluster_id}. Nothing has been touched. Give this "
+            f"hosts of this inventory are in {cluster_id}. Nothing was changed. Give this "
             "inventory a folder of its own (credentials_dir), or correct the addresses of its "
-            f"hosts. Only if they are this cluster's all the same: remove "
+            "hosts. Only if they are this cluster's all the same: remove "
             f"{here.folder}/{CLUSTER_FILE}."
         )
         return plan
@@ -240,14 +240,14 @@ def _refusal(cluster_id: str, missing: Sequence[str], here: Here, wanted: Wanted
     files = [here.file(name) for name in missing]
     return (
         f"credentials: the cluster {cluster_id} exists, and what it was made with is not on this "
-        f"computer. Missing in {here.folder}: {', '.join(files)}. Nothing has been touched. "
-        "There are three ways on.\n"
+        f"controller. Missing in {here.folder}: {', '.join(files)}. Nothing was changed. "
+        "You have three options.\n"
         f"1. Bring the folder from the controller that has it, or from a backup, to {here.folder}; "
-        "or name its place with credentials_dir.\n"
+        "or set credentials_dir to its path.\n"
         "2. Give each value in the inventory, encrypted with ansible-vault: "
         f"{', '.join(variable_of(name, wanted.stack) for name in missing)}.\n"
-        "3. If they are lost for good: -e new_credentials=true makes new ones and hands them to "
-        "every node and service. Services restart, and controllers that have the old ones are "
+        "3. If they are permanently lost: -e new_credentials=true makes new ones and hands them "
+        "to every node and service. Services restart, and controllers that have the old ones are "
         f"locked out.{stays}"
     )
 
@@ -257,8 +257,8 @@ def refuse_file(here: Here, name: str, why: str, stack: str) -> str:
     given = "." if name.endswith(PREVIOUS) else ", or give the value in the inventory"
     given += "" if name.endswith(PREVIOUS) else f" ({variable_of(name, stack)})."
     return (
-        f"{here.path(name)}: {why}, so it has no value to go on with. Nothing has been touched. "
-        "Make the file readable for the user of this run, or bring it from another controller or a "
+        f"{here.path(name)}: {why}, so its value is unknown. Nothing was changed. Make the file "
+        "readable for the user of this run, or bring it from another controller or a "
         f"backup{given}"
     )
 
@@ -279,9 +279,9 @@ def compare(plan: Plan, names: InUse, use: InUse, here: Here, wanted: Wanted) ->
         plan.errors.append(
             f"credentials: those of {here.folder} and of the inventory are not what the cluster "
             f"was made with: none of {', '.join(short for _stack, short, *_rest in pairs)} is the "
-            "one that its services use. Nothing has been touched. Bring the right ones "
-            "(credentials_dir names another folder). If those are lost for good: "
-            "-e new_credentials=true hands these to every node and service."
+            "one that its services use. Nothing was changed. Bring the right ones "
+            "(credentials_dir names another folder). If those are permanently lost: -e "
+            "new_credentials=true hands these to every node and service."
         )
         return
     for stack, short, full, used in pairs:
@@ -301,21 +301,21 @@ def compare(plan: Plan, names: InUse, use: InUse, here: Here, wanted: Wanted) ->
             )
         elif _stale(short, plan, here, wanted):
             plan.errors.append(
-                f"{here.path(short)} is not what the services of {stack} use: it was renewed "
-                "from another controller, the file was edited, or the cluster was restored from an "
-                "older backup. Nothing has been touched. Bring the right file from there (of a "
-                "backup: from its archive .credentials), or give the value in the inventory "
-                f"({variable_of(short, stack)}). If the present one is lost for good: "
-                "-e new_credentials=true hands this one to the services."
+                f"{here.path(short)} is not what the services of {stack} use: it was renewed from "
+                "another controller, the file was edited, or the cluster was restored from an "
+                "older backup. Nothing was changed. Bring the right file from there (of a backup: "
+                "from its archive .credentials), or give the value in the inventory "
+                f"({variable_of(short, stack)}). If the present one is permanently lost: -e "
+                "new_credentials=true hands this one to the services."
             )
 
 
 def _refuse_login(here: Here) -> str:
     return (
-        f"{here.folder}/{PASSWORD} is not what the cluster's registry asks for: it was changed "
+        f"{here.folder}/{PASSWORD} is not what the cluster's registry expects: it was changed "
         "from another controller, or edited here (registry_user and registry_host count, too). "
-        "Nothing has been touched. Bring the present file from there, or give the value in the "
-        f"inventory ({VARIABLES[PASSWORD]}). If this one is to count: -e new_credentials=true "
+        "Nothing was changed. Bring the present file from there, or give the value in the "
+        f"inventory ({VARIABLES[PASSWORD]}). To use this one instead: -e new_credentials=true "
         "hands it to the registry and to every service, and locks the other controller out."
     )
 
@@ -356,10 +356,10 @@ def refuse_ending(last: Sequence[str], here: Here, stack: str) -> str:
     return (
         f"credentials: {names} of the stack {stack} must never change, and its value is in the "
         f"swarm alone: {here.folder} and the inventory do not have it. It would go with the stack, "
-        "and nobody could make it again. Nothing has been touched. There are three ways on.\n"
+        "and could not be recreated. Nothing was changed. You have three options.\n"
         "1. Run this on the controller that has it.\n"
-        f"2. Bring the folder from there, or from a backup, to {here.folder}; or name its place "
-        "with credentials_dir.\n"
+        f"2. Bring the folder from there, or from a backup, to {here.folder}; or set "
+        "credentials_dir to its path.\n"
         "3. Read the value from a running task (docker exec CONTAINER cat /run/secrets/NAME, on "
         "the node where the task runs) and give it in the inventory, encrypted with ansible-vault: "
         f"{variables}."
@@ -389,7 +389,7 @@ def refuse_derived(plan: Plan, derived: Iterable[str], stack: str) -> None:
     if names := list(derived):
         plan.errors.append(
             f"{', '.join(names)} of the stack {stack} is made from {', '.join(plan.kept)}, whose "
-            "value only the cluster knows. Nothing has been touched. Give it in the inventory "
+            "value only the cluster knows. Nothing was changed. Give it in the inventory "
             f"({', '.join(variable_of(name, stack) for name in plan.kept)}). A running task shows "
             "it: docker exec CONTAINER cat /run/secrets/NAME, on the node where the task runs."
         )

@@ -65,8 +65,8 @@ class Move:
         tasks = f"{self.here} task{'' if self.here == 1 else 's'}"
         beside = f" (without {self.forgotten} that Swarm's network has forgotten)"
         return {
-            "roll": f"{self.service}: {tasks} of {self.here + self.elsewhere} here, rolled over to "
-            "other nodes, new ones first",
+            "roll": f"{self.service}: {tasks} of {self.here + self.elsewhere} here, moved to other "
+            "nodes, new tasks first",
             "drain": f"{self.service}: {tasks} here, {self.elsewhere} elsewhere, moved by draining",
             "stays": f"{self.service}: can run only on this node, and is down meanwhile",
             "ends": f"{self.service}: one task per node, the one here ends",
@@ -196,7 +196,7 @@ def without_place(
         )
         if names := ", ".join(one.name for one in others if one.node_id in hands):
             text += (
-                f" ({names}: drained or paused by hand; if that is for good, write "
+                f" ({names}: drained or paused by hand; if that is intended, write "
                 "node_availability into the inventory)"
             )
         found.append(text)
@@ -298,8 +298,8 @@ def without_room(services: Sequence[Api], nodes: Sequence[Api], node: Api) -> li
         if short.placed < before.get(short.service, short.wanted):
             why = "; ".join(short.reasons) or "no other node may have them"
             found.append(
-                f"{short.service}: of {short.wanted} tasks only {short.placed} find room on the "
-                f"other nodes ({why})"
+                f"{short.service}: of {short.wanted} tasks only {short.placed} fit on the other "
+                f"nodes ({why})"
             )
     return found
 

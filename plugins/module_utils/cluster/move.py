@@ -170,7 +170,7 @@ def _target(request: Request, cluster: Cluster) -> Node:
     usable = [node for node in named if node.available]
     if len(usable) != 1:
         names = ", ".join(sorted(node.name for node in cluster.nodes if node.available))
-        why = "takes no tasks now" if named else "is no node of the swarm"
+        why = "takes no tasks now" if named else "is not a node of the swarm"
         raise MoveError(f"to={request.to} {why}. Use one of {names}, or {TO_SHARED}.")
     return usable[0]
 
@@ -226,8 +226,8 @@ def _to_node(
     for name, one in zip(move.services, running):
         if not arrived and (odd := [mount for mount in _local(one) if not mount.is_plain]):
             raise MoveError(
-                f"{name} also has data in {odd[0].place} on {home.name}, which is no plain volume. "
-                "Put that into a volume or on shared storage first."
+                f"{name} also has data in {odd[0].place} on {home.name}, which is not a plain "
+                "volume. Put that into a volume or on shared storage first."
             )
     if home != target:
         _refuse_full(move, target)

@@ -80,8 +80,8 @@ def older_copies(
             if names:
                 found.append(
                     f"{', '.join(names)} has another copy of {volume}, which nothing uses: the "
-                    f"label {label} is on {having[0]['hostname']}, and the data there count. If "
-                    "nobody needs the other copy, remove that volume."
+                    f"label {label} is on {having[0]['hostname']}, and the data there is in use. "
+                    "If nobody needs the other copy, remove that volume."
                 )
     return found
 
@@ -108,7 +108,7 @@ def doubled_pins(
             remedy = f"Only {have[0].name} has the data, so run '{others}' on a manager."
         else:
             remedy = (
-                "Look which of them has the right data, and take the label from the others with "
+                "Check which of them has the right data, and take the label from the others with "
                 f"'{take} NODE' on a manager."
             )
         found.append(
@@ -199,7 +199,7 @@ def _with_nodes(
                 found[at] = replace(one, node_id=node_id)
                 break
         else:
-            why = "it is not in the inventory" if node_id in listed else "Swarm lists it no more"
+            why = "it is not in the inventory" if node_id in listed else "Swarm no longer lists it"
             unlisted = node_id not in listed
             found.append(Machine(name, node_id=node_id, why=why, unlisted=unlisted))
     return found
@@ -248,8 +248,8 @@ def _why_lost(
     ran = f"It ran last on {last.name}. " if last else ""
     if not entry["volumes"]:
         return (
-            f"{ran}They lie in a folder of the node, which nobody looks for here. Give the label "
-            f"back to the node that has it with {back}."
+            f"{ran}The data is in a folder of the node, which this run does not inspect. Give the "
+            f"label back to the node that has it with {back}."
         ), False
     have = _having(entry, machines)
     names = ", ".join(sorted(one.name for one in have))
@@ -268,18 +268,18 @@ def _why_lost(
                 f"is where the service ran last, give the label back with {again}. If not: "
             )
         return (
-            f"{ran}Nobody could look for {stored} on all machines ({why}). {older}"
-            f"{_look_or_give_up(unseen, machines)}"
+            f"{ran}Not all machines could be searched for {stored} ({why}). "
+            f"{older}{_look_or_give_up(unseen, machines)}"
         ), False
     if have:
         return (
-            f"{ran}{stored} is on {names}: look which data are right, and give the label back to "
+            f"{ran}{stored} is on {names}: check which data is right, and give the label back to "
             f"that node with {back}."
         ), False
     looked = ", ".join(sorted(one.name for one in machines if one.volumes is not None))
     if not last:
         return (
-            f"{looked} were looked at and do not have {stored}, and Swarm does not remember where "
+            f"{looked} were inspected and do not have {stored}, and Swarm does not remember where "
             "it was. Put the machine that has it into the inventory, or choose the node where the "
             f"service begins, empty if its disk has no such volume: {back}."
         ), False
@@ -287,10 +287,10 @@ def _why_lost(
     say = (
         "Run the same command again with -e data=lost added"
         if any(one.lost for one in machines)
-        else "Say so to site.yml or node_remove.yml with -e data=lost"
+        else "Confirm it to site.yml or node_remove.yml with -e data=lost"
     )
     return (
-        f"{ran}No machine has {stored} any more (looked at: {looked}). {say}: the service begins "
+        f"{ran}No machine has {stored} any more (inspected: {looked}). {say}: the service begins "
         "empty on another node."
     ), True
 
@@ -300,7 +300,7 @@ def _look_or_give_up(unseen: Sequence[Machine], machines: Sequence[Machine]) -> 
     that were left out of it would be asked for again."""
     look = "Start them or put them into the inventory, and run this again."
     if all(one.answers for one in unseen):
-        return "Put that right, and run this again."
+        return "Fix that, and run this again."
     gone = [one.name for one in machines if one.lost or (one in unseen and not one.answers)]
     return (
         f"{look} Only if {'it' if len(gone) == 1 else 'none of them'} will "

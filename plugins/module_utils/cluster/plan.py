@@ -189,8 +189,8 @@ def make_plan(hosts: Sequence[Host], wishes: Wishes = Wishes()) -> Plan:
         ]
         plan.errors.append(
             f"the managers are in different swarms ({'; '.join(parts)}). Give each swarm an "
-            "inventory of its own. A machine that is to move is first taken out of its swarm in "
-            "good order, with that swarm's inventory: playbooks/node_remove.yml -e node=NAME."
+            "inventory of its own. A machine that should move is first taken out of its swarm "
+            "gracefully, with that swarm's inventory: playbooks/node_remove.yml -e node=NAME."
         )
     elif clusters:
         _plan_existing(plan, hosts, next(iter(clusters)), wishes)
@@ -213,7 +213,7 @@ def _refuse_work(plan: Plan, hosts: Sequence[Host], wishes: Wishes) -> list[str]
     present = [host.name for host in hosts if host.name not in left_out]
     absent = [name for name in wishes.works_on or present if name not in plan.already]
     return absent and [
-        f"{', '.join(absent)}: does not answer, or is not in the swarm in the role that the "
+        f"{', '.join(absent)}: does not respond, or is not in the swarm in the role that the "
         "inventory says. Run site.yml first, or name the others with -e node=."
     ]
 
@@ -260,9 +260,9 @@ def _plan_new(plan: Plan, hosts: Sequence[Host], managers: Sequence[Host]) -> No
         where = ", ".join(sorted({addr for h in members for addr in h.swarm.get("managers") or []}))
         plan.errors.append(
             f"the swarm {cluster} exists only on workers of the inventory ({names}). Add its "
-            f"managers{f' ({where})' if where else ''} to the group managers. If they are lost for "
-            "good, playbooks/restore.yml makes the swarm anew from a backup. If it was torn down: "
-            "docs/troubleshooting.md."
+            f"managers{f' ({where})' if where else ''} to the group managers. If they are "
+            "permanently lost, playbooks/restore.yml makes the swarm again from a backup. If it "
+            "was torn down: docs/troubleshooting.md."
         )
     asleep = [host for host in silent if host.asleep]
     for host in asleep:
@@ -273,8 +273,9 @@ def _plan_new(plan: Plan, hosts: Sequence[Host], managers: Sequence[Host]) -> No
     unknown = [host.name for host in silent if not host.asleep]
     if unknown and not asleep:
         plan.errors.append(
-            f"nothing shows whether a swarm exists already: of {', '.join(unknown)} there is no "
-            "answer. Start it and its Docker Engine, or take it out of the group managers."
+            "nothing shows whether a swarm exists already: there is no response from "
+            f"{', '.join(unknown)}. Start it and its Docker Engine, or take it out of the group "
+            "managers."
         )
     plan.errors += without_disk(managers)
     if len(managers) % 2 == 0 and managers:
@@ -297,8 +298,8 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
     if count % 2 == 0:
         # No refusal: what is left after a loss is still to be looked after.
         plan.notices.append(
-            f"{count} managers in the inventory keep no better quorum than {count - 1}. If one was "
-            "lost, give it a successor."
+            f"{count} managers in the inventory keep no better quorum than {count - 1}. If one "
+            "was lost, replace it."
         )
     primary, nodes = _find_primary(plan, hosts, cluster_id, wishes)
     if primary:
@@ -350,9 +351,7 @@ def _plan_pins(
         told = wishes.lose_data and lost.proven
         if wishes.labels and (told or lost.remembered):
             plan.given_up.append(lost.label)
-            plan.notices.append(
-                f"{lost.label} goes to another node, where what it stands for is empty."
-            )
+            plan.notices.append(f"{lost.label} goes to another node, where its data starts empty.")
         else:
             (plan.errors if wishes.labels else plan.notices).append(lost.why)
     plan.errors += pins.doubled_pins(named, bound, listed, machines)
@@ -407,7 +406,7 @@ def _find_primary(
                 f"{able[0].name} and {other.name} follow two leaders of the swarm {cluster_id}, "
                 "and neither reaches the other: there are two quorums. If it is still so in a "
                 "minute, run ansible-playbook playbooks/recover_quorum.yml -e survivor=NAME with "
-                "the manager whose quorum is to stay."
+                "the manager whose quorum should stay."
             )
         staying = [host for host in able if host.name not in wishes.remove] or able
         ours = [host for host in staying if host.group == "managers"] or staying
@@ -423,12 +422,12 @@ def _find_primary(
         asked = [host for host in know if host.swarm.get("role") == "manager"]
         if asked and all(host.leaderless for host in asked):
             lost = (
-                "Start the other managers; if they are lost for good: ansible-playbook "
+                "Start the other managers; if they are permanently lost: ansible-playbook "
                 f"playbooks/recover_quorum.yml -e survivor={asked[0].name}"
             )
             plan.errors.append(
                 f"the swarm {cluster_id} has no quorum: {names} belong to it, but none of them "
-                f"answers with a leader{told}. {remedy or lost}"
+                f"reports a leader{told}. {remedy or lost}"
             )
         else:
             again = (
@@ -436,7 +435,7 @@ def _find_primary(
             )
             plan.errors.append(
                 f"whether the swarm {cluster_id} has a quorum is not known: {names} belong to it, "
-                f"but none of them answers all that it is asked{told}. {remedy or again}"
+                f"but none of them responds to every request{told}. {remedy or again}"
             )
     return None, {}
 
@@ -467,8 +466,8 @@ def _plan_host(
     if host.cluster_id != cluster_id:
         plan.errors.append(
             f"{name} is in another swarm ({host.cluster_id}) than the managers ({cluster_id}). "
-            "Take it out of the inventory. If it is to move, it first leaves its swarm in good "
-            f"order, with that swarm's inventory: playbooks/node_remove.yml -e node={name}."
+            "Take it out of the inventory. If it is to move, it first leaves its swarm "
+            f"gracefully, with that swarm's inventory: playbooks/node_remove.yml -e node={name}."
         )
         return
     if swarm.get("state") == "locked":
@@ -477,7 +476,7 @@ def _plan_host(
         elif plan.unlocks:
             plan.errors.append(
                 f"{name} is locked and would be unlocked, but a dry run cannot see what is behind "
-                "the lock, and no other manager answers. Run it without --check."
+                "the lock, and no other manager responds. Run it without --check."
             )
         else:
             plan.errors.append(
@@ -490,10 +489,10 @@ def _plan_host(
         if any(node["leader"] for node in swarm.get("nodes") or []):
             # What that quorum has decided is nowhere else.
             plan.errors.append(
-                f"{name} answers with a leader of the swarm {cluster_id}, and {plan.primary} does "
-                "too, but neither lists the other: there are two quorums. Run "
-                "ansible-playbook playbooks/recover_quorum.yml -e survivor=NAME with the manager "
-                "whose quorum is to stay: the managers of the other one leave and join again."
+                f"{name} reports a leader of the swarm {cluster_id}, and {plan.primary} does too, "
+                "but neither lists the other: there are two quorums. Run ansible-playbook "
+                "playbooks/recover_quorum.yml -e survivor=NAME with the manager whose quorum "
+                "should stay: the managers of the other one leave and join again."
             )
             return
         plan.errors.append(
@@ -560,10 +559,10 @@ def _mistaken(host: Host, hosts: Sequence[Host], free: Sequence[Mapping[str, Any
     whose = f", which the inventory calls {others[0]}" if others else ""
     own = f", where the swarm has {there[0]['hostname']}" if there else ""
     return (
-        f"{host.name} does not answer, and nobody knows which node it is: the swarm's node "
-        f"{host.name} is at {at}{whose}, and the inventory has {host.name} at {host.address}{own}. "
-        "Give the hosts in the inventory the names that the swarm has for these addresses "
-        "('docker node ls' and 'docker node inspect' on a manager), and run this again."
+        f"{host.name} does not respond, and its node is not known: the swarm's node {host.name} "
+        f"is at {at}{whose}, and the inventory has {host.name} at {host.address}{own}. Give the "
+        "hosts in the inventory the names that the swarm has for these addresses ('docker node "
+        "ls' and 'docker node inspect' on a manager), and run this again."
     )
 
 
@@ -600,10 +599,10 @@ def _plan_removals(
             ]
             if host and host.info is None and unknown:
                 plan.errors.append(
-                    f"{name} does not answer, and the swarm lists no node of that name or at its "
+                    f"{name} does not respond, and the swarm lists no node of that name or at its "
                     f"address ({host.address}). If it was one of {', '.join(sorted(unknown))}, "
-                    "which are down and which the inventory does not know, name that one: "
-                    f"-e node={sorted(unknown)[0]} -e dead=true."
+                    "which are down and which the inventory does not know, name that one: -e "
+                    f"node={sorted(unknown)[0]} -e dead=true."
                 )
             elif host:
                 plan.notices.append(f"{name} is not in the swarm any more.")
@@ -624,7 +623,8 @@ def _plan_removals(
             plan.remove.append({**entry, "called": place})
     if plan.primary in wishes.remove:
         plan.errors.append(
-            f"{plan.primary} is the only manager that answers, and nothing can be done without one."
+            f"{plan.primary} is the only manager that responds, and nothing can be done without "
+            "one."
         )
 
 
@@ -635,12 +635,12 @@ def _refuse_name(
     that one alone, so nobody would ask it."""
     if called:
         return (
-            f"the inventory calls {name} {' or '.join(called)}. Say -e node={called[0]}: by that "
-            "name alone its machine is asked."
+            f"the inventory calls {name} {' or '.join(called)}. Pass -e node={called[0]}: its "
+            "machine is contacted only by that name."
         )
     named = [node["hostname"] for node in found if node["hostname"] != name]
     if named:
-        return f"{name} is the node {named[0]} of the swarm: say -e node={named[0]}."
+        return f"{name} is the node {named[0]} of the swarm: pass -e node={named[0]}."
     return None
 
 
@@ -662,26 +662,29 @@ def _refuse_removal(
                 f"{name}: the managers do not know yet whether it is dead (they list it as "
                 f"{node['status']}). Run this again in a minute."
             )
-        why = "the machine itself answers" if reached else "the swarm lists it as ready"
+        why = "the machine itself responds" if reached else "the swarm lists it as ready"
         return f"{name} is not dead: {why}. Remove it without -e dead=true, or switch it off first."
     if host is None:
         return (
-            f"{name} is not in the inventory, so nothing can be done on the machine itself. Put it "
-            "back into the inventory for the removal or, if it is gone for good, say -e dead=true."
+            f"{name} is not in the inventory, so nothing can be done on the machine itself. Put "
+            "it back into the inventory for the removal or, if it is permanently gone, pass -e "
+            "dead=true."
         )
     if host.asleep:
         return (
-            f"{name} is reached, but {host.engine.get('problem')}, so its work cannot be moved off "
-            f"in good order. {host.engine.get('remedy')}"
+            f"{name} is reached, but {host.engine.get('problem')}, so it cannot be drained. "
+            f"{host.engine.get('remedy')}"
         )
     if not host.usable and node["role"] == "manager" and not quorum.votes(node):
         return (
-            f"{name} does not answer, and a recovered quorum goes on without it. Say -e dead=true. "
-            "A manager that comes back would believe in the old quorum: recover_quorum.yml lets it "
-            "join again."
+            f"{name} does not respond, and a recovered quorum goes on without it. Pass -e "
+            "dead=true. A manager that comes back would believe in the old quorum: "
+            "recover_quorum.yml lets it join again."
         )
     if not host.usable:
-        return f"{name} does not answer. Start it or, if it is gone for good, say -e dead=true."
+        return (
+            f"{name} does not respond. Start it or, if it is permanently gone, pass -e dead=true."
+        )
     return None
 
 
@@ -710,8 +713,8 @@ def _refuse_removed_data(
         if wishes.lose_data and wishes.dead:
             return None
         return (
-            f"{text}, and nobody can look there while it is off. Start it if it can be started; if "
-            "its disk is lost: docs/nodes.md, Data."
+            f"{text}, and it cannot be inspected while it is off. Start it if it can be started; "
+            "if its disk is lost: docs/nodes.md, Data."
         )
     wanted, there = _volumes_of(held, wishes), host.info.get("volumes")
     if wanted and there is not None and not _out_of_sight(host)[0]:
@@ -720,10 +723,10 @@ def _refuse_removed_data(
             return None
         what = f"{', '.join(found)} is there" if found else "there is no such volume any more"
     else:
-        what = "whether they are still there, nothing here knows"
+        what = "it is not known whether they are still there"
     return (
-        f"{text} ({what}), and a removal parts it from its service. Keep the node, or move the "
-        "data first: docs/nodes.md, Data."
+        f"{text} ({what}), and a removal separates it from its service. Keep the node, or move "
+        "the data first: docs/nodes.md, Data."
     )
 
 
@@ -769,15 +772,15 @@ def _look_for_data(
     if in_folders or (there and not wanted):
         has = f"has {', '.join(there)}" if there else "has no named volume"
         return (
-            f"{earlier}. Which volume or folder that is for, nothing here knows; {host.name} "
-            f"{has}: docs/nodes.md, Data."
+            f"{earlier}. It is not known which volume or folder that is for; {host.name} {has}: "
+            "docs/nodes.md, Data."
         ), None
     gone = f"volume {', '.join(lost)}" if lost else "named volume"
     return (
         f"{earlier}: what was stored under that label lay on its disk alone, and on {host.name} "
-        f"there is no {gone} any more. For this node alone: "
-        f"ansible-playbook playbooks/node_replace.yml -e node={host.name} -e data=lost. The label "
-        "goes on, and what it stands for begins empty."
+        f"there is no {gone} any more. For this node alone: ansible-playbook "
+        f"playbooks/node_replace.yml -e node={host.name} -e data=lost. The label moves on, and "
+        "its data starts empty."
     ), None
 
 
@@ -801,8 +804,8 @@ def _plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: 
                 plan.notices.append(said)
             plan.replace.append({"name": host.name, "id": node_id, "role": node["role"]})
             plan.notices.append(
-                f"{host.name} was installed anew: site.yml removes its earlier node ({node_id}), "
-                "and the new one takes over its labels."
+                f"{host.name} was reinstalled: site.yml removes its earlier node ({node_id}), and "
+                "the new one takes over its labels."
                 if not said
                 else f"site.yml removes the earlier node of {host.name} ({node_id}), and the new "
                 "one takes over its labels."
@@ -811,7 +814,7 @@ def _plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: 
         if name not in [entry["name"] for entry in plan.replace]:
             plan.errors.append(
                 f"the swarm lists no earlier {name} that is down: there is nothing to replace. "
-                "Has the machine been installed anew, and does it answer?"
+                "Has the machine been reinstalled, and does it respond?"
             )
 
 
@@ -820,7 +823,7 @@ def _check_roles(plan: Plan, nodes: Nodes) -> None:
     every, count = list(nodes.values()), quorum.managers(list(nodes.values()))
     if plan.primary in plan.demote:
         plan.errors.append(
-            f"no manager of the swarm ({plan.primary}) stands in the group managers. Leave one of "
+            f"no manager of the swarm ({plan.primary}) is in the group managers. Leave one of "
             "them there until the others have become managers."
         )
         return
@@ -853,8 +856,8 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes) -> None:
         name = ours.get(node_id, node["hostname"])
         if MAINTENANCE in (node.get("labels") or {}):
             plan.notices.append(
-                f"{name} is in maintenance ({node['availability']}). If locks.yml shows nobody at "
-                "work, that run did not end: repeat its command, or reactivate the node: "
+                f"{name} is in maintenance ({node['availability']}). If locks.yml shows no lock, "
+                "that run did not end: repeat its command, or reactivate the node: "
                 f"ansible-playbook playbooks/maintenance.yml -e do=nothing -e node={name}"
             )
         if node_id in ours:

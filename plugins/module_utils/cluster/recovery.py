@@ -73,9 +73,9 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         for other in mine:
             if _leader(other) is not None:
                 plan.errors.append(
-                    f"the swarm {plan.cluster_id} has a quorum: {other.name} answers with a "
-                    f"leader. It is {survivor} that is partitioned: repair its way to the others, "
-                    f"or run 'docker swarm leave --force' on {survivor} and then site.yml."
+                    f"the swarm {plan.cluster_id} has a quorum: {other.name} reports a leader. It "
+                    f"is {survivor} that is partitioned: repair its connection to the others, or "
+                    f"run 'docker swarm leave --force' on {survivor} and then site.yml."
                 )
                 return plan
         # One that is in the quorum may only be slow.
@@ -84,7 +84,7 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
             name, said = unheard[0].name, unheard[0].swarm.get("error") or "it lists no nodes"
             plan.errors.append(
                 f"{name} does not say whether the swarm {plan.cluster_id} has a leader ({said}), "
-                "so the quorum may be whole. Run this again in a minute; if it stays so, "
+                "so the quorum may be intact. Run this again in a minute; if it stays so, "
                 f"'journalctl -u docker' on {name} says why."
             )
             return plan
@@ -99,9 +99,9 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         if not chosen.leaderless:
             said = chosen.swarm.get("error") or "it lists no nodes"
             plan.errors.append(
-                f"{survivor} does not say that its swarm has no leader ({said}), so the quorum may "
-                "be whole. Run this again in a minute; if it stays so, 'journalctl -u docker' "
-                "there says why."
+                f"{survivor} does not say that its swarm has no leader ({said}), so the quorum "
+                "may be intact. Run this again in a minute; if it stays so, 'journalctl -u "
+                "docker' there says why."
             )
             return plan
     else:
@@ -130,13 +130,13 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
                 )
                 return plan
             plan.errors.append(
-                f"the swarm {plan.cluster_id} has a quorum: {survivor} answers with a leader. "
-                "There is nothing to recover: run site.yml."
+                f"the swarm {plan.cluster_id} has a quorum: {survivor} reports a leader. There is "
+                "nothing to recover: run site.yml."
             )
             return plan
         if stale and not alone and chosen.swarm.get("autolock"):
             plan.errors.append(
-                f"the swarm {plan.cluster_id} has a quorum: {survivor} answers with a leader. Its "
+                f"the swarm {plan.cluster_id} has a quorum: {survivor} reports a leader. Its "
                 "managers are locked (autolock), so this playbook cannot go on. Run 'docker swarm "
                 f"leave --force' on {', '.join(host.name for host in stale)} and then site.yml."
             )
@@ -159,9 +159,9 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
     silent = [host.name for host in managers if not host.usable]
     if silent:
         plan.notices.append(
-            f"{', '.join(silent)} {'do' if len(silent) > 1 else 'does'} not answer. A manager that "
-            "comes back still believes in the old quorum: run this playbook again at once, and "
-            "keep it off the network until then."
+            f"{', '.join(silent)} {'do' if len(silent) > 1 else 'does'} not respond. A manager "
+            "that comes back still believes in the old quorum: run this playbook again at once, "
+            "and keep it off the network until then."
         )
     return plan
 
@@ -183,7 +183,7 @@ def _unfit(chosen: Host | None, survivor: str, managers: Sequence[Host]) -> str:
         names = ", ".join(host.name for host in managers)
         if not survivor:
             example = f"-e survivor={(able or [host.name for host in managers] or ['m1'])[0]}"
-            return f"say which manager survived, one of {names}: {example}"
+            return f"name the manager that survived, one of {names}: {example}"
         return f"survivor={survivor} is none of the group managers ({names}).{instead}"
     if chosen.info is None:
         return f"{survivor} cannot be reached, so nothing can be recovered from it.{instead}"
@@ -191,5 +191,7 @@ def _unfit(chosen: Host | None, survivor: str, managers: Sequence[Host]) -> str:
         problem, remedy = chosen.engine.get("problem"), chosen.engine.get("remedy")
         return f"{survivor} cannot be the survivor: {problem}. {remedy}{instead}"
     if not chosen.member or chosen.swarm.get("role") != "manager":
-        return f"{survivor} is no manager of a swarm, so nothing can be recovered from it.{instead}"
+        return (
+            f"{survivor} is not a manager of a swarm, so nothing can be recovered from it.{instead}"
+        )
     return ""

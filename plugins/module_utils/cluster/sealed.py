@@ -77,7 +77,7 @@ class Reader(io.RawIOBase):
         super().__init__()
         head = source.read(len(MAGIC) + SALT)
         if len(head) != len(MAGIC) + SALT or not head.startswith(MAGIC):
-            raise SealedError("it is no sealed archive of monsterstack.swarm")
+            raise SealedError("it is not a sealed archive of monsterstack.swarm")
         self._source, self._cipher = source, _cipher(key, head[len(MAGIC) :])
         self._number, self._open, self._last = 0, b"", False
         self._next = source.read(PIECE + TAG)

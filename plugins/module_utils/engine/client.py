@@ -125,7 +125,7 @@ class Engine:
         except (OSError, http.client.HTTPException) as error:
             raise EngineError(
                 0,
-                f"the Docker Engine at {self._path} does not answer "
+                f"the Docker Engine at {self._path} does not respond "
                 f"({error or type(error).__name__}): is it running, and may this user use it?",
             ) from error
         finally:
@@ -191,7 +191,9 @@ class Engine:
         except (TimeoutError, socket.timeout) as error:  # one class from Python 3.10 on
             raise TimeoutError from error
         except (OSError, http.client.HTTPException) as error:
-            raise EngineError(0, f"the answer of the Docker Engine broke off ({error})") from error
+            raise EngineError(
+                0, f"the response of the Docker Engine broke off ({error})"
+            ) from error
         finally:
             connection.close()
 

@@ -35,8 +35,8 @@ def networks(texts: Iterable[str], what: str) -> Networks:
             network = ipaddress.ip_network(str(text).strip(), strict=False)
         except ValueError as error:
             raise ValueError(
-                f"{what}: {text!r} is no address and no network: write one like 192.0.2.7 or "
-                "192.0.2.0/24."
+                f"{what}: {text!r} is neither an address nor a network: write one like 192.0.2.7 "
+                "or 192.0.2.0/24."
             ) from error
         found[network.version].append(network)
     collapsed: Networks = {}

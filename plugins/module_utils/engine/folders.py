@@ -21,7 +21,7 @@ T = TypeVar("T")
 
 SECONDS = 40  # longer than a mount may take
 SPARE_BYTES = 256 * 2**20  # what a copy leaves free for the engine
-TIMED_OUT = "the server does not answer"
+TIMED_OUT = "the server does not respond"
 # In the working directory: as root, or as its owner for a server that squashes root.
 WRITE = """
 try() {

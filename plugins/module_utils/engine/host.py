@@ -265,11 +265,11 @@ _SILENT = {
         "Fix the error in its journal (on it: journalctl -u docker -n 50), then run site.yml.",
     ),
     "hung": (
-        "its Docker Engine runs and does not answer",
-        "On it: journalctl -u docker -n 50; systemctl restart docker ends it and starts it anew.",
+        "its Docker Engine runs and does not respond",
+        "On it: journalctl -u docker -n 50; systemctl restart docker restarts it.",
     ),
     "silent": (
-        "its Docker Engine does not answer",
+        "its Docker Engine does not respond",
         "On it: systemctl status docker; journalctl -u docker -n 50.",
     ),
 }

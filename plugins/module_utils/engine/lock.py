@@ -449,7 +449,7 @@ class Renewal:
 
 
 LOST = (
-    "this run has no lock any more: somebody freed it (playbook locks.yml), or it ran out while no "
-    "manager could be reached. Somebody else may be at work on the cluster, so this run goes no "
-    "further. Run it again: it goes on from what it finds."
+    "this run has no lock any more: somebody freed it (playbook locks.yml), or it expired while "
+    "no manager could be reached. Another run may be changing the cluster, so this run stops. Run "
+    "it again to resume."
 )

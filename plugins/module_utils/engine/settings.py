@@ -104,7 +104,7 @@ def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: 
         )
     engine = info["engine"]
     if not 576 <= engine_mtu(settings) <= 65535:
-        found.append(f"{engine_mtu(settings)} is no MTU. Set swarm_mtu to one like 1450.")
+        found.append(f"{engine_mtu(settings)} is not an MTU. Set swarm_mtu to one like 1450.")
     version = versions.parse(engine["version"] or "")
     if version and version < (24, 0, 0) and "default-network-opts" in settings:
         found.append(

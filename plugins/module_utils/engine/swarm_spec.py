@@ -27,7 +27,7 @@ DEFAULTS: dict[str, int] = {
 }
 _HARM = {
     HISTORY: "a failed task is forgotten at once, so a verdict sees no errors",
-    "Raft.SnapshotInterval": "the managers' Raft log grows for ever",
+    "Raft.SnapshotInterval": "the managers' Raft log grows forever",
 }
 # Times in nanoseconds, as Go counts them; people read seconds and days.
 _UNITS = {
@@ -101,8 +101,8 @@ def complaint(keys: Sequence[str]) -> str:
     defaults = ", ".join(f"{key} {in_words(key, DEFAULTS[key])}" for key in keys)
     return (
         f"settings of the swarm are 0 ({', '.join(keys)}), as switching autolock or a backup with "
-        f"an earlier version left them{': ' if harm else ''}{' and '.join(harm)}. site.yml puts "
-        f"back what a new swarm has: {defaults}."
+        f"an earlier version left them{': ' if harm else ''}{' and '.join(harm)}. site.yml "
+        f"restores the defaults: {defaults}."
     )
 
 

@@ -214,7 +214,7 @@ def _mapping(value: Any, where: str) -> Mapping[str, Any]:
     if isinstance(value, Mapping):
         return value
     if value:
-        raise ComposeError(f"{where}: {_kind(value)} stands here; write names and values.")
+        raise ComposeError(f"{where}: {_kind(value)} was found; write names and values.")
     return {}
 
 
@@ -223,7 +223,7 @@ def _items(value: Any, where: str) -> Sequence[Any]:
     if isinstance(value, (list, tuple, Mapping)):
         return tuple(value)
     if value:
-        raise ComposeError(f"{where}: {_kind(value)} stands here; write a list.")
+        raise ComposeError(f"{where}: {_kind(value)} was found; write a list.")
     return ()
 
 
@@ -239,7 +239,7 @@ def seconds(value: Any, where: str = "duration") -> float:
     text = str(value).strip()
     parts = DURATION.findall(text)
     if not parts or "".join(number + unit for number, unit in parts) != text:
-        raise ComposeError(f"{where}: {value!r} is no duration; write it like 90s or 1m30s.")
+        raise ComposeError(f"{where}: {value!r} is not a duration; write it like 90s or 1m30s.")
     return sum(_number(number, where) * SECONDS[unit] for number, unit in parts)
 
 
@@ -249,7 +249,7 @@ def size(value: Any, where: str = "memory") -> int:
         return int(_number(value, where))
     match = SIZE.fullmatch(str(value).strip())
     if not match:
-        raise ComposeError(f"{where}: {value!r} is no size; write it like 256M or 1G.")
+        raise ComposeError(f"{where}: {value!r} is not a size; write it like 256M or 1G.")
     number, unit = match.groups()
     return int(_number(number, where) * 1024 ** (" kmgtp".index(unit.lower()) if unit else 0))
 
@@ -259,17 +259,17 @@ def _number(value: Any, where: str) -> float:
     try:
         number = float(value)
     except (TypeError, ValueError, OverflowError):
-        raise ComposeError(f"{where}: {value!r} is no number.") from None
+        raise ComposeError(f"{where}: {value!r} is not a number.") from None
     # Whoever counts with it later expects a number as the engine has them: 64 bits.
     if not (math.isfinite(number) and 0 <= number < 2**63):
-        raise ComposeError(f"{where}: {value!r} is no number of 0 or more that can be counted.")
+        raise ComposeError(f"{where}: {value!r} is not a number of 0 or more that can be counted.")
     return number
 
 
 def _whole(value: Any, where: str) -> int:
     number = _number(value, where)
     if not number.is_integer():
-        raise ComposeError(f"{where}: {value!r} is no whole number.")
+        raise ComposeError(f"{where}: {value!r} is not a whole number.")
     return int(number)
 
 
@@ -384,7 +384,7 @@ def ports_of(item: Any, where: str) -> Iterable[Port]:
         published = _port_numbers(item.get("published") or 0, where)
         (target, *more) = _port_numbers(item.get("target"), where)
         if more:
-            raise ComposeError(f"{where}: {item.get('target')!r} is no port's target.")
+            raise ComposeError(f"{where}: {item.get('target')!r} is not a port's target.")
         protocol, mode = str(item.get("protocol") or "tcp"), str(item.get("mode") or "ingress")
         return [Port(number, target, protocol, mode) for number in published]
     text, _slash, protocol = str(item).partition("/")
@@ -404,7 +404,7 @@ def _port_numbers(value: Any, where: str) -> list[int]:
     match = PORTS.fullmatch(str(value))
     first, last = (int(match[1]), int(match[2] or match[1])) if match else (1, 0)
     if not first <= last <= 65535:
-        raise ComposeError(f"{where}: {value!r} is no port.")
+        raise ComposeError(f"{where}: {value!r} is not a port.")
     return list(range(first, last + 1))
 
 

@@ -75,7 +75,7 @@ PATTERN = Key("text", like="a regular expression", fits=_is_pattern)
 ANSWER = {
     "status": Key(
         "number",
-        "the status of the right answer; 200 where it is not given",
+        "the status of the expected response; 200 where it is not given",
         like="a status of HTTP, 100 to 599",
         fits=lambda status: 100 <= status <= 599,
     ),
@@ -236,7 +236,7 @@ SCHEMA = Key(
         ),
         "routes": Key(
             "list",
-            "what the stack `edge` leads here: [HTTPS for your stacks](edge.md)",
+            "what the stack `edge` routes here: [HTTPS for your stacks](edge.md)",
             each=Key(
                 "dictionary",
                 keys={
@@ -266,9 +266,9 @@ SCHEMA = Key(
                     ),
                     "answer_within": Key(
                         "text",
-                        "how long it may take until the answer to a GET or HEAD begins; after that "
-                        f"another task is asked. One of {', '.join(WAITS)}; without it, and with "
-                        "other methods, a request waits for its task",
+                        "how long it may take until the response to a GET or HEAD begins; after "
+                        f"that the request goes to another task. One of {', '.join(WAITS)}; "
+                        "without it, and with other methods, a request waits for its task",
                         like=f"one of {', '.join(WAITS)}",
                         fits=WAITS.__contains__,
                     ),
@@ -293,7 +293,7 @@ SCHEMA = Key(
                     ),
                     "users": Key(
                         "list",
-                        "who may come with a password: lines of an htpasswd file",
+                        "the users who may log in: lines of an htpasswd file",
                         filled=True,
                         each=Key("text", like="a line as `htpasswd -nbB` prints it", fits=is_login),
                     ),
@@ -331,16 +331,16 @@ SCHEMA = Key(
         ),
         "probe": Key(
             "dictionary",
-            "the page that is asked for again and again during a rollout",
+            "the endpoint that is requested continuously during a rollout",
             keys={"path": ASKED, **ANSWER},
         ),
         "smoke": Key(
             "list",
-            "pages that every node must answer after a deploy",
+            "endpoints that every node must serve after a deployment",
             each=Key(
                 "dictionary",
                 keys={
-                    "name": Key("text", "what people call the page", required=True),
+                    "name": Key("text", "the endpoint's name in reports", required=True),
                     "path": replace(ASKED, required=True),
                     "form": Key(
                         "dictionary",
@@ -355,7 +355,7 @@ SCHEMA = Key(
             "dictionary",
             "how the stack file is linted",
             keys={
-                "strict": Key("truth", "whether warnings refuse a release as errors do"),
+                "strict": Key("truth", "whether warnings reject a release as errors do"),
                 "ignore": Key(
                     "dictionary",
                     "rules that this stack may break, each with the reason; [the lint](lint.md) "
@@ -367,8 +367,8 @@ SCHEMA = Key(
         ),
         "settings": Key(
             "dictionary",
-            "values for the template, under names of its own. `port` is where probe and smoke test "
-            "ask, `SERVICE.replicas` the number that `scale.yml` changes",
+            "values for the template, under names of its own. `port` is the port of the probe and "
+            "the smoke test, `SERVICE.replicas` the number that `scale.yml` changes",
         ),
     },
 )
@@ -387,7 +387,7 @@ _REMEDIES = {
     "value": "Write one value.",
     "number": "Write it in digits, without quotes.",
     "truth": "Write true or false, without quotes.",
-    "list": "Write each entry on a line of its own, behind a dash.",
+    "list": "Write it as a YAML list, with a dash before each entry.",
     "dictionary": "Write NAME: VALUE, each on a line of its own.",
 }
 _PLAIN = (str, int, float, datetime.date, Mapping, list, tuple, type(None))
@@ -482,7 +482,7 @@ def _check(where: str, key: Key, value: Any, evaluated: bool = False) -> list[Fi
     if key.like and not key.fits(value):
         return [error(where, f"it is not {key.like}", "Correct it.")]
     if key.filled and not value:
-        remedy = "Name who may come, or take the key out: then everybody may."
+        remedy = "List who has access, or remove the key to allow everybody."
         return [error(where, "it is empty", remedy)]
     findings: list[Finding] = []
     if key.keys:
@@ -522,7 +522,9 @@ def _unknown(where: str, name: str, key: Key) -> Finding:
 
 def _no_rule(where: str, name: str, key: Key) -> Finding:
     close = difflib.get_close_matches(name, key.names, 1)
-    remedy = f"Did you mean {close[0]}?" if close else "The name stands behind each finding."
+    remedy = (
+        f"Did you mean {close[0]}?" if close else ("Each finding ends with the name of its rule.")
+    )
     return error(f"{where}.{name}", "no rule has this name", remedy)
 
 

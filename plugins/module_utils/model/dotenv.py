@@ -50,7 +50,7 @@ def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]
         line, counted = line + text.count("\n", counted, place), place
         key = _KEY.match(text, place)
         if not key:
-            raise ValueError(f"line {line} is no NAME=VALUE")
+            raise ValueError(f"line {line} is not NAME=VALUE")
         name, place = key[1], key.end()
         if not key[2]:
             continue  # a name alone only passes on what is given

@@ -235,7 +235,7 @@ def _check_chain(where: str, chain: tuple[str, ...], following: str) -> None:
 def _path(where: str, source: _Source, path: Any) -> str:
     if not isinstance(path, str) or "://" in path or path.startswith("git@"):
         remedy = "Copy the file into the stack's folder, and write its path."
-        raise _RejectedError(where, "only paths of local files can stand here", remedy)
+        raise _RejectedError(where, "only paths of local files are allowed here", remedy)
     return posixpath.normpath(posixpath.join(source.folder, posixpath.expanduser(path)))
 
 

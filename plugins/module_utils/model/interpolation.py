@@ -137,7 +137,7 @@ def read_env_file(text: str, known: Mapping[str, str]) -> dict[str, str]:
             continue
         name, equals, value = line.partition("=")
         if not name or re.search(r"\s", name):
-            raise ValueError(f"line {number} is no NAME=VALUE")
+            raise ValueError(f"line {number} is not NAME=VALUE")
         if equals:
             found[name] = value
         elif name in known:

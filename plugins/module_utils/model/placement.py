@@ -91,7 +91,9 @@ def parse_constraint(text: str) -> Constraint:
     """Raises ConstraintError, in the user's words."""
     match = PATTERN.fullmatch(text)
     if not match:
-        raise ConstraintError(f"{text!r} is no constraint: write 'key == value' or 'key != value'.")
+        raise ConstraintError(
+            f"{text!r} is not a constraint: write 'key == value' or 'key != value'."
+        )
     key, operator, value = match.groups()
     lowered = key.lower()
     prefix = next((p for p in LABEL_PREFIXES if lowered.startswith(p) and len(key) > len(p)), None)

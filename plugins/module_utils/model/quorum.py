@@ -33,7 +33,7 @@ class Managers:
         return self.reachable - self.needed
 
     def __str__(self) -> str:
-        return f"{self.reachable} of {self.total} managers answer, {self.needed} are needed"
+        return f"{self.reachable} of {self.total} managers respond, {self.needed} are needed"
 
 
 def managers(nodes: Sequence[Node]) -> Managers:
@@ -98,7 +98,7 @@ def refuse_demotion(nodes: Sequence[Node], node: Node, count: Managers | None = 
         return None
     return (
         f"{node['hostname']} must stay a manager: without it {left.reachable} of {left.total} "
-        f"would answer, and {left.needed} are needed. {_silent(nodes)}"
+        f"would respond, and {left.needed} are needed. {_silent(nodes)}"
     )
 
 
@@ -106,4 +106,4 @@ def _silent(nodes: Sequence[Node]) -> str:
     names = [n["hostname"] for n in nodes if votes(n) and not answers(n)]
     if not names:
         return "Add a manager first."
-    return f"Bring {', '.join(names)} back first, or remove it if it is gone for good."
+    return f"Bring {', '.join(names)} back first, or remove it if it is permanently gone."

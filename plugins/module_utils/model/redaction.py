@@ -33,7 +33,7 @@ def variables_of(document: Mapping[str, Any]) -> list[str]:
 def redacted(text: str, variables: Iterable[str] = ()) -> str:
     """`text` without the values of `variables` (`NAME=value`), as they are or quoted by Go."""
     text = _INTERPOLATION.sub(rf"\1: {HIDDEN}", text)
-    text = _TEMPLATE.sub(r"the value of \1 has {{, and is no valid Swarm template", text)
+    text = _TEMPLATE.sub(r"the value of \1 has {{, and is not a valid Swarm template", text)
     # The longest first: one value may be a part of another.
     pairs = sorted((one.partition("=")[::2] for one in variables), key=lambda one: -len(one[1]))
     for name, value in pairs:

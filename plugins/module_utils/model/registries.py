@@ -28,12 +28,12 @@ HUB_NAMES = (HUB, "index.docker.io", "registry-1.docker.io", "registry.hub.docke
 # Users and beginnings of passwords that stand for tokens of hours. The tokens themselves do not say
 # when they end; their makers' documentation does.
 SHORT_USERS = {
-    "gitlab-ci-token": "it is the token of a GitLab job and ends with the job",
-    "oauth2accesstoken": "it is an access token of Google and ends after an hour",
+    "gitlab-ci-token": "it is the token of a GitLab job and expires with the job",
+    "oauth2accesstoken": "it is an access token of Google and expires after an hour",
 }
 SHORT_TOKENS = {
     "glcbt-": SHORT_USERS["gitlab-ci-token"],
-    "ghs_": "it is the token of a GitHub job and ends with the job",
+    "ghs_": "it is the token of a GitHub job and expires with the job",
 }
 # Registries that many accounts share: an image without a namespace would be a stranger's.
 HOSTED = (HUB, "ghcr.io", "registry.gitlab.com")
@@ -115,7 +115,7 @@ def read_logins(given: Any, own: str = "") -> tuple[list[dict[str, str]], list[F
     an error is left out. Values are never part of an error.
     """
     if not isinstance(given, (list, tuple)):
-        text = "it is no list"
+        text = "it is not a list"
         remedy = "Write '- {address: ghcr.io, username: …, password: …}' for each registry."
         return [], [error("registries", text, remedy)]
     logins: dict[str, dict[str, str]] = {}
@@ -144,7 +144,7 @@ def _problem(entry: Any) -> tuple[str, str] | None:
     """What is wrong with one entry, and what to do."""
     keys = ", ".join(KEYS)
     if not isinstance(entry, Mapping):
-        return "it is no dictionary", f"Give {keys}."
+        return "it is not a dictionary", f"Give {keys}."
     if strange := sorted(str(key) for key in entry if key not in KEYS):
         return f"nothing reads {', '.join(strange)}", f"The keys are {keys}."
     for key in KEYS:
@@ -152,7 +152,7 @@ def _problem(entry: Any) -> tuple[str, str] | None:
         if value is None or value == "":
             return f"{key} has no value", f"Give {keys}."
         if not isinstance(value, str):
-            return f"{key} is no text", "Write its value in quotes."
+            return f"{key} is not text", "Write its value in quotes."
     if not re.fullmatch(r"[\w.-]+(:\d+)?|\[[\da-f:]+\](:\d+)?", host_of(entry["address"])):
         return f"{entry['address']} names no registry", "Write it as images do, such as ghcr.io."
     return None

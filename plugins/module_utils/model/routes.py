@@ -346,7 +346,7 @@ def misread(labels: Mapping[str, str]) -> list[tuple[str, str]]:
             if "websecure" not in points or points - {"web", "websecure"}:
                 # A router that only redirects would answer there beside the one with the password.
                 remedy = "Take a router out that leads to HTTPS alone; of others write websecure."
-                text = f"{name} is {value}, and the edge answers at websecure alone"
+                text = f"{name} is {value}, and the edge serves only websecure"
                 found.append((text, remedy))
         if name.lower().endswith(".middlewares") and "@docker" in value:
             found.append((f"{name} names one of another provider", "Leave @docker out."))

@@ -80,7 +80,7 @@ RULES: dict[str, Rule] = {
     # Images
     "image-name": _error("a service without an image, or with a name that cannot be one"),
     "image-missing": _error("an image that its registry does not have"),
-    "image-registry": _error("an image whose registry refuses the login or does not answer"),
+    "image-registry": _error("an image whose registry rejects the login or does not respond"),
     "image-platform": _error("an image that is made for none of the nodes that may run it"),
     "image-platform-some": _warning("an image that is not made for some of these nodes"),
     # What must be there before the deployment
@@ -118,7 +118,7 @@ RULES: dict[str, Rule] = {
     # Routes
     "route-twice": _error("a router, or a name with a path, that two services have for Traefik"),
     "route-open": _warning(
-        "a published port that leads past the password or the networks of a service's route"
+        "a published port that bypasses the password or the networks of a service's route"
     ),
     "route-unread": _warning(
         "labels for Traefik that the `edge` does not read as they are meant, in its network"
@@ -155,7 +155,7 @@ RULES: dict[str, Rule] = {
     "place-room": _error("reservations that do not fit"),
     "place-update": _warning("an update that needs more capacity than there is"),
     "place-label": _warning("a constraint for a label that no node has yet"),
-    "place-away": _warning("a service whose only nodes do not answer"),
+    "place-away": _warning("a service whose only nodes do not respond"),
     "place-managers": _notice("a service for workers where there are none"),
     "place-limit": _warning("a memory limit above the memory of every node that may run it"),
     "place-cpus": _warning("a CPU limit above the CPUs of some nodes that may run it"),
@@ -176,7 +176,7 @@ RULES: dict[str, Rule] = {
     # Updates
     "update-pause": _warning("`failure_action: pause`, which is Swarm's default"),
     "update-monitor": _warning("a `monitor` that ends before a bad task is noticed"),
-    "update-places": _warning("`start-first` beside `max_replicas_per_node` without a spare place"),
+    "update-places": _warning("`start-first` beside `max_replicas_per_node` without a spare slot"),
     "rollback-many": _warning("a rollback that stops more than half of the tasks at once"),
     # What Docker's client drops
     **{ignored_rule(name): _warning(f"`{name}`, which Swarm ignores") for name in MISSED},

@@ -279,7 +279,7 @@ class _Contents:
             if isinstance(body["content"], (str, type(None))):
                 return (body["content"] or "").encode()
             remedy = "Write it in quotes, or as a block behind |."
-            self._find(where, "its content is no text", remedy)
+            self._find(where, "its content is not text", remedy)
             return None
         if name := body.get("environment"):
             if str(name) in self.values:

@@ -175,7 +175,7 @@ NO_TEMPLATE = (
 )
 NO_LIST = (
     "Docker takes a list here, and no single text",
-    "Write each entry on a line of its own, behind a dash.",
+    "Write it as a YAML list, with a dash before each entry.",
 )
 
 
@@ -191,7 +191,7 @@ def is_no_list(key: Any, value: Any, known: Mapping[str, Any]) -> bool:
 
 def no_such_key(where: str, key: str, known: Mapping[str, Any], value: Any) -> Finding:
     if known is SHAPE and {"image", "build"} & set(as_mapping(value)):
-        text = "a service stands beside `services`, not in it"
+        text = "a service is beside `services`, not in it"
         return error(where, text, "Indent it and its lines below `services:`.")
     close = difflib.get_close_matches(key, known, 1, 0.8)
     remedy = INSTEAD.get(key) or (f"Did you mean {close[0]}?" if close else "Take it out.")

@@ -108,7 +108,7 @@ class Reader:
             wrong = next((one for one in value if isinstance(one, Mapping)), None)
             if wrong and (shape in (PAIRS, TEXT) or shape is NETWORKS):
                 # Without the value, which may be a password.
-                problem = f"`- {next(iter(wrong))}: …` is no text"
+                problem = f"`- {next(iter(wrong))}: …` is not text"
                 written = "NAME=value" if shape == PAIRS else "NAME"
                 remedy = f"Write `- {written}`, or no dash before any name."
                 self._find(where, problem, "Write it in quotes." if shape == TEXT else remedy)
@@ -117,7 +117,7 @@ class Reader:
         if not isinstance(value, str):
             number = isinstance(value, (int, float)) and not isinstance(value, bool)
             if isinstance(value, bool) and shape in (PAIRS, TEXT, TIME):
-                self._find(where, f"{str(value).lower()} is no text", "Write it in quotes.")
+                self._find(where, f"{str(value).lower()} is not text", "Write it in quotes.")
                 return str(value).lower()
             if number and shape == TIME:
                 self._find(where, f"{value} has no unit", f"Write {value}s if it is seconds.")

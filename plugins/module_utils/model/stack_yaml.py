@@ -109,7 +109,7 @@ def parse(text: str, dropped: Callable[[str], None] = lambda _problem: None) -> 
 
 def _worded(problem: str) -> str:
     if "\\t" in problem or " tab " in problem:
-        return "a tab stands where YAML wants spaces"
+        return "there is a tab where YAML needs spaces"
     if "cannot start any token" in problem:  # libyaml does not say which character
         return "a tab, @, ` or % stands where something begins: write spaces, or quotes around it"
     return problem
@@ -182,7 +182,7 @@ def _mapping(nodes: list[Node]) -> dict[str, Node]:
         if not isinstance(key.value, str):
             raise YamlError(f"line {key.line}: a key is not text; put {{{{ … }}}} in quotes")
         if key.value in lines:
-            raise YamlError(f"line {key.line}: {key.value} stands in line {lines[key.value]} too")
+            raise YamlError(f"line {key.line}: {key.value} is in line {lines[key.value]} too")
         lines[key.value] = key.line
         if key.value == "<<" and key.plain:
             for one in reversed(value.value) if isinstance(value.value, list) else [value]:

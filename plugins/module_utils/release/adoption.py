@@ -168,9 +168,9 @@ def refusal(stack: str, found: Mapping[str, list[str]]) -> list[str]:
     return [
         f"The stack {stack} does not run as its file says:",
         *_listed(found),
-        "Nothing has been changed. Write what runs into the stack file, .env or the inventory, and "
-        f"run this again. With -e force=true the stack is taken over as it runs, and the next "
-        f"site.yml changes {', '.join(found)} to what the file says.",
+        "Nothing was changed. Write what runs into the stack file, .env or the inventory, and run "
+        "this again. With -e force=true the stack is taken over as it runs, and the next site.yml "
+        f"changes {', '.join(found)} to what the file says.",
     ]
 
 

@@ -65,4 +65,4 @@ def _expression(pattern: str) -> re.Pattern[str]:
     try:
         return re.compile("".join(parts), re.DOTALL)
     except re.error:
-        raise ValueError(f"{pattern} in its .dockerignore is no pattern. Correct it.") from None
+        raise ValueError(f"{pattern} in its .dockerignore is not a pattern. Correct it.") from None

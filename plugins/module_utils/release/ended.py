@@ -47,7 +47,7 @@ def _lines(asked: Mapping[str, Any]) -> Iterator[str]:
     if state.get("OOMKilled"):
         limit = (container.get("HostConfig") or {}).get("Memory")
         text = f"its limit is {mebibytes(limit)}" if limit else "the node has no more"
-        yield f"{where}: the kernel ended a process for its memory; {text}"
+        yield f"{where}: the kernel killed a process that ran out of memory; {text}"
     # It keeps the last five looks (moby, daemon/health.go).
     health = state.get("Health") or {}
     failed = [look for look in health.get("Log") or [] if look["ExitCode"] != 0]

@@ -398,19 +398,19 @@ def refusals(
             )
         elif kind == "unauthorized":
             others[registry_of(name)] = (
-                f"{registry_of(name)} refuses the login for {name}:{tag}. Check registry_user and "
+                f"{registry_of(name)} rejects the login for {name}:{tag}. Check registry_user and "
                 "registry_password, or registries for a registry that is not the cluster's."
             )
         else:
             others[registry_of(name)] = (
-                f"{registry_of(name)} does not answer {host} ({answer.get('message')}). "
-                "Check its name, its certificate and the network."
+                f"{registry_of(name)} does not respond to {host} ({answer.get('message')}). Check "
+                "its name, its certificate and the network."
             )
     if missing:
         missing.append(
-            "Name a tag that is there, or let it be built: without build=false."
+            "Name an existing tag, or remove build=false to build it."
             if buildable
-            else "Name a tag that is there."
+            else "Name an existing tag."
         )
     return [*missing, *others.values()]
 

@@ -446,7 +446,7 @@ def _recorded(name: str, running: Mapping[str, Any], release: Any) -> dict[str, 
         text = f"The stack {name} has no release {release}."
     if not found:
         history = "; ".join(running.get("history") or ()) or "none"
-        raise MissingReleaseError(f"{text} Recorded are: {history}.")
+        raise MissingReleaseError(f"{text} Recorded releases: {history}.")
     return dict(found)
 
 

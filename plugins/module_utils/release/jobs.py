@@ -42,8 +42,8 @@ def split(document: Document, names: Iterable[str]) -> tuple[dict[str, Any], dic
         if name not in services:
             known = ", ".join(sorted(services))
             raise ComposeError(
-                f"before: {name} is no service of this release ({known}). One with a profile is "
-                "left out unless `profiles` names it."
+                f"before: {name} is not a service of this release ({known}). One with a profile "
+                "is left out unless `profiles` names it."
             )
         jobs[name] = _as_job(services.pop(name) or {})
     return {**document, "services": services}, jobs

@@ -191,7 +191,7 @@ def wait(
         try:
             complaint = condition()
         except EngineError as error:
-            complaint = f"a manager does not answer: {error}"
+            complaint = f"a manager does not respond: {error}"
         if not complaint or time.monotonic() >= deadline:
             return complaint
         progress.status(complaint)

@@ -40,7 +40,7 @@ def _changes(running: Mapping[str, Any], tag: str, asked: bool, deployed: bool) 
     if current.get("tag") != tag:
         return f"changed from tag {current.get('tag')} to {tag}"
     if asked:
-        return f"tag {tag} as asked"
+        return f"tag {tag} as requested"
     # Settings that changed, or services that somebody else, or an interrupted run, left otherwise.
     return f"kept tag {tag}, {'with the changes above' if deployed else 'which the cluster runs'}"
 
@@ -134,28 +134,26 @@ def release_summary(
         if service["verdict"] != "converged":
             lines.append(f"    {service['verdict']}: {service['message']}")
         elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and movable:
-            lines.append(
-                f"    all on {service['nodes'][0]}: rebalance.yml spreads what may run elsewhere"
-            )
+            lines.append(f"    all on {service['nodes'][0]}: rebalance.yml spreads its tasks")
     if deployed and not dry:
         lines += _numbers(result.get("record") or {}, running.get("current") or {})
     has = "would have" if dry else "has"
     for name, entry in sorted((scale or {}).items()):
         lines.append(
-            f"  {name} {has} {entry['replicas']} replicas by scale.yml; the inventory says "
-            f"{entry['instead_of']}, and counts again as soon as it says another number"
+            f"  {name} {has} {entry['replicas']} replicas by scale.yml; the inventory has "
+            f"{entry['instead_of']}, and applies again when that number changes"
         )
     if not cluster.get("workers"):
-        lines.append("  one kind of node: what should run on workers only runs on the managers")
+        lines.append("  no workers: services for workers run on the managers")
     if not cluster.get("zones"):
         lines.append("  no zones: tasks are spread over nodes, not over zones")
     if files.get("passed_over"):
         used, other = (", ".join(files[key]) for key in ("files", "passed_over"))
-        lines.append(f"  made from {used}; passed over: {other}")
+        lines.append(f"  made from {used}; not read: {other}")
     if files.get("files") and files.get("recorded") and not dry:
         lines.append(
-            "  the stack's files are as they were, and the next site.yml releases what they say: "
-            "take back there what is to stay away"
+            "  the stack's files are unchanged, and the next site.yml releases them: revert the "
+            "bad change there too"
         )
     where = "on every node"
     if hosts := (result.get("ports") or {}).get(str(port)):

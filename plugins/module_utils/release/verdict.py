@@ -334,13 +334,13 @@ def judge(
             note = f"; the task of the release before stays on {', '.join(where)} (paused)"
         return result("converged", True, f"all tasks run{note}", failed=False)
     if places.nowhere:
-        found = result("pending", False, f"waits for a place: {places.nowhere}")
+        found = result("pending", False, f"waits for a suitable node: {places.nowhere}")
         return replace(found, placeless=True)
     dead = None if state == "updating" else _never_restarted(service, current, places.missing)
     if dead:
         return result("failed", True, dead)
     if gave_up:
-        return result("failed", True, "its tasks fail again and again")
+        return result("failed", True, "its tasks keep failing")
     return _unfinished(result, service, counted, old, state, ready, places.surplus)
 
 
@@ -366,14 +366,14 @@ def _unfinished(
     open_slots = {slot: task for slot, task in newest.items() if slot not in served}
     stuck = [t for t in open_slots.values() if t["Status"]["State"] == "pending" and _error(t)]
     if stuck:
-        found: Result = result("pending", False, f"waits for a place: {_error(stuck[0])}")
+        found: Result = result("pending", False, f"waits for a suitable node: {_error(stuck[0])}")
         found = replace(found, placeless=len(stuck) == len(open_slots))
     elif any(slot in failed_slots for slot in open_slots):
         found = result("failed", False, "its tasks fail")
     elif old and not open_slots:
         found = result("pending", False, "is not done yet", failed=False)
     elif surplus and state != "updating":
-        found = result("pending", False, "more tasks run than it is to have", failed=False)
+        found = result("pending", False, "more tasks run than it should have", failed=False)
     else:
         states = sorted({task["Status"]["State"] for task in open_slots.values()})
         doing = f"; others are {', '.join(states)}" if states else ""
@@ -419,7 +419,7 @@ def _event(name: str, task: Api, service: Api, names: Mapping[str, str]) -> str:
     if task["Status"]["State"] == "running" and task.get("DesiredState") != "running":
         return f"{what} is to stop{where}"
     if task["Status"]["State"] == "running":
-        return f"{what} runs{where}, {_changed_at(task) - _created(task):.1f} s after its making"
+        return f"{what} runs{where}, {_changed_at(task) - _created(task):.1f} s after its creation"
     if _ended_badly(task, service):
         return f"{what} ended{where}: {_reason(task, service)}"
     if task["Status"]["State"] in ("shutdown", "remove"):
@@ -449,7 +449,7 @@ def ill(stack: str, names: Iterable[str], snapshot: Snapshot) -> dict[str, str]:
             if task["ServiceID"] == there[name]["ID"] and lately:
                 ends[_slot(task)] = ends.get(_slot(task), 0) + _ended_badly(task, there[name])
         if max(ends.values(), default=0) >= ILL_ENDS:
-            found[name] = f"{name}: its tasks end again and again"
+            found[name] = f"{name}: its tasks keep exiting"
     return found
 
 

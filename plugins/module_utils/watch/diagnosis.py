@@ -46,7 +46,7 @@ GOSSIP, GOSSIP_UDP, CLUSTER = f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{CLU
 DATA, ESP = "VXLAN", "ESP"
 CHANNELS = (CLUSTER, GOSSIP, GOSSIP_UDP, DATA, ESP)
 MEANING = {
-    CLUSTER: "it gets no orders",
+    CLUSTER: "it receives no task assignments",
     GOSSIP: "it does not learn of other nodes' tasks",
     GOSSIP_UDP: "it does not learn of other nodes' tasks",
     DATA: "tasks on different nodes do not reach each other",
@@ -227,7 +227,7 @@ def check_answers(case: Case, explained: Explained) -> list[Finding]:
     findings: list[Finding] = []
     for host in case.hosts:
         if not host.info:
-            remedy = "Is it switched on, and does SSH answer? Try: ansible NODE -m ping"
+            remedy = "Is it switched on, and does SSH respond? Try: ansible NODE -m ping"
             findings.append(error(host.name, "Ansible does not reach it", remedy))
         elif not host.info["engine"]["running"]:
             if not host.info["engine"]["installed"]:
@@ -237,7 +237,7 @@ def check_answers(case: Case, explained: Explained) -> list[Finding]:
                 remedy = str(host.info["engine"]["remedy"])
             findings.append(error(host.name, text, remedy))
         elif host.name not in case.checkups:
-            remedy = "Its message stands above; what follows says nothing of this node."
+            remedy = "Its message is above; what follows says nothing of this node."
             findings.append(error(host.name, "it could not be checked", remedy))
             continue
         else:
@@ -272,7 +272,7 @@ def check_room(case: Case) -> list[Finding]:
         for disk in checkup["disks"]:
             share = disk["free"] / max(1, disk["size"])
             text = f"{disk['path']} has {mebibytes(disk['free'])} left, {share:.0%}"
-            remedy = "docker system df shows what takes it, docker image prune gives some back."
+            remedy = "docker system df shows what takes it, docker image prune frees some."
             if share < 0.03 or disk["free"] < DISK_MIN:
                 findings.append(error(name, text, remedy))
             elif share < 0.1 or disk["free"] < 2**30:
@@ -285,7 +285,7 @@ def check_room(case: Case) -> list[Finding]:
             text = (
                 f"{mebibytes(memory['available'])} of {mebibytes(memory['total'])} memory are left"
             )
-            remedy = "Give it more, or move tasks away: docker stats shows who takes it."
+            remedy = "Give it more, or move tasks away: docker stats shows what uses it."
             findings.append(warning(name, text, remedy))
     return findings
 
@@ -388,7 +388,7 @@ def check_paths(case: Case, explained: Explained) -> list[Finding]:
         for where, way in in_words(pairs):
             text = f"{', '.join(spoken)} {'do' if len(spoken) > 1 else 'does'} not pass {way}, so "
             text += f"{meaning}; {_why(case, pairs, where)}"
-            remedy = f"Let {' and '.join(spoken)} pass between all nodes: look at the firewalls on "
+            remedy = f"Let {' and '.join(spoken)} pass between all nodes: check the firewalls on "
             remedy += "these nodes (nft list ruleset; iptables -S) and at those between them."
             if gone == {ESP} and case.encrypted:
                 remedy += (
@@ -452,14 +452,16 @@ def check_mtu(case: Case, explained: Explained) -> list[Finding]:
         for where, way in in_words(pairs):
             own = case.checkups[where]["interface_mtu"]
             text = f"packets of more than {largest} bytes do not pass {way}, and overlay networks "
-            text += f"({', '.join(users) or 'all'}) send up to {needed}: small answers come, large "
+            text += (
+                f"({', '.join(users) or 'all'}) send up to {needed}: small responses arrive, large "
+            )
             text += "ones hang"
             if own and own < needed:
                 text += f"; its interface has the MTU {own}"
             remedy = f"Make the line carry {needed} bytes, or set swarm_mtu: {largest} and run "
             remedy += "site.yml."
             if any(network["mtu"] == needed for network in networks):
-                remedy += " A network with an MTU of its own has to be made anew without it."
+                remedy += " A network with an MTU of its own has to be recreated without it."
             findings.append(error(where, text, remedy))
     return findings
 
@@ -492,7 +494,7 @@ def check_cluster(case: Case, explained: Explained) -> list[Finding]:
             continue
         name = ours[node["id"]].name
         if node["status"] != "ready" and name not in explained.nodes:
-            text = f"the Swarm calls it {node['status']}, though its engine answers"
+            text = f"the Swarm calls it {node['status']}, though its engine responds"
             remedy = "On it: journalctl -u docker -n 50; often systemctl restart docker helps."
             findings.append(error(name, text, remedy))
         if node["availability"] != "active":
@@ -519,9 +521,9 @@ def _check_raft(case: Case, nodes: Sequence[Mapping[str, Any]]) -> list[Finding]
         text += f"the quorum is {quorum}: "
         text += "one more loss, and nothing can be changed" if spare < 1 else f"{spare} to spare"
         remedy = (
-            "Bring it back. A machine that will not answer again: "
-            "ansible-playbook playbooks/node_remove.yml -e node=NAME -e dead=true, which looks at "
-            "quorum and data first."
+            "Bring it back. A machine that will not respond again: ansible-playbook "
+            "playbooks/node_remove.yml -e node=NAME -e dead=true, which checks quorum and data "
+            "first."
         )
         findings.append(error("raft", text, remedy))
     if len(managers) % 2 == 0:
@@ -553,7 +555,7 @@ def check_services(case: Case, explained: Explained) -> list[Finding]:
         error(
             f"service {name}",
             f"all of its tasks are on {', '.join(on)}, so it is not there for the others",
-            "Bring that node back; what is wrong with it stands above.",
+            "Bring that node back; its problem is listed above.",
         )
         for name, on in case.away(explained).items()
     ]
@@ -571,9 +573,11 @@ def check_services(case: Case, explained: Explained) -> list[Finding]:
             text = f"{service['running']} of {service['desired']} tasks run"
             if said:
                 text += f" (last on {case.name_of(said['node'])}: {said['error']})"
-            remedy = f"docker service ps --no-trunc {service['full_name']} tells each task's story."
+            remedy = (
+                f"docker service ps --no-trunc {service['full_name']} shows each task's history."
+            )
             if said and _is_forgotten(said, case.status.get("nodes") or []):
-                remedy = "More nodes take tasks now, and Swarm has stopped to look for a place: "
+                remedy = "More nodes take tasks now, and Swarm no longer tries to schedule it: "
                 remedy += f"docker service update --force {service['full_name']}"
             findings.append(error(where, text, remedy))
         if state in ("paused", "rollback_paused"):
@@ -605,7 +609,7 @@ def check_names(case: Case, explained: Explained) -> list[Finding]:
     unknown = {} if explained.nodes else _unknown_tasks(case)
     for service, lost in unknown.items():
         text = f"no node's network knows {len(lost)} of its running tasks, so they get no requests"
-        remedy = f"Swarm's network has forgotten it in part. {_forced(service)}"
+        remedy = f"Swarm's network has lost some of its endpoints. {_forced(service)}"
         findings.append(error(f"service {service}", text, remedy))
     for name, checkup in case.checkups.items():
         if checkup["error"] and name not in explained.nodes:
@@ -683,8 +687,8 @@ def _check_forgotten(case: Case, explained: Explained) -> list[Finding]:
     return [
         error(
             f"service {service}",
-            f"its name leads nowhere on {', '.join(names)}, though its tasks run",
-            f"Swarm's network has forgotten it. {_forced(service)}",
+            f"its name does not resolve on {', '.join(names)}, though its tasks run",
+            f"Swarm's network has lost its endpoints. {_forced(service)}",
         )
         for service, names in nodes.items()
     ]
@@ -712,7 +716,7 @@ def _check_name(
         return []
     said = answer if isinstance(answer, str) else ", ".join(answer)
     wanted = " or ".join(", ".join(one) for one in right)
-    text = f"in the network {network} the name leads to {said} instead of {wanted}"
+    text = f"in the network {network} the name resolves to {said} instead of {wanted}"
     return [error(where, text, _forced(service))]
 
 
@@ -728,11 +732,11 @@ def _check_addresses(
         if seen["reached"][t["address"]] not in ("open", "closed")
     ]
     if silent:
-        text = f"in the network {network} these tasks do not answer: {', '.join(sorted(silent))}"
+        text = f"in the network {network} these tasks do not respond: {', '.join(sorted(silent))}"
         return [error(where, text, remedy)]
     vip = known["vip"]
     if vip and known["tasks"] and seen["reached"][vip] not in ("open", "closed"):
-        text = f"in the network {network} the service's address {vip} does not answer "
+        text = f"in the network {network} the service's address {vip} does not respond "
         text += f"({seen['reached'][vip]}), though each of its tasks does"
         return [error(where, text, remedy)]
     return []
@@ -786,12 +790,14 @@ def check_published(case: Case, explained: Explained) -> list[Finding]:
             continue
         if len(closed) == len(asked) > 1:
             # Seen after both workers had been with the minority of the managers.
-            text = f"its published port {port} answers on no node, though its tasks run"
-            remedy = f"The routing mesh has forgotten it: docker service update --force {service}"
+            text = f"its published port {port} responds on no node, though its tasks run"
+            remedy = (
+                f"The routing mesh has lost its endpoints: docker service update --force {service}"
+            )
             findings.append(error(service, text, remedy))
             continue
         for name, answer in closed.items():
-            text = f"its published port {port} ({service}) does not answer on the node itself "
+            text = f"its published port {port} ({service}) does not respond on the node itself "
             text += f"({answer or 'the node does not know of it'})"
             remedy = "The routing mesh there is broken: systemctl restart docker on it."
             findings.append(error(name, text, remedy))
@@ -842,11 +848,11 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         own = host.info["swarm"].get("certificate_not_after")
         left = seconds_until(own, case.now) if own else life
         if left < 0:
-            text = f"its certificate in the Swarm ended {_span(-left)} ago"
+            text = f"its certificate in the Swarm expired {_span(-left)} ago"
             remedy = "Take it out and let it join again: node_remove.yml, then site.yml."
             findings.append(error(host.name, text, remedy))
         elif left < 0.15 * life:  # swarmkit renews between half and four fifths of the time
-            text = f"its certificate in the Swarm ends in {_span(left)} and was not renewed"
+            text = f"its certificate in the Swarm expires in {_span(left)} and was not renewed"
             remedy = "On it: systemctl restart docker; it must reach 2377/tcp of a manager."
             findings.append(warning(host.name, text, remedy))
         root = case.checkups[host.name]["root_certificate_not_after"]
@@ -861,7 +867,11 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
     for root in roots:
         left = seconds_until(root, case.now)
         if left < 90 * DAY:
-            text = f"the Swarm's own CA ends in {_span(left)}" if left > 0 else "the CA has ended"
+            text = (
+                (f"the Swarm's own CA expires in {_span(left)}")
+                if left > 0
+                else "the CA has expired"
+            )
             findings.append(warning("swarm", text, "Run rotate_ca.yml: it makes a new one."))
     if len(roots) > 1:
         said = "; ".join(
@@ -884,11 +894,11 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
             text = f"{', '.join(nodes)} cannot talk to it: {problem}"
             remedy = (
                 "If it is the cluster's own: docker service ps registry on a manager; site.yml "
-                "hands out its CA anew."
+                "hands out its CA again."
             )
             findings.append(error(where, text, remedy))
         elif not_after and (left := seconds_until(not_after, case.now)) < 20 * DAY:
-            text = f"its certificate ends in {_span(left)}"
+            text = f"its certificate expires in {_span(left)}"
             findings.append(warning(where, text, "Run site.yml: it makes a new one in time."))
     return findings
 
@@ -918,12 +928,12 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
     for one in edge.judge(shown, case.now):
         if not one["problem"]:
             continue
-        ending = f" (it ends in {_span(one['left'])})" if one["left"] > 0 else ""
+        ending = f" (it expires in {_span(one['left'])})" if one["left"] > 0 else ""
         text = f"its certificate on {', '.join(one['nodes'])}: {edge.in_words(one, ending)}"
         remedy = (
             "playbooks/logs.yml -e stack=edge -e service=acme has all that the authority said."
             if by_acme
-            else "Run site.yml: it renews what the private CA signed. Your own ones stand in "
+            else "Run site.yml: it renews what the private CA signed. Your own certificates are in "
             "edge_certificates."
         )
         level = warning if one["left"] > 0 and one["late"] else error
@@ -981,11 +991,11 @@ def check_logins(case: Case) -> list[Finding]:
                 findings.append(warning(where, one["ending"], remedy))
     for (where, username, kind, message), names in answers.items():
         if kind == "unauthorized":
-            text = f"it refuses the login of {username} that the inventory has ({message})"
+            text = f"it rejects the login of {username} that the inventory has ({message})"
             remedy = "Correct it there, then run site.yml: the services get it too."
             findings.append(error(where, text, remedy))
         else:
-            text = f"{', '.join(names)} cannot ask it ({message})"
+            text = f"{', '.join(names)} cannot reach it ({message})"
             findings.append(error(where, text, "Check its name, its certificate and the network."))
     return findings
 

@@ -34,10 +34,10 @@ def dns_query(name: str, number: int) -> bytes:
 def dns_answer(packet: bytes, number: int) -> list[str] | str:
     """The addresses of an answer, sorted, or in words why there are none."""
     if len(packet) < 12:
-        return "an answer that is no DNS"
+        return "a response that is not DNS"
     got, flags, questions, answers = struct.unpack_from("!4H", packet)
     if got != number:
-        return "an answer to another question"
+        return "a response to another query"
     if flags & 15:
         return {2: "the name server failed", 3: "no such name", 5: "refused"}.get(
             flags & 15, f"DNS error {flags & 15}"
@@ -48,7 +48,7 @@ def dns_answer(packet: bytes, number: int) -> list[str] | str:
     for _answer in range(answers):
         at = _skip_name(packet, at)
         if at + 10 > len(packet):
-            return "an answer that breaks off"
+            return "a truncated response"
         kind, _class, _ttl, length = struct.unpack_from("!HHIH", packet, at)
         at += 10
         if (kind, length) == (1, 4):
@@ -108,7 +108,7 @@ def resolve(name: str, timeout: float = 2.0, tries: int = 2) -> list[str] | str:
                 continue
             except OSError as error:
                 return error.strerror or str(error)
-    return f"no answer within {timeout * tries:g} s"
+    return f"no response within {timeout * tries:g} s"
 
 
 def knock(address: str, port: int = CLOSED_PORT, timeout: float = 2.0, tries: int = 2) -> str:

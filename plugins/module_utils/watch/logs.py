@@ -91,10 +91,8 @@ def merged(
     if service and service not in services:
         said = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
     elif not lines:
-        said = [
-            f"Nothing of this is in the logs of {service or ', '.join(services) or 'the stack'}."
-        ]
+        said = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
     notes = [f"{name}: {note}" for name, one in told.items() for note in one["notes"]]
     if silent := [name for name in nodes if name not in told]:
-        notes.append(f"Not asked, because they do not answer: {', '.join(silent)}.")
+        notes.append(f"Skipped, because they do not respond: {', '.join(silent)}.")
     return said + notes

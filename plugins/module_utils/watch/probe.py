@@ -93,7 +93,7 @@ def schedule(rate: float, seconds: float, nodes: Sequence[str]) -> Iterator[Shot
     At most MAX_REQUESTS. Raises ValueError, in the user's words, when that cannot be.
     """
     if not nodes:
-        raise ValueError("there is no address to ask: give at least one.")
+        raise ValueError("there is no address to probe: give at least one.")
     if not 0 < rate <= MAX_RATE:
         raise ValueError(f"a rate of {rate:g} requests/s is not between 0 and {MAX_RATE:g}.")
     if seconds <= 0:
@@ -213,7 +213,7 @@ class Visitors:
             body = response.read()
         except ConnectionError as error:
             # An answer that breaks off is a failure; only a silent end may be asked for again.
-            raise http.client.HTTPException(f"the answer broke off ({error})") from error
+            raise http.client.HTTPException(f"the response broke off ({error})") from error
         fields = {name.lower(): value for name, value in response.getheaders()}
         return Answer(response.status, fields, body, time.monotonic() - began)
 
@@ -253,7 +253,7 @@ def run(
                 break
             if not free.acquire(blocking=False):
                 skipped += 1
-                text = f"{parallel} requests were still waiting for their answers"
+                text = f"{parallel} requests were still waiting for their responses"
                 with lock:
                     note(Sample(shot.at, shot.node, shot.kept, 0.0, "overload", text))
                 continue
@@ -476,7 +476,7 @@ def svg(samples: Sequence[Sample], title: str) -> str:
         'font-family="sans-serif" font-size="11" role="img">',
         f"<title>{html.escape(title)}</title>",
         f'<rect width="{width}" height="{total_height}" fill="#ffffff"/>',
-        f'<text x="{left}" y="17" font-size="13">{html.escape(title)}: who answered</text>',
+        f'<text x="{left}" y="17" font-size="13">{html.escape(title)}: responses by version</text>',
         '<g shape-rendering="crispEdges">',
     ]
     column = span / COLUMNS

@@ -154,7 +154,7 @@ class ProbeFolder:
     def work_on_lease(self, options: Mapping[str, Any]) -> None:
         """The same on a host, where the playbook cannot be seen: until nobody renews the lease."""
         lease = float(options["lease"])
-        text = f"it ended, for nobody had asked for what it saw for {lease:g} s"
+        text = f"it stopped, because its results were not fetched for {lease:g} s"
         self.renew(lease)
         try:
             self._work(options, {}, lambda: text if self.lease_is_over() else "")
@@ -268,8 +268,8 @@ class ProbeFolder:
         while not (self._done.exists() or self.has_ended()):
             if time.monotonic() > deadline:
                 raise ProbeError(
-                    f"{self.folder}: the probe did not end within {timeout:.0f} s; what it saw "
-                    "stands in samples.jsonl."
+                    f"{self.folder}: the probe did not end within {timeout:.0f} s; its samples "
+                    "are in samples.jsonl."
                 )
             time.sleep(0.05)
         return self.problem()

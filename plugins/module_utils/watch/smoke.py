@@ -55,8 +55,8 @@ SPEC: dict[str, Any] = {
 }
 # For a controller that reaches the nodes' SSH and not what they publish.
 FROM_A_MANAGER = (
-    "let a manager ask: type the same again with -e probe_from=manager, or write "
-    "probe_from: manager to the inventory."
+    "send the requests from a manager: run the same command with -e probe_from=manager, or set "
+    "probe_from: manager in the inventory."
 )
 
 
@@ -115,7 +115,7 @@ def judge(check: Mapping[str, Any], answer: Answer) -> str | None:
     if check.get("png") and not (
         answer.body.startswith(PNG_SIGNATURE) and answer.body.endswith(PNG_END)
     ):
-        return "the body is no complete PNG"
+        return "the body is not a complete PNG"
     for name, pattern in (check.get("header") or {}).items():
         value = answer.headers.get(name.lower(), "")
         if not re.fullmatch(pattern, value):
@@ -196,8 +196,8 @@ def outcome(results: list[dict[str, Any]], port: int) -> dict[str, Any]:
     problems = _problems(results, port)
     if not problems:
         return {"changed": False, "results": results}
-    lines = ["Not every node answers as it should:", *problems]
-    lines.append("playbooks/doctor.yml looks for the reason and says what to do.")
+    lines = ["Not every node responds correctly:", *problems]
+    lines.append("Run playbooks/doctor.yml to find the cause.")
     return _failed(lines, results, is_wrong(results))
 
 

@@ -109,10 +109,10 @@ def size(count: float) -> str:
 def lines(found: Api, wanted: str = "") -> list[str]:
     """A `report` as a table; `wanted` says what was asked for, if not everything."""
     tasks = found["tasks"]
-    notes = [f"! {node} gave no answer, so its tasks are missing." for node in found["missing"]]
+    notes = [f"! {node} did not respond, so its tasks are missing." for node in found["missing"]]
     if not tasks:
         return [
-            f"No task{f' of {wanted}' if wanted else ''} runs on the nodes that answered.",
+            f"No task{f' of {wanted}' if wanted else ''} runs on the nodes that responded.",
             *notes,
         ]
     rows = [HEAD, *map(_row, tasks)]

@@ -34,7 +34,7 @@ FAILURES = 20  # the newest ones that are told
 LOST = {"state": "lost", "error": "its node is down"}
 SHORT_WORK = 600  # seconds: a task that ended by itself after longer was a server
 SCHEDULE = 60 * 10**9  # nanoseconds: a restart delay from here on is a schedule
-NO_MANAGER = "this host is no manager of a Swarm"
+NO_MANAGER = "this host is not a manager of a Swarm"
 NO_PLACE = "no node that takes tasks may have it"
 
 

@@ -8,7 +8,7 @@
   monsterstack.swarm.say:
     refuse: true
     lines: >-
-      node_turn_do: {{ node_turn_do }} is no work of the role node_turn. Give one of {{ __node_turn_kinds | join(', ') }},
+      node_turn_do: {{ node_turn_do }} is not an action of the role node_turn. Give one of {{ __node_turn_kinds | join(', ') }},
       or the path of a file of tasks.
   vars:
     __node_turn_kinds: "{{ query('ansible.builtin.fileglob', role_path ~ '/tasks/do/*.yml') | map('basename') | map('splitext') | map('first') | sort }}"

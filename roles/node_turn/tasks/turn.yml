@@ -86,9 +86,9 @@
         refuse: true
         lines: >-
           {{ inventory_hostname }}: {{ __node_turn_failed }}
-          {{ 'It takes work as before (' ~ __node_turn_put_back.availability ~ ').' if (__node_turn_put_back | default({})).availability is defined
-          else (('The host does not answer' if (__node_turn_seen | default({})).engine is not defined
-          else 'Its engine does not answer (journalctl -u docker)' if not __node_turn_seen.engine.running
+          {{ 'It takes tasks as before (' ~ __node_turn_put_back.availability ~ ').' if (__node_turn_put_back | default({})).availability is defined
+          else (('The host does not respond' if (__node_turn_seen | default({})).engine is not defined
+          else 'Its engine does not respond (journalctl -u docker)' if not __node_turn_seen.engine.running
           else 'Its engine is not in the swarm now (' ~ __node_turn_seen.swarm.state ~ ')' if __node_turn_seen.swarm.state not in ['active', 'locked']
           else 'It was not put back, as said above')
           ~ ', so it gets no work. Repair it, then: ansible-playbook playbooks/maintenance.yml -e do=nothing -e node=' ~ inventory_hostname) }}

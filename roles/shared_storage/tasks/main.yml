@@ -11,7 +11,7 @@
   changed_when: true
   when: ansible_check_mode and __shared_storage_plan.work
 
-- name: End here where nothing is to be done
+- name: End here if nothing needs a change
   ansible.builtin.meta: end_role
   when: ansible_check_mode or not __shared_storage_plan.work
 

@@ -10,7 +10,7 @@
     - inventory_hostname in [swarm_plan.init] + swarm_plan.join_managers + swarm_plan.join_workers
 
 # Before anything joins: a dead manager counts, a new one beside it would have to outvote it.
-- name: Enter | Let earlier managers of machines installed anew be managers no more
+- name: Enter | Demote the stale managers of reinstalled machines
   monsterstack.swarm.swarm_members:
     demote: "{{ __swarm_earlier_managers }}"
     timeout: "{{ swarm_join_timeout }}"

@@ -29,7 +29,7 @@
   run_once: true
 
 # Last, since they lend their labels to their successors.
-- name: Remove the earlier nodes of machines installed anew
+- name: Remove the stale nodes of reinstalled machines
   monsterstack.swarm.swarm_members:
     remove: "{{ swarm_plan.replace | map(attribute='id') }}"
     timeout: "{{ swarm_join_timeout }}"

@@ -185,7 +185,7 @@ RECIPIENTS = {"cut off": "age1ql3z7hjy54", "no key of SSH": "ssh-ed25519 AAAA", 
 
 @pytest.mark.parametrize("text", [*RECIPIENTS.values(), str(OTHER)], ids=[*RECIPIENTS, "secret"])
 def test_no_recipient(text: str) -> None:
-    with pytest.raises(ValueError, match="entry 2 is no public key") as refused:
+    with pytest.raises(ValueError, match="entry 2 is not a public key") as refused:
         recipients([str(MINE.to_public()), text])
     assert str(OTHER) not in str(refused.value)
 

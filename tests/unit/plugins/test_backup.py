@@ -118,7 +118,7 @@ COPIED: dict[str, tuple[list[Host], dict[str, Any], str, str]] = {
 def test_what_a_silent_node_may_hold_is_not_kept_and_that_is_said() -> None:
     plan = plan_backup([*ALL, host("w2", reached=False)], looked({}), [DATA], "now")
     assert not plan.errors
-    assert "w2 cannot be asked: what a volume holds there is not kept" in plan.notices[0]
+    assert "w2 cannot be reached: volumes there are not backed up" in plan.notices[0]
     # So that no older archive goes, which may have the last copy of it.
     assert plan.manifest["lacks"] == ["what volumes hold on w2"]
 
@@ -133,7 +133,7 @@ def test_two_managers_that_are_left_are_kept_too(nodes: list[dict[str, Any]], fo
     hosts = [host("m1", nodes), host("m2", nodes), host("w1")]
     plan = plan_backup(hosts, looked({}), [DATA], "now", force)
     assert (plan.errors, plan.copied_from, plan.without_quorum) == ([], "m2", True)
-    assert "which is no quorum: for some seconds" in plan.notices[0]
+    assert "which is not a quorum: for some seconds" in plan.notices[0]
 
 
 @pytest.mark.parametrize(("hosts", "said", "name", "notice"), COPIED.values(), ids=COPIED)
@@ -152,9 +152,9 @@ REFUSED: dict[str, tuple[list[Host], dict[str, Any], str]] = {
     "one manager more would be missed": (
         [host("m1", TWO), host("m2", TWO), host("m3", reached=False)],
         looked({}),
-        "of 3 managers 2 answer",
+        "of 3 managers 2 respond",
     ),
-    "no quorum": ([host("m1"), host("m2")], looked({}), "no manager of the inventory answers"),
+    "no quorum": ([host("m1"), host("m2")], looked({}), "no manager of the inventory reports"),
     "no cluster": ([host("m1", reached=False)], {}, "There is no cluster yet, so there is nothing"),
     "the volume is nowhere": (ALL, looked({}, data_on=""), "the volume shop_data is not kept"),
     "the way out of that": (ALL, looked({}, data_on=""), "With -e force=true everything else"),
@@ -449,7 +449,7 @@ OCCUPIED: dict[str, tuple[dict[str, Any], list[str]]] = {
             "it belongs to psql",
             "('docker stop psql' and 'docker rm psql' on w1)",
             "'docker commit' before it keeps that",
-            "Nobody but you makes psql again",
+            "No service recreates psql",
         ],
     ),
     "in use by both": (

@@ -71,9 +71,9 @@ def test_an_address_can_be_typed_too(tmp_path: Path) -> None:
 OTHER = certificates.issue(CA, ["other.example.com"], NOW)
 WRONG = {
     "another's key": (Pair(OTHER.key, SERVER.certificate), NOW, "the key belongs to another"),
-    "no certificate": (Pair(SERVER.key, "none"), NOW, "the certificate is no PEM"),
-    "no key": (Pair("none", SERVER.certificate), NOW, "the key is no PEM"),
-    "too late": (SERVER, NOW + datetime.timedelta(days=900), "ended on"),
+    "no certificate": (Pair(SERVER.key, "none"), NOW, "the certificate is not PEM"),
+    "no key": (Pair("none", SERVER.certificate), NOW, "the key is not PEM"),
+    "too late": (SERVER, NOW + datetime.timedelta(days=900), "expired on"),
     "too early": (SERVER, NOW - datetime.timedelta(days=1), "the controller's clock"),
 }
 

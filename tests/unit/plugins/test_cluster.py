@@ -190,7 +190,7 @@ BAD: dict[str, tuple[list[Host], list[str]]] = {
     ),
     "a silent manager could hold the swarm": (
         [host("m1"), host("m2", reached=False), host("m3")],
-        ["of m2 there is no answer"],
+        ["there is no response from m2"],
     ),
     "removed from the cluster but it does not know": (
         [host("m1", "A", [M1]), host("w1", "A")],
@@ -206,7 +206,7 @@ BAD: dict[str, tuple[list[Host], list[str]]] = {
     ),
     "a second quorum": (
         [host("m1", "A", [M1]), host("m2", "A", [{**M2, "leader": True}])],
-        ["m2 answers with a leader of the swarm A, and m1 does too", "recover_quorum.yml"],
+        ["m2 reports a leader of the swarm A, and m1 does too", "recover_quorum.yml"],
     ),
 }
 
@@ -277,12 +277,12 @@ def test_all_problems_at_once() -> None:
 
 
 NOTICES: dict[str, tuple[list[Host], str]] = {
-    "a machine that was installed anew": (
+    "a machine that was reinstalled": (
         [
             host("m1", "A", [M1, W1, node("w1", status="down", node_id="old")]),
             host("w1", "A"),
         ],
-        "w1 was installed anew: site.yml removes its earlier node (old)",
+        "w1 was reinstalled: site.yml removes its earlier node (old)",
     ),
     "an interrupted maintenance": (
         [
@@ -291,9 +291,9 @@ NOTICES: dict[str, tuple[list[Host], str]] = {
             ),
             host("w1", "A"),
         ],
-        "w1 is in maintenance (drain). If locks.yml shows nobody at work, that run did not end: "
-        "repeat its command, or reactivate the node: "
-        "ansible-playbook playbooks/maintenance.yml -e do=nothing -e node=w1",
+        "w1 is in maintenance (drain). If locks.yml shows no lock, that run did not end: repeat "
+        "its command, or reactivate the node: ansible-playbook playbooks/maintenance.yml -e "
+        "do=nothing -e node=w1",
     ),
     "a node that the inventory does not know": (
         [host("m1", "A", [M1, node("x9")])],
@@ -477,17 +477,17 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
     "a node to be worked on is silent": (
         [host("m1", "A", [M1]), host("w1", reached=False)],
         Wishes(works_on=["m1", "w1"], joins=False),
-        ["w1: does not answer, or is not in the swarm in the role that the inventory says."],
+        ["w1: does not respond, or is not in the swarm in the role that the inventory says."],
     ),
     "all nodes are to be worked on, and there is no cluster": (
         [host("m1"), host("w1")],
         Wishes(works_on=[], joins=False),
-        ["m1, w1: does not answer, or is not in the swarm in the role that the inventory says."],
+        ["m1, w1: does not respond, or is not in the swarm in the role that the inventory says."],
     ),
     "no manager would be left to work through": (
         [host("m1", "A", ALL, group="workers", role="manager"), host("w1", "A", group="managers")],
         Wishes(),
-        ["no manager of the swarm (m1) stands in the group managers"],
+        ["no manager of the swarm (m1) is in the group managers"],
     ),
     "demoted while another one is silent": (
         all_of(
@@ -496,7 +496,7 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
             m3=host("m3", reached=False),
         ),
         Wishes(),
-        ["m2 must stay a manager: without it 1 of 2 would answer", "Bring m3 back first"],
+        ["m2 must stay a manager: without it 1 of 2 would respond", "Bring m3 back first"],
     ),
     "a node that is down is to be a manager": (
         [
@@ -533,17 +533,17 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
     "removed though it is silent": (
         [host("m1", "A", ALL), host("w1", "A"), host("w2", reached=False)],
         Wishes(remove=["w2"]),
-        ["w2 does not answer", "-e dead=true"],
+        ["w2 does not respond", "-e dead=true"],
     ),
     "called dead, and only its engine is stopped": (
         all_of([M1, node("w1", status="down")], w1=host("w1", "A", engine="stopped")),
         Wishes(remove=["w1"], dead=True),
-        ["w1 is not dead: the machine itself answers"],
+        ["w1 is not dead: the machine itself responds"],
     ),
     "called dead and alive": (
         all_of(ALL),
         Wishes(remove=["w2"], dead=True),
-        ["w2 is not dead: the machine itself answers"],
+        ["w2 is not dead: the machine itself responds"],
     ),
     "a name that nobody has": (
         all_of(ALL),
@@ -558,7 +558,7 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
     "the only manager is removed": (
         all_of(ALL),
         Wishes(remove=["m1"]),
-        ["m1 is the only manager that answers", "m1 is the only manager, and a swarm"],
+        ["m1 is the only manager that responds", "m1 is the only manager, and a swarm"],
     ),
     "removed below quorum": (
         all_of([M1, M2, LOST_M3], m3=host("m3", reached=False)),
@@ -595,9 +595,9 @@ CALLED: dict[str, tuple[Host, dict[str, Any], str]] = {
         WEB,
         "web-1",
     ),
-    "it was installed anew": (replace_facts(host("w7"), hostname="web-1"), WEB_1, "web-1"),
+    "it was reinstalled": (replace_facts(host("w7"), hostname="web-1"), WEB_1, "web-1"),
     "it was called otherwise later": (host("w7", "A"), WEB, "web-1"),
-    "it does not answer": (host("w7", reached=False), WEB_1, "web-1"),
+    "it does not respond": (host("w7", reached=False), WEB_1, "web-1"),
 }
 
 
@@ -611,7 +611,7 @@ def test_a_machine_is_asked_by_whatever_name_it_is_called(
     wishes = Wishes(remove=[name], dead=dead, lose_data=True, volumes=STORED)
     plan = make_plan([host("m1", "A", [M1, listed]), machine], wishes)
     (refused,) = plan.errors
-    assert f"the inventory calls {name} w7. Say -e node=w7" in refused
+    assert f"the inventory calls {name} w7. Pass -e node=w7" in refused
     assert plan.remove == []
 
 
@@ -648,7 +648,7 @@ def test_a_machine_that_nobody_gave_up_is_not_removed_by_its_name(
     manager = replace(host("m1", "A", [M1, *down]), address="10.0.0.11")
     plan = make_plan([manager, *silent], wishes)
     (refused,) = plan.errors
-    assert "nobody knows which node it is: the swarm's node w1 is at 10.0.0.1" in refused
+    assert "its node is not known: the swarm's node w1 is at 10.0.0.1" in refused
     assert piece in refused
     assert plan.remove == []
     # Reached by another address than its node's own, and nobody else is there: as before.
@@ -714,7 +714,7 @@ def test_a_silent_engine_is_no_machine_installed_anew(name: str, status: str, en
     assert (plan.errors, plan.silent) == ([], [name])
     assert not plan.replace + plan.demote + plan.join_managers + plan.join_workers
     said = next(text for text in plan.notices if text.startswith(name))
-    assert {"stopped": "is stopped", "hung": "does not answer"}.get(engine, "cannot start") in said
+    assert {"stopped": "is stopped", "hung": "does not respond"}.get(engine, "cannot start") in said
     assert "data=lost" not in " ".join(plan.notices)
 
 
@@ -847,7 +847,7 @@ def test_a_dead_node_that_the_managers_do_not_know_of_yet() -> None:
     (early,) = make_plan(hosts, Wishes(remove=["m2"], dead=True)).errors
     assert "do not know yet whether it is dead (they list it as unknown). Run this again" in early
     (refusal,) = make_plan(hosts, Wishes(remove=["m2"])).errors
-    assert "a recovered quorum goes on without it. Say -e dead=true" in refusal
+    assert "a recovered quorum goes on without it. Pass -e dead=true" in refusal
     assert "Start it" not in refusal
 
 

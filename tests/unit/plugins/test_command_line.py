@@ -50,7 +50,12 @@ INHERITED: dict[str, tuple[set[str], dict[str, set[str]], set[str], list[str]]] 
     "nothing": (set(), {"m1": {"zone"}}, {"groups"}, []),
     "for all": (set(), {"m1": {"volumes"}, "w1": {"volumes"}}, {"volumes"}, ["volumes: the inv"]),
     "for some": (set(), {"m1": set(), "w1": {"node"}}, set(), ["w1/node: the inventory"]),
-    "by a playbook around": (set(), {"m1": set()}, {"confirm"}, ["confirm: a playbook around"]),
+    "by an importing playbook": (
+        set(),
+        {"m1": set()},
+        {"confirm"},
+        ["confirm: an importing playbook"],
+    ),
     "typed over it": ({"volumes"}, {"m1": {"volumes"}}, {"volumes"}, []),
     "a setting": (set(), {"m1": {"probe_rate"}}, {"probe_rate"}, []),
     "several": (
@@ -92,7 +97,7 @@ def test_limits(played: list[str], piece: str | None) -> None:
     # Without the limit every node would be worked on.
     for text in said(command_line.check_limit("x", nodes, played, by_node=True)):
         assert f"Write -e node={'w1' if played == ['w1'] else 'NAME'} instead." in text
-        assert "Leave it away" not in text
+        assert "Remove it" not in text
 
 
 PARTS = ("swarm", "images", "stack")

@@ -176,15 +176,15 @@ BAD: dict[str, tuple[dict[str, Any], str]] = {
     "duration": (one({"stop_grace_period": "soon"}), "web, stop_grace_period: 'soon'"),
     "size": (
         one({"deploy": {"resources": {"limits": {"memory": "much"}}}}),
-        "web, memory limit: 'much' is no size",
+        "web, memory limit: 'much' is not a size",
     ),
-    "replicas": (one({"deploy": {"replicas": "many"}}), "web, replicas: 'many' is no number"),
-    "port": (one({"ports": ["http:80"]}), "web: 'http' is no port"),
+    "replicas": (one({"deploy": {"replicas": "many"}}), "web, replicas: 'many' is not a number"),
+    "port": (one({"ports": ["http:80"]}), "web: 'http' is not a port"),
     "ranges": (one({"ports": ["1-2:80-82"]}), "different lengths"),
     # Docker's client says these when it deploys, after the migrations: it had been no error here.
     "a size with half a unit": (
         one({"deploy": {"resources": {"limits": {"memory": "512Mi"}}}}),
-        "web, memory limit: '512Mi' is no size",
+        "web, memory limit: '512Mi' is not a size",
     ),
     "replicas on every node": (
         one({"deploy": {"mode": "global", "replicas": 1}}),
@@ -355,7 +355,7 @@ def test_what_is_no_compose_file(text: str) -> None:
     ids=["environment", "secret"],
 )
 def test_a_refusal_quotes_no_password(document: dict[str, Any]) -> None:
-    with pytest.raises(compose.ComposeError, match="a text stands here") as refusal:
+    with pytest.raises(compose.ComposeError, match="a text was found") as refusal:
         compose.parse(document)
     assert "hunter2" not in str(refusal.value)
 

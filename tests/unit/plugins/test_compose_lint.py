@@ -121,7 +121,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
             command=["redis-server", "--requirepass", "x"],
         ),
         SWARM,
-        ["warning service web: its health check takes any answer of 'redis-cli ping'"],
+        ["warning service web: its health check treats any response of 'redis-cli ping'"],
     ),
     "redis ping that asks for PONG": (
         changed(
@@ -169,7 +169,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         SWARM,
         [
             "error service web: 3 tasks reserve",
-            "warning service web: start-first needs a place more than max_replicas_per_node",
+            "warning service web: start-first needs one more slot than max_replicas_per_node",
         ],
     ),
     "start-first and max_replicas_per_node that leaves a place": (
@@ -181,14 +181,14 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         changed(deploy__placement__max_replicas_per_node=2, deploy__replicas=4),
         SWARM,
         [
-            "warning service web: start-first needs a place more than max_replicas_per_node",
+            "warning service web: start-first needs one more slot than max_replicas_per_node",
             "warning service web: an update starts 1 more task before it stops an old one",
         ],
     ),
     "spread by a label that no node has": (
         changed(deploy__placement__preferences=[{"spread": "node.labels.rack"}]),
         SWARM,
-        ["warning service web: is to be spread by the label rack, which no node has."],
+        ["warning service web: is spread by the label rack, which no node has."],
     ),
     "spread by a label that is there": (
         changed(deploy__placement__preferences=[{"spread": "node.labels.db"}]),

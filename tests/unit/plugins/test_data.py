@@ -78,7 +78,7 @@ PINNED = cluster(file(one(RULE)), labels={PIN: "w1"})
 READERS = one(mount="data:/data:ro", replicas=3)
 PINS = {
     "one replica": (file(), cluster(), ["web"]),
-    "a role is no pin": (file(one(WORKERS)), cluster(), ["web"]),
+    "a role is not a pin": (file(one(WORKERS)), cluster(), ["web"]),
     "a host name is": (file(one(W1)), cluster(), []),
     "a label of one node is": (
         file(one("node.labels.db == true")),
@@ -456,7 +456,7 @@ LARGE = file(one(RULE, resources={"reservations": {"memory": "2G"}}))
 DOWN = replace(PINNED, nodes=[replace(node, down=node.name == "w1") for node in PINNED.nodes])
 REFUSED = {
     "no such volume": (file(), PINNED, {"volume": "date"}, "has no volume date"),
-    "no such node": (file(), PINNED, {"to": "w9"}, "no node of the swarm"),
+    "no such node": (file(), PINNED, {"to": "w9"}, "not a node of the swarm"),
     "its node is down": (file(), DOWN, {}, "w1, which is down"),
     "two copies": (TWO, cluster(TWO, {"web": ["m1", "w1"]}), {}, "each of m1, w1"),
     "a host folder too": (WITH_FOLDER, cluster(WITH_FOLDER), {}, "/srv/a"),

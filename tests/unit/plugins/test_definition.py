@@ -66,8 +66,8 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
     ),
     "a dictionary for a list": (
         {"smoke": PAGE},
-        ["smoke: it is a dictionary, not a list. Write each entry on a line of its own, behind a "
-         "dash."],
+        ["smoke: it is a dictionary, not a list. Write it as a YAML list, with a dash before "
+            "each entry."],
     ),
     "a list for a dictionary": (
         {"pins": ["shop.data"]},
@@ -75,8 +75,8 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
     ),
     "one host for a list": (
         {"pins": {"shop.data": "w1"}},
-        ["pins.shop.data: it is a text, not a list. Write each entry on a line of its own, behind "
-         "a dash."],
+        ["pins.shop.data: it is a text, not a list. Write it as a YAML list, with a dash "
+            "before each entry."],
     ),
     "rules of the lint": (
         {"lint": {"strict": True, "ignore": {"update-pause": "somebody looks at each release"}}},
@@ -86,7 +86,7 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
         {"lint": {"ignore": {"update-puase": "x", "zzz": "x", "health-missing": None}}},
         [
             "lint.ignore.update-puase: no rule has this name. Did you mean update-pause?",
-            "lint.ignore.zzz: no rule has this name. The name stands behind each finding.",
+            "lint.ignore.zzz: no rule has this name. Each finding ends with the name of its rule.",
             "lint.ignore.health-missing: it has no value. Give it one, or take the key out.",
         ],
     ),

@@ -168,7 +168,7 @@ def stopped(cluster: Cluster, state: str = "stopped") -> None:
     info, checkup = cluster.infos["w2"], cluster.checkups["w2"]
     info.update(machine("w2", "c1", engine=state))
     checkup["registries"]["registry:5443"]["error"] = "Connection refused"
-    checkup.update(networks={}, published={}, error="the Docker Engine does not answer")
+    checkup.update(networks={}, published={}, error="the Docker Engine does not respond")
     for other in ("m1", "w1"):
         cluster.silence("gossip", "w2", other)
         cluster.checkups[other]["peers"]["w2"]["tcp"]["7946"] = "closed"
@@ -309,7 +309,8 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "an engine hangs": (
         silent_engine("hung"),
-        [("error", ["w2: its Docker Engine runs and does not answer", "systemctl restart docker"])],
+        [("error", ["w2: its Docker Engine runs and does not respond",
+                    "systemctl restart docker"])],
     ),
     "an engine cannot start": (
         silent_engine("failed"),
@@ -378,7 +379,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
         [],
     ),
     "a clock is wrong": (clock, [("error", ["their clocks are at least 90 s apart"])]),
-    "a twin": (twin, [("warning", ["w1 was installed anew", "site.yml removes", "old-w1"])]),
+    "a twin": (twin, [("warning", ["w1 was reinstalled", "site.yml removes", "old-w1"])]),
     "a drained node": (
         set_in("status/nodes/1/availability", "drain"),
         [("notice", ["w1: it takes no new tasks: its availability is drain"])],
@@ -389,7 +390,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "a node is down for no reason": (
         set_in("status/nodes/1/status", "down"),
-        [("error", ["w1: the Swarm calls it down, though its engine answers"])],
+        [("error", ["w1: the Swarm calls it down, though its engine responds"])],
     ),
     "too few tasks": (
         few_tasks,
@@ -397,7 +398,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "a task that Swarm has forgotten": (
         homeless,
-        [("error", ["0 of 1 tasks run", "stopped to look", "service update --force shop_page"])],
+        [("error", ["0 of 1 tasks run", "no longer tries", "service update --force shop_page"])],
     ),
     "its node is still away": (
         all_of(homeless, set_in("status/nodes/1/availability", "drain")),
@@ -412,20 +413,20 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "a name leads nowhere": (
         set_in(f"{SERVICE}/names", {"shop_page": "no such name"}),
-        [("error", ["w1/shop_page: in the network shop_net the name leads to no such name"])],
+        [("error", ["w1/shop_page: in the network shop_net the name resolves to no such name"])],
     ),
     "a name leads elsewhere": (
         set_in(f"{SERVICE}/names", {"shop_page": ["10.0.9.9"]}),
-        [("error", ["leads to 10.0.9.9 instead of 10.0.1.2"])],
+        [("error", ["resolves to 10.0.9.9 instead of 10.0.1.2"])],
     ),
     "in two networks, with ports of the nodes themselves": (as_the_edge, []),
-    "a task does not answer": (
+    "a task does not respond": (
         set_in(f"{SERVICE}/reached/10.0.1.4", "silent"),
         [("error", ["w1/shop_page", "shop_page.2 on w2 (10.0.1.4: silent)"])],
     ),
-    "only the service's address does not answer": (
+    "only the service's address does not respond": (
         set_in(f"{SERVICE}/reached/10.0.1.2", "silent"),
-        [("error", ["address 10.0.1.2 does not answer", "though each of its tasks does"])],
+        [("error", ["address 10.0.1.2 does not respond", "though each of its tasks does"])],
     ),
     "a node's view is old": (
         set_in(
@@ -437,7 +438,8 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     # As the lab's machines told it after a partition: the service is missing in `Services`.
     "a service that runs is forgotten": (
         lambda c: [c.checkups[w]["networks"][NET].update(services={}) for w in ("w1", "w2")],
-        [("error", ["service shop_page: its name leads nowhere on w1, w2", "--force shop_page"])],
+        [("error", ["service shop_page: its name does not resolve on w1, w2",
+                    "--force shop_page"])],
     ),
     "one of its tasks is forgotten by all": (
         forgets_a_task,
@@ -464,9 +466,9 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
         ),
         [],
     ),
-    "the mesh does not answer": (
+    "the mesh does not respond": (
         set_in("checkups/m1/published", {"80": "silent"}),
-        [("error", ["m1: its published port 80 (shop_page) does not answer", "silent"])],
+        [("error", ["m1: its published port 80 (shop_page) does not respond", "silent"])],
     ),
     "the mesh does not know": (
         set_in("checkups/m1/published", {}),
@@ -474,20 +476,20 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "no mesh knows": (
         lambda c: [one.update(published={}) for one in c.checkups.values()],
-        [("error", ["shop_page: its published port 80 answers on no node", "update --force"])],
+        [("error", ["shop_page: its published port 80 responds on no node", "update --force"])],
     ),
     "a certificate was not renewed": (
         set_in("infos/w1/swarm/certificate_not_after", "2026-11-30T00:00:00Z"),
-        [("warning", ["w1: its certificate in the Swarm ends in 5 days"])],
+        [("warning", ["w1: its certificate in the Swarm expires in 5 days"])],
     ),
     "a certificate has ended": (
         set_in("infos/w1/swarm/certificate_not_after", "2026-11-01T00:00:00Z"),
-        [("error", ["ended 24 days ago", "join again"])],
+        [("error", ["expired 24 days ago", "join again"])],
     ),
     "the CA ends": (
         lambda c: [one.update(root_certificate_not_after="2026-12-24T22:40:00Z")
                    for one in c.checkups.values()],
-        [("warning", ["the Swarm's own CA ends in 30 days", "Run rotate_ca.yml"])],
+        [("warning", ["the Swarm's own CA expires in 30 days", "Run rotate_ca.yml"])],
     ),
     "two CAs": (
         set_in("checkups/w1/root_certificate_not_after", "2045-01-01T00:00:00Z"),
@@ -496,7 +498,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     "the registry's certificate ends": (
         lambda c: [one["registries"]["registry:5443"].update(not_after="2026-12-01T00:00:00Z")
                    for one in c.checkups.values()],
-        [("warning", ["registry registry:5443: its certificate ends in 6 days", "site.yml"])],
+        [("warning", ["registry registry:5443: its certificate expires in 6 days", "site.yml"])],
     ),
     "the registry is not trusted": (
         set_in("checkups/w2/registries/registry:5443/error", "certificate verify failed"),
@@ -548,14 +550,14 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
             set_in("logins/m1/0/error", "unauthorized"),
             set_in("logins/m1/0/message", "denied: expired token"),
         ),
-        [("error", ["registry ghcr.io: it refuses the login of deploy", "denied: expired token"])],
+        [("error", ["registry ghcr.io: it rejects the login of deploy", "denied: expired token"])],
     ),
-    "a registry that does not answer": (
+    "a registry that does not respond": (
         all_of(
             set_in("logins/m1/0/error", "unreachable"),
             set_in("logins/m1/0/message", "no such host"),
         ),
-        [("error", ["registry ghcr.io: m1 cannot ask it (no such host)"])],
+        [("error", ["registry ghcr.io: m1 cannot reach it (no such host)"])],
     ),
     "a login that ends soon": (
         set_in("logins/m1/0/ending", "its password ends on 2026-11-30 10:00 UTC"),

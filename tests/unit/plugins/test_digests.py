@@ -139,7 +139,7 @@ REFUSALS = {
     ),
     "no such host": (500, "dial tcp: lookup reg on 198.18.0.1:53: no such host", "unreachable"),
     "certificate": (500, "x509: certificate signed by unknown authority", "unreachable"),
-    "slow": (0, "the Docker Engine does not answer (timed out)", "unreachable"),
+    "slow": (0, "the Docker Engine does not respond to (timed out)", "unreachable"),
 }
 
 

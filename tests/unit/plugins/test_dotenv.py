@@ -39,7 +39,7 @@ def test_dotenv(text: str, found: dict[str, str]) -> None:
 
 @pytest.mark.parametrize(
     ("text", "problem"),
-    [("X=1\nnot this", "line 2 is no NAME=VALUE"), ('X=1\nY="a\n', "line 2 has a quote")],
+    [("X=1\nnot this", "line 2 is not NAME=VALUE"), ('X=1\nY="a\n', "line 2 has a quote")],
 )
 def test_wrong_dotenv(text: str, problem: str) -> None:
     with pytest.raises(ValueError, match=problem):

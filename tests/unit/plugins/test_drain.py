@@ -138,7 +138,7 @@ def test_forgotten_tasks_are_not_counted_on() -> None:
 
 
 BY_HAND = (
-    " (w2: drained or paused by hand; if that is for good, write node_availability into the "
+    " (w2: drained or paused by hand; if that is intended, write node_availability into the "
     "inventory)"
 )
 # Each row: how another node is, and whether it is a place that is missed.
@@ -210,7 +210,7 @@ def test_room() -> None:
     assert drain.without_room([small, pinned, global_one, impossible], nodes, w1) == []
     said = drain.without_room([large], nodes, w1)
     assert len(said) == 1
-    assert said[0].startswith("large: of 2 tasks only 1 find room on the other nodes (w2 ")
+    assert said[0].startswith("large: of 2 tasks only 1 fit on the other nodes (w2 ")
 
 
 def test_left_on_a_node() -> None:

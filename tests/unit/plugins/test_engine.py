@@ -128,7 +128,7 @@ def test_the_engines_own_words(server: str) -> None:
 
 
 def test_no_engine(tmp_path: Path) -> None:
-    with pytest.raises(EngineError, match=r"does not answer.*is it running") as caught:
+    with pytest.raises(EngineError, match=r"does not respond.*is it running") as caught:
         Engine(f"unix://{tmp_path}/none.sock").get("/info")
     assert caught.value.status == 0
 

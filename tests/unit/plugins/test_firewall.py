@@ -91,7 +91,7 @@ def test_nftables_takes_the_rules_twice(more: dict[str, Any]) -> None:
 @pytest.mark.parametrize("where", ["nodes", "published_from"])
 def test_a_name_is_refused(where: str) -> None:
     """nftables would look it up at every boot, and load nothing where there is no answer."""
-    with pytest.raises(ValueError, match=re.escape("'m1.example.org' is no address")):
+    with pytest.raises(ValueError, match=re.escape("'m1.example.org' is neither an address")):
         rules(**{where: ["192.0.2.1", "m1.example.org"]})
 
 

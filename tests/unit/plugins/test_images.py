@@ -54,7 +54,7 @@ IGNORED = {
     "two stars at the end": ("a/b/c", "a/**", True),
     "let in below two stars": ("a/b/keep", "a\n!a/**/keep", False),
     "one character": ("ab", "a?", True),
-    "one character is no slash": ("a/b", "a?b", False),
+    "one character is not a slash": ("a/b", "a?b", False),
     "a class": ("a1", "a[0-9]", True),
     "not in a class, as Go writes it": ("ab", "a[^0-9]", True),
     "a star that is meant": ("a*", "a\\*", True),
@@ -455,13 +455,13 @@ REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
         [
             "reg:5/page has no tag 9; it has 1.0, 2.0.",
             "reg:5/art has no tag 9.",
-            "Name a tag that is there, or let it be built: without build=false.",
+            "Name an existing tag, or remove build=false to build it.",
         ],
     ),
     "missing, of somebody else": (
         [answer("student/page", "not_found", tags=["1.0"])],
         [],
-        ["student/page has no tag 9; it has 1.0.", "Name a tag that is there."],
+        ["student/page has no tag 9; it has 1.0.", "Name an existing tag."],
     ),
     "a digest that went": (
         [answer("redis", "not_found", tags=["9"], by_digest=True)],
@@ -476,13 +476,16 @@ REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
         [],
         [
             "reg:5/page has no tag 9; it has no tag at all.",
-            "Name a tag that is there, or let it be built: without build=false.",
+            "Name an existing tag, or remove build=false to build it.",
         ],
     ),
     "a registry that is down, named once": (
         [answer(f"reg:5/{name}", "unreachable", message="no route") for name in ("page", "art")],
         ["reg:5/page"],
-        ["reg:5 does not answer m1 (no route). Check its name, its certificate and the network."],
+        [
+            "reg:5 does not respond to m1 (no route). Check its name, its certificate and the "
+            "network."
+        ],
     ),
     "Docker Hub's limit, named once": (
         [answer(name, "rate_limited", message="toomanyrequests") for name in ("redis", "nginx")],
@@ -506,7 +509,7 @@ REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
         [answer("reg:5/page", "unauthorized")],
         ["reg:5/page"],
         [
-            "reg:5 refuses the login for reg:5/page:9. Check registry_user and registry_password, "
+            "reg:5 rejects the login for reg:5/page:9. Check registry_user and registry_password, "
             "or registries for a registry that is not the cluster's."
         ],
     ),

@@ -82,9 +82,9 @@ def test_one_formula_for_the_tag(
 
 
 NOWHERE: dict[str, tuple[dict[str, Any], Any, str]] = {
-    "no such number": (RUNNING, 7, "has no release 7. Recorded are: 3: 2.0; 2: 1.9; 1: 1.0."),
+    "no such number": (RUNNING, 7, "has no release 7. Recorded releases: 3: 2.0; 2: 1.9; 1: 1.0."),
     "none before it": ({**RUNNING, "previous": None}, None, "no earlier good release with other"),
-    "nothing is recorded": ({}, "1", "has no release 1. Recorded are: none."),
+    "nothing is recorded": ({}, "1", "has no release 1. Recorded releases: none."),
 }
 
 

@@ -39,9 +39,9 @@ ANSWERS: dict[str, tuple[bytes, list[str] | str]] = {
     "failed": (answer(0x8182), "the name server failed"),
     "another error": (answer(0x8184), "DNS error 4"),
     "empty": (answer(), "no address"),
-    "another question's": (answer(number=8), "an answer to another question"),
-    "cut off": (answer(records=(record("10.0.1.2"),))[:-12], "an answer that breaks off"),
-    "no DNS": (b"hello", "an answer that is no DNS"),
+    "another question's": (answer(number=8), "a response to another query"),
+    "cut off": (answer(records=(record("10.0.1.2"),))[:-12], "a truncated response"),
+    "no DNS": (b"hello", "a response that is not DNS"),
 }
 
 

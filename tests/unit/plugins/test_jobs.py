@@ -75,7 +75,7 @@ def test_a_service_becomes_a_job_of_swarm() -> None:
 
 
 def test_a_name_that_no_service_has() -> None:
-    with pytest.raises(ComposeError, match=r"before: migrat is no service of this release \("):
+    with pytest.raises(ComposeError, match=r"before: migrat is not a service of this release \("):
         jobs.split(GIVEN, ["migrat"])
 
 

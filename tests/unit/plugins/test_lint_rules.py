@@ -598,7 +598,7 @@ def test_services_with_the_same_trouble_share_a_line() -> None:
     result = outcome(broken(MANY, KNOWN))
     assert result["errors"] == result["notices"] == []
     assert result["warnings"] == [
-        "service web0: has no health check here, so a task counts as good as soon as it has "
+        "service web0: has no health check here, so a task counts as healthy as soon as it has "
         "started; the same for web1, web2. Add one, unless its image has one of its own. "
         "[health-missing]",
         "service web0: if the run is interrupted, a failed update stays half-way (failure_action: "
@@ -629,9 +629,8 @@ def test_findings_for_programs() -> None:
         "severity": "error",
         "service": "web",
         "where": "service web",
-        "what": "'a:' is no name of an image",
-        "remedy": "Write NAME:TAG, in small letters. An empty part may be a variable without "
-        "value.",
+        "what": "'a:' is not a name of an image",
+        "remedy": "Write NAME:TAG, in lower case. An empty part may be a variable without value.",
     }
     missing = next(one for one in outcome(broken(EXTERNAL, KNOWN))["findings"])
     assert (missing["where"], missing["service"]) == ("network edge", "")
@@ -711,7 +710,7 @@ def test_a_node_that_is_down_refuses_no_release() -> None:
     gone = [replace(node, available=node.name != "w1", down=node.name == "w1") for node in NODES]
     (finding,) = (one for one in broken(database(**where), known(free=gone)) if "place" in one.rule)
     assert (finding.level, finding.rule) == ("warning", "place-away")
-    assert "; w1 would and does not answer" in finding.problem
+    assert "; w1 would and does not respond" in finding.problem
     drained = [replace(node, down=False) for node in gone]
     (finding,) = (
         one for one in broken(database(**where), known(free=drained)) if "place" in one.rule

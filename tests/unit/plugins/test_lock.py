@@ -265,7 +265,7 @@ def old_lock(swarm: Swarm, who: lock.Owner, age: float = 0.0) -> None:
 
 def test_one_of_two_gets_it(swarm: Swarm) -> None:
     assert take(swarm, ANN)["held"]
-    assert take(swarm, ANN)["held"], "taking twice is no obstacle"
+    assert take(swarm, ANN)["held"], "taking twice is not an obstacle"
     refused = take(swarm, BOB)
     assert (refused["held"], refused["others"][0]["holder"]["user"]) == (False, "ann")
     call(swarm, stack_lock.unlock, BOB)
@@ -336,7 +336,7 @@ def test_a_longer_name_is_another_stack(swarm: Swarm) -> None:
 
 def test_a_config_that_is_no_lock(swarm: Swarm) -> None:
     swarm.post("/configs/create", {"Name": "shop_lock", "Labels": {}, "Data": ""})
-    with pytest.raises(stack_lock.LockError, match="shop_lock is no lock"):
+    with pytest.raises(stack_lock.LockError, match="shop_lock is not a lock"):
         take(swarm, ANN)
 
 
@@ -596,7 +596,7 @@ def test_a_module_that_waits_renews_and_notices(swarm: Swarm) -> None:
     assert lock.find_all(swarm)[0].renewed > NOW + 280
     swarm.configs.clear()
     swarm.now += lock.RENEW_SECONDS
-    with pytest.raises(lock.LockLostError, match="goes no further"):
+    with pytest.raises(lock.LockLostError, match="so this run stops"):
         renewal.keep()
     nobody = lock.Renewal(swarm, None)
     swarm.now += lock.RENEW_SECONDS + 1
@@ -646,7 +646,7 @@ def test_the_keeper_lives_as_long_as_the_run(
         return ["shop_lock"]
 
     locks.keep(renew, back.append)
-    assert len(rounds) == 3, "a manager that does not answer is asked again"
+    assert len(rounds) == 3, "a manager that does not respond to is asked again"
     assert back == ["shop_lock"], "a run that ended in an orderly way gives back"
     assert not folder.exists()
 
@@ -688,7 +688,7 @@ def test_a_run_that_ends_in_the_middle_of_an_update_says_so(
     timer.join()
     os.write(terminal, b".")
     text = os.read(there, 4096).decode()
-    assert ("in the middle of its work on the stack shop." in text) == said
+    assert ("while it changed the stack shop." in text) == said
     os.close(there)
     os.close(terminal)
 

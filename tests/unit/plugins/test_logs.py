@@ -122,7 +122,7 @@ MERGED: dict[str, tuple[dict[str, Any], int, str, list[str]]] = {
         {"w1": {**W1, "lines": []}},
         9,
         "web",
-        ["Nothing of this is in the logs of web."],
+        ["Nothing matches in the logs of web."],
     ),
     "no such service": (
         {"w1": {**W1, "lines": []}, "w2": None},
@@ -130,7 +130,7 @@ MERGED: dict[str, tuple[dict[str, Any], int, str, list[str]]] = {
         "wbe",
         [
             "No node has a container of wbe. They have web.",
-            "Not asked, because they do not answer: w2.",
+            "Skipped, because they do not respond: w2.",
         ],
     ),
 }

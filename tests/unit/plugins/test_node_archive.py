@@ -60,7 +60,7 @@ class Volumes:
         assert path == "/volumes/shop_data"
         assert not self._containers, "the engine removes no volume that is held"
         folder = Path(self._answer["Mountpoint"])
-        assert not any(folder.iterdir()), "only an empty volume is made anew"
+        assert not any(folder.iterdir()), "only an empty volume is made again"
         self._answer["Labels"] = None
 
     def post(self, path: str, body: dict[str, Any]) -> dict[str, Any]:

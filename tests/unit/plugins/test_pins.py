@@ -225,7 +225,7 @@ REMOVALS: dict[str, tuple[Wishes, dict[str, dict[str, str]], list[dict[str, Any]
     "the pin of a stack whose folder is not here": (
         Wishes(remove=["w1"]), {"w1": {"shop.db": "true"}}, [SHOP], ["holds shop.db"]
     ),
-    "a label of two nodes is no pin": (
+    "a label of two nodes is not a pin": (
         Wishes(remove=["w1"]), {"w1": {"ssd": "true"}, "w2": {"ssd": "true"}}, [SSD], []
     ),
     "a label that no data are bound to": (
@@ -236,7 +236,7 @@ REMOVALS: dict[str, tuple[Wishes, dict[str, dict[str, str]], list[dict[str, Any]
         Wishes(remove=["w1"], lose_data=True), {"w1": {"shop.db": "true"}}, [SHOP], []
     ),
     "called lost, and in a folder": (
-        Wishes(remove=["w1"], lose_data=True), HELD, [FOLDER], ["nothing here knows"]
+        Wishes(remove=["w1"], lose_data=True), HELD, [FOLDER], ["it is not known whether"]
     ),
 }  # fmt: skip
 
@@ -278,18 +278,18 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
     ),
     "only an earlier one has it, the last one has lost it": (
         PIN, {"volumes": {"w2": VOLUME}, "ran_on": ("id-w1", "id-w2")},
-        ["ran last on w1", "is on w2: look which data are right", f"{BACK} NODE"], False,
+        ["ran last on w1", "is on w2: check which data is right", f"{BACK} NODE"], False,
     ),
     "two have it": (
         PIN, {"volumes": {"w2": VOLUME, "w1": VOLUME}},
-        ["is on w1, w2: look which", f"{BACK} NODE"], False,
+        ["is on w1, w2: check which", f"{BACK} NODE"], False,
     ),
     "one has it, and nobody knows where it was": (
         PIN, {"volumes": {"w2": VOLUME}}, [f"{BACK} id-w2"], False
     ),
     "the one that had it is off": (
         PIN, {"ran_on": ("id-w1",), "away": ("w1",)},
-        ["on all machines (w1: it cannot be reached)", "Start them",
+        ["Not all machines could be searched", "(w1: it cannot be reached)", "Start them",
          "never come back: ansible-playbook playbooks/node_remove.yml -e node=w1 -e dead=true."],
         False,
     ),
@@ -302,7 +302,7 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
     ),
     "somebody removed its node": (
         PIN, {"ran_on": ("gone1",)},
-        ["gone1: Swarm lists it no more", "put them into",
+        ["gone1: Swarm no longer lists it", "put them into",
          "-e node=gone1 -e dead=true"], False,
     ),
     "nobody knows where it was": (
@@ -312,12 +312,12 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
         PIN, {"services": [FOLDER], "ran_on": ("id-w1",)},
         ["a folder of the node", "It ran last on w1.", f"{BACK} NODE"], False,
     ),
-    "all were looked at": (
+    "all were inspected": (
         PIN, {"ran_on": ("id-w1",)},
-        ["It ran last on w1", "looked at: m1, w1, w2", "-e data=lost"], True,
+        ["It ran last on w1", "inspected: m1, w1, w2", "-e data=lost"], True,
     ),
     "the one that had it is given up": (
-        GIVEN_UP, {"ran_on": ("id-w1",), "away": ("w1",)}, ["looked at: m1, w2)"], True
+        GIVEN_UP, {"ran_on": ("id-w1",), "away": ("w1",)}, ["inspected: m1, w2)"], True
     ),
     "a node that was removed is given up": (
         replace(GIVEN_UP, remove=["gone1"]), {"ran_on": ("gone1",)}, ["It ran last on gone1"], True
@@ -329,7 +329,7 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
     ),
     "two are away": (
         PIN, {"ran_on": ("gone1",), "away": ("w2",)},
-        ["gone1: Swarm lists it no more", "none of them will ever come back",
+        ["gone1: Swarm no longer lists it", "none of them will ever come back",
          "-e node=w2,gone1 -e dead=true."], False,
     ),
     "one of two is given up": (
@@ -341,7 +341,7 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
     ),
     "given up, and another one has it": (
         GIVEN_UP, {"ran_on": ("id-w1",), "away": ("w1",), "volumes": {"w2": VOLUME}},
-        ["is on w2: look which", f"{BACK} NODE"], False,
+        ["is on w2: check which", f"{BACK} NODE"], False,
     ),
 }  # fmt: skip
 
@@ -360,7 +360,7 @@ def test_a_pin_that_no_node_has_does_not_go_to_another(
     # The word is typed all the same.
     obeyed = plan(replace(wishes, lose_data=True), {}, **given)
     assert obeyed.errors == ([] if advised else errors)
-    moved = "monsterstack.redis goes to another node, where what it stands for is empty."
+    moved = "monsterstack.redis goes to another node, where its data starts empty."
     assert (moved in obeyed.notices) == advised
     # Who sets no labels goes on, and says so.
     for word in (False, True):
@@ -394,7 +394,7 @@ def test_a_machine_that_left_the_swarm_gets_its_label_back(ran_on: tuple[str, ..
 GIVE_UP = re.compile(r"playbooks/node_remove\.yml -e node=(\S+) -e dead=true\.")
 # Each row: what `plan` is given while nobody can be brought back.
 AWAY: dict[str, dict[str, Any]] = {
-    "all were looked at": {"ran_on": ("id-w1",)},
+    "all were inspected": {"ran_on": ("id-w1",)},
     "the last one is off": {"ran_on": ("id-w1",), "away": ("w1",)},
     "another one is off": {"ran_on": ("id-w1",), "away": ("w2",)},
     "both are off": {"ran_on": ("id-w1", "id-w2"), "away": ("w1", "w2")},
@@ -421,7 +421,7 @@ def test_what_is_said_of_a_lost_pin_leads_to_an_end(given: dict[str, Any]) -> No
         elif "Run the same command again with -e data=lost added" in errors[0]:
             wishes = replace(wishes, lose_data=True)
         else:
-            assert "Say so to site.yml or node_remove.yml with -e data=lost" in errors[0]
+            assert "Confirm it to site.yml or node_remove.yml with -e data=lost" in errors[0]
             wishes = replace(PIN, lose_data=True)
     pytest.fail(f"still refused: {errors}")
 
@@ -478,8 +478,8 @@ DOUBLED = {
     ),
     "the service has moved already": (
         {"w1": VOLUME, "w2": VOLUME},
-        "Look which of them has the right data, and take the label from the others with "
-        "'docker node update --label-rm monsterstack.redis NODE' on a manager.",
+        "Check which of them has the right data, and take the label from the others with 'docker "
+        "node update --label-rm monsterstack.redis NODE' on a manager.",
     ),
 }
 
@@ -529,10 +529,10 @@ WORDS: dict[str, tuple[dict[str, Any], Wishes, list[str]]] = {
     ),
     "a living node without it": ({}, replace(PIN, remove=["w1"]), []),
     "a disk that is not mounted": (
-        {"unmounted": ("w1",)}, replace(PIN, remove=["w1"]), ["nothing here knows"]
+        {"unmounted": ("w1",)}, replace(PIN, remove=["w1"]), ["it is not known whether"]
     ),
     "a machine that is off": (
-        {"away": ("w1",)}, replace(PIN, remove=["w1"]), ["does not answer. Start it"]
+        {"away": ("w1",)}, replace(PIN, remove=["w1"]), ["does not respond. Start it"]
     ),
     "dead by the operator's word": ({"away": ("w1",)}, GIVEN_UP, []),
     "called dead, and it answers": ({"volumes": {"w1": VOLUME}}, GIVEN_UP, ["w1 is not dead"]),

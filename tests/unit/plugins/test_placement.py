@@ -37,9 +37,9 @@ def test_parse(text: str, constraint: Constraint) -> None:
 
 
 BAD = {
-    "one equals sign": ("node.role = worker", "is no constraint"),
-    "no operator": ("node.role", "is no constraint"),
-    "no value": ("node.role ==", "is no constraint"),
+    "one equals sign": ("node.role = worker", "is not a constraint"),
+    "no operator": ("node.role", "is not a constraint"),
+    "no value": ("node.role ==", "is not a constraint"),
     "unknown key": ("node.zone == a", "'node.zone', which Swarm does not know"),
     "bare label prefix": ("node.labels. == a", "Swarm does not know"),
 }

@@ -81,8 +81,8 @@ GROUPS = {
     "none": (
         [host("w1")],
         [
-            "error managers: the group has no host, so there is nobody to lead the swarm. "
-            "Put 1, 3, 5 or 7 hosts into it."
+            "error managers: the group has no host, so the swarm has no manager. Put 1, 3, 5 or 7 "
+            "hosts into it."
         ],
     ),
     "four": (
@@ -97,16 +97,13 @@ GROUPS = {
     "nine": (
         managers(9),
         [
-            "error managers: 9 managers agree slower and survive no more than people can look "
-            "after. Use at most 7, and make the others workers."
+            "error managers: 9 managers slow every decision down and add no useful fault "
+            "tolerance. Use at most 7, and make the others workers."
         ],
     ),
     "in two groups": (
         [host("m1"), host("m1", group="workers")],
-        [
-            "error m1: the host stands in the groups managers and workers. "
-            "Take it out of one of them."
-        ],
+        ["error m1: the host is in the groups managers and workers. Take it out of one of them."],
     ),
 }
 
@@ -123,8 +120,8 @@ def test_a_host_is_not_called_like_a_group_of_others() -> None:
     assert check_names(hosts, {"managers": ["m1"], "w1": ["w1"]}) == []
     found = texts(check_names(hosts, {"w1": ["w1", "w2"]}))
     assert found == [
-        "error w1: a group with other hosts has this name too, so nobody knows which of them is "
-        "meant. Rename the host or the group."
+        "error w1: a group with other hosts has this name too, so the name is ambiguous. Rename "
+        "the host or the group."
     ]
 
 
@@ -133,8 +130,8 @@ def test_a_misspelt_group_of_nodes() -> None:
     nodes = [host("m1")]
     groups = {"all": ["m1", "w1"], "managers": ["m1"], "worker": ["w1"], "web": ["w1"]}
     assert texts(check_group_names(nodes, groups)) == [
-        "error group worker: nothing reads a group of this name, so w1 would be no node. Did you "
-        "mean workers?"
+        "error group worker: nothing reads a group of this name, so w1 would not be a node. Did "
+        "you mean workers?"
     ]
     # A part of the workers, or machines of another kind.
     assert check_group_names([*nodes, host("w1")], groups) == []
@@ -154,13 +151,13 @@ ADDRESSES = {
     ),
     "not an address": (
         [host("m1", address="198.18.0.300")],
-        ["error m1/ansible_host: 198.18.0.300 is no IP address. Correct it."],
+        ["error m1/ansible_host: 198.18.0.300 is not an IP address. Correct it."],
     ),
     "loopback": (
         [host("m1", address="127.0.0.1")],
         [
-            "error m1/ansible_host: 127.0.0.1 leads every host to itself. Set it to the address "
-            "that the other nodes reach it by."
+            "error m1/ansible_host: 127.0.0.1 is a loopback address. Set it to the address that "
+            "the other nodes reach it by."
         ],
     ),
     "loopback on this machine": ([host("m1", address="127.0.0.1", local=True)], []),
@@ -182,7 +179,7 @@ ZONES: dict[str, tuple[list[InventoryHost], bool, list[str]]] = {
     "asked for": (
         [host("m1"), host("w1", labels={})],
         True,
-        ["error w1/zone: the host has no zone, but tasks are to be spread by zone."],
+        ["error w1/zone: the host has no zone, but the stack spreads tasks by zone."],
     ),
     "only others have one": (
         [host("w1"), host("w2", labels={})],
@@ -193,12 +190,15 @@ ZONES: dict[str, tuple[list[InventoryHost], bool, list[str]]] = {
     "a manager that works does": (
         [host("m1", labels={})],
         True,
-        ["error m1/zone: the host has no zone, but tasks are to be spread by zone."],
+        ["error m1/zone: the host has no zone, but the stack spreads tasks by zone."],
     ),
     "availability": (
         [host("w1", availability="off")],
         False,
-        ["error w1/node_availability: 'off' is no availability. Use one of active, pause, drain."],
+        [
+            "error w1/node_availability: 'off' is not an availability. Use one of active, pause, "
+            "drain."
+        ],
     ),
 }
 
@@ -245,7 +245,7 @@ PORTS: dict[str, tuple[compose.Compose | None, list[int], list[str]]] = {
         [2377],
         ["error registry_port: port 2377/tcp belongs to Swarm's managers."],
     ),
-    "no port": (None, [70000], ["error registry_port: 70000 is no port."]),
+    "no port": (None, [70000], ["error registry_port: 70000 is not a port."]),
     "chosen by Swarm": (stack(web={"ports": ["80"]}, api={"ports": ["80"]}), [], []),
 }
 
@@ -330,9 +330,9 @@ WORDS_GIVEN: dict[str, tuple[dict[str, Any], list[str]]] = {
         [
             f"error {name}: it was given without a value. Give it one{rest}."
             for name, rest in {
-                "canary": ", or leave the word away",
-                "node": ": without the word more may happen than you mean",
-                "archive": ", or leave the word away",
+                "canary": ", or remove the variable",
+                "node": ": without it the run may change more than you intend",
+                "archive": ", or remove the variable",
             }.items()
         ],
     ),
@@ -352,8 +352,8 @@ WORDS_GIVEN: dict[str, tuple[dict[str, Any], list[str]]] = {
     "a pattern of hosts": (
         {"node": "w*"},
         [
-            "error node: 'w*' cannot be its value. Write names, parted by commas: letters, digits, "
-            "'_', '.' and '-'."
+            "error node: 'w*' cannot be its value. Write names, separated by commas: letters, "
+            "digits, '_', '.' and '-'."
         ],
     ),
     "a place outside": (
@@ -384,7 +384,7 @@ TYPED: dict[str, tuple[list[str], list[str]]] = {
     "somebody else's": (["my_variable", "ansible_user"], []),
     "misspelt": (
         ["cannary"],
-        ["error cannary: nothing here reads this word of the command line. Did you mean canary?"],
+        ["error cannary: nothing here reads this extra variable. Did you mean canary?"],
     ),
 }
 
@@ -553,7 +553,7 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
                 addresses=[{"address": "198.18.0.21"}],
             )
         ],
-        ["warning w1: it joined the swarm as 192.0.2.99, and has that address no more"],
+        ["warning w1: it joined the swarm as 192.0.2.99, and no longer has that address"],
     ),
     "live-restore": (
         [seen("m1", engine={**ENGINE, "live_restore": True})],
@@ -624,7 +624,7 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
     "clocks within what can be known": ([seen("m1"), seen("w1", time_epoch=1006.0)], []),
     "one host name twice": (
         [seen("m1", hostname="debian"), seen("w1", hostname="debian")],
-        ["error m1, w1: these hosts all call themselves debian. Give each its own"],
+        ["error m1, w1: these hosts all have the host name debian. Give each its own"],
     ),
     "address of no interface": (
         [seen("m1", addresses=[{"address": "198.18.9.9"}])],
@@ -752,7 +752,7 @@ POOLS: dict[str, tuple[InventoryHost, list[str], int, list[str]]] = {
         seen("m1"),
         ["ten"],
         24,
-        ["error swarm_address_pool: ten is no network. Write one like 10.201.0.0/16."],
+        ["error swarm_address_pool: ten is not a network. Write one like 10.201.0.0/16."],
     ),
     "too small": (
         seen("m1"),
@@ -811,7 +811,7 @@ def test_where_a_manager_asks_the_controller_may_be_left_out() -> None:
 def test_networks_of_the_firewall_are_literal() -> None:
     found = texts(check_firewall([host("m1", published_from=("office.example.org",))]))
     assert len(found) == 1
-    assert "'office.example.org' is no address and no network" in found[0]
+    assert "'office.example.org' is neither an address nor a network" in found[0]
 
 
 def test_names_of_networks() -> None:
@@ -890,14 +890,14 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
         THREE,
         service(1, "0", "2G"),
         {},
-        ["error service web: 1 tasks reserve 0 CPU and 2048 MiB each, and only 0 find room"],
+        ["error service web: 1 tasks reserve 0 CPU and 2048 MiB each, and only 0 fit"],
     ),
     "too many": (
         THREE,
         service(3, "0.6", "1M", **WORKERS_ONLY),
         {},
         [
-            "error service web: 3 tasks reserve 0.6 CPU and 1 MiB each, and only 2 find room where "
+            "error service web: 3 tasks reserve 0.6 CPU and 1 MiB each, and only 2 fit where "
             "node.role == worker (w1 takes 1 and then has 0.40 CPU and 1023 MiB free; w2 takes 1"
         ],
     ),
@@ -918,7 +918,7 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
         [seen("m1")],
         service(1, "0.1", "1M", **WORKERS_ONLY),
         {},
-        ["notice service web: is to run on workers, and there are none: the managers do the work."],
+        ["notice service web: should run on workers, and there are none: it runs on the managers."],
     ),
     "a label that nobody has yet": (
         THREE,
@@ -938,13 +938,13 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
         THREE,
         service(1, "0.1", "2G", **ON_DB),
         {"db": ["w1"]},
-        ["error service web: 1 tasks reserve 0.1 CPU and 2048 MiB each, and only 0 find"],
+        ["error service web: 1 tasks reserve 0.1 CPU and 2048 MiB each, and only 0 fit"],
     ),
     "max_replicas_per_node": (
         THREE,
         service(3, "0", "0", max_replicas_per_node=1, **WORKERS_ONLY),
         {},
-        ["error service web: 3 tasks reserve 0 CPU and 0 MiB each, and only 2 find room"],
+        ["error service web: 3 tasks reserve 0 CPU and 0 MiB each, and only 2 fit"],
     ),
     "no room during an update": (
         THREE,
@@ -988,7 +988,7 @@ def test_a_node_that_somebody_works_on_gets_its_work_back() -> None:
         (finding,) = texts(check_capacity(web, [kept, seen("w2")], ["shop"], {}))
         assert "meets node.labels.db == true; w1 would and takes none" in finding
         assert "give a node that label" not in finding
-        assert "Leave labels where they are" in finding
+        assert "Do not move the labels" in finding
 
 
 @pytest.mark.fault("A11")
@@ -1003,7 +1003,7 @@ def test_the_label_of_a_node_that_is_down_stays_there(pins: dict[str, list[str]]
     (finding,) = texts(found)
     assert finding.startswith("warning service web: needs the node with the label db, w1, which")
     assert "node_labels" not in finding
-    assert "Leave labels where they are" in finding
+    assert "Do not move the labels" in finding
 
 
 @pytest.mark.fault("A11")
@@ -1018,8 +1018,8 @@ def test_who_did_not_answer_is_named_before_anything_is_changed_for_it(
     """Seen with both workers switched off: it advised to give another node the role worker."""
     web = stack(web=service(1, cpus, "1M", **rules))
     (finding,) = texts(check_capacity(web, [seen("m1"), host("w1")], ["shop"], {}))
-    assert "w1 did not answer, so nothing there counts" in finding
-    assert "Bring back what did not answer (doctor.yml says what is wrong)" in finding
+    assert "w1 did not respond, so its capacity is not counted" in finding
+    assert "Restore the unresponsive nodes (doctor.yml says what is wrong)" in finding
     assert "give a node that" not in finding
 
 
@@ -1037,13 +1037,13 @@ OVERRIDES: dict[str, tuple[Any, list[str]]] = {
         [
             "x.port: -5 is below 0. Use a higher number.",
             "x.page.retries: 0 is no number of tries. Use a higher number.",
-            "x.page.parallelism: 0 is all tasks at once, so a bad release would meet all of them. "
-            "Use a higher number.",
+            "x.page.parallelism: 0 is all tasks at once, so a bad release would reach all of "
+            "them. Use a higher number.",
         ],
     ),
     "a number for a dictionary": (
         {"page": 2},
-        ["x.page: 2 is no dictionary. Give some of parallelism, replicas, retries."],
+        ["x.page: 2 is not a dictionary. Give some of parallelism, replicas, retries."],
     ),
 }
 
@@ -1061,8 +1061,8 @@ def test_secrets_are_texts() -> None:
     """A number failed in Ansible's own words, somewhere inside of a filter."""
     found = check_texts({"secret_key": 1234, "registry_password": "1234", "registry_key": ["a"]})
     assert texts(found) == [
-        "error secret_key: it is no text. Write its value in quotes.",
-        "error registry_key: it is no text. Write its value in quotes.",
+        "error secret_key: it is not text. Write its value in quotes.",
+        "error registry_key: it is not text. Write its value in quotes.",
     ]
 
 

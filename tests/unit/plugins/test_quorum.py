@@ -47,13 +47,13 @@ def test_a_refusal_says_who_is_missed() -> None:
     nodes = swarm(2, 1)
     said = quorum.refuse_away(nodes, nodes[0])
     assert said == (
-        "m1 must stay: 2 of 3 managers answer, 2 are needed, and without it 1 would be left. "
-        "Bring m3 back first, or remove it if it is gone for good."
+        "m1 must stay: 2 of 3 managers respond, 2 are needed, and without it 1 would be left. "
+        "Bring m3 back first, or remove it if it is permanently gone."
     )
 
 
 def test_new_managers_count_when_others_go() -> None:
     nodes = swarm(1)
     count = quorum.with_more(quorum.managers(nodes), 2)
-    assert str(count) == "3 of 3 managers answer, 2 are needed"
+    assert str(count) == "3 of 3 managers respond, 2 are needed"
     assert quorum.refuse_demotion(nodes, nodes[0], count) is None

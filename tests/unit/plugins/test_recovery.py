@@ -128,13 +128,13 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
     "with autolock, it would have to become a cluster of one again": (
         [host("m1"), host("m2", HALF, autolock=True), host("m3", HALF, autolock=True)],
         "m2",
-        ["m2 answers with a leader", "'docker swarm leave --force' on m1 and then site.yml"],
+        ["m2 reports a leader", "'docker swarm leave --force' on m1 and then site.yml"],
     ),
-    "in no swarm": ([host("m2", cluster=None), host("m1")], "m2", ["no manager of a swarm", "m1"]),
+    "in no swarm": ([host("m2", cluster=None), host("m1")], "m2", ["not a manager of a", "m1"]),
     "a quorum that it sees": (
         [host("m1", OLD), host("m2", OLD), host("m3", OLD)],
         "m2",
-        ["has a quorum", "m2 answers with a leader", "site.yml"],
+        ["has a quorum", "m2 reports a leader", "site.yml"],
     ),
     "a quorum that it leads with another": (
         [DEAD1, host("m2", [node("m2", leader=True), node("m3"), node("m1", raft=False)])],
@@ -144,12 +144,12 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
     "a quorum without it": (
         [host("m1", OLD), host("m2"), host("m3", OLD)],
         "m2",
-        ["has a quorum: m1 answers", "m2 that is partitioned"],
+        ["has a quorum: m1 reports", "m2 that is partitioned"],
     ),
     "one of the quorum is slow": (
         [DEAD1, host("m2"), host("m3", error="context deadline exceeded")],
         "m2",
-        ["m3 does not say whether", "the quorum may be whole"],
+        ["m3 does not say whether", "the quorum may be intact"],
     ),
     "the old quorum is to stay": (
         [host("m1", PARTED), host("m2", FORCED), host("m3", PARTED)],

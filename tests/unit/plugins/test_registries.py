@@ -35,11 +35,11 @@ def test_the_registry_of_an_address(address: str, host: str) -> None:
 
 # What the inventory has, and what the line that refuses it names.
 REFUSED: dict[str, tuple[Any, str]] = {
-    "a dictionary": ({"ghcr.io": {}}, "registries: it is no list."),
-    "a name": (["ghcr.io"], "registries, entry 1: it is no dictionary."),
+    "a dictionary": ({"ghcr.io": {}}, "registries: it is not a list."),
+    "a name": (["ghcr.io"], "registries, entry 1: it is not a dictionary."),
     "docker_login's word": ([login("ghcr.io", registry_url="x")], "nothing reads registry_url."),
     "no password": ([login("ghcr.io", password=None)], "entry 1: password has no value."),
-    "a number": ([login("ghcr.io", password=1234)], "entry 1: password is no text."),
+    "a number": ([login("ghcr.io", password=1234)], "entry 1: password is not text."),
     "no address": ([login("my registry")], "my registry names no registry."),
     "the cluster's own": ([login(OWN)], f"registries, {OWN}: this is the cluster's own registry."),
     "two for one host": (
@@ -74,7 +74,7 @@ PASSWORDS = {
     "a password": ("correct horse.battery.staple", "deploy", ""),
     "a deploy token of GitLab": ("gldt-x5YzbLkVn3mS8Q9rTw2d", "gitlab+deploy-token-1", ""),
     "a personal token of GitHub": ("ghp_0123456789abcdef", "me", ""),
-    "a JWT for ever": (jwt(sub="deploy"), "deploy", ""),
+    "a JWT forever": (jwt(sub="deploy"), "deploy", ""),
     "a JWT of a year": (jwt(exp=NOW + 365 * 86400), "deploy", ""),
     "a JWT of three hours": (
         jwt(exp=NOW + 3 * 3600),

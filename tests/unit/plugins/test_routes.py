@@ -306,11 +306,11 @@ MISREAD: dict[str, tuple[dict[str, str], list[str]]] = {
     ),
     "HTTP alone": (
         {**PORT, **RULE, "traefik.http.routers.a.entrypoints": "web"},
-        ["answers at websecure alone"],
+        ["serves only websecure"],
     ),
     "another entry point": (
         {**PORT, **RULE, "traefik.http.routers.a.entryPoints": "web,https"},
-        ["answers at websecure alone"],
+        ["serves only websecure"],
     ),
     "another provider": (
         {**PORT, **RULE, "traefik.http.routers.a.middlewares": "auth@docker"},

@@ -61,8 +61,8 @@ def swapped(data: bytes) -> bytes:
 
 
 SPOILT: dict[str, tuple[Callable[[bytes], bytes], str]] = {
-    "empty": (lambda _: b"", "no sealed archive"),
-    "something else": (lambda _: b"PK\x03\x04" * 100, "no sealed archive"),
+    "empty": (lambda _: b"", "not a sealed archive"),
+    "something else": (lambda _: b"PK\x03\x04" * 100, "not a sealed archive"),
     "only the head": (lambda data: data[:HEAD], "another one, or the file was changed"),
     "another salt": (lambda data: flipped(data, len(MAGIC)), "another one"),
     "a bit in the first piece": (lambda data: flipped(data, HEAD + 9), "another one"),

@@ -132,7 +132,7 @@ def test_only_the_owners_of_secret_keys_open_it(tmp_path: Path) -> None:
 
 # Each row: what the inventory gives, and what is said before anything is copied.
 REFUSED: dict[str, tuple[dict[str, Any], str]] = {
-    "no public key": ({"recipients": ["age1x"]}, "backup_recipients: entry 1 is no public key"),
+    "no public key": ({"recipients": ["age1x"]}, "backup_recipients: entry 1 is not a public key"),
     "no identity": ({"identity": "x"}, "backup_identity of the inventory holds no identity of age"),
     # Its file would be made on a controller that may keep none.
     "only the key of earlier versions": ({"key": "x"}, "give backup_recipients or backup_identity"),
@@ -166,7 +166,7 @@ def test_an_archive_of_an_earlier_version_needs_its_key(tmp_path: Path) -> None:
     path.write_bytes(EARLIER)
     (tmp_path / "identity").write_text(f"{MINE}\n")
     keys = Keys(given(tmp_path))
-    with pytest.raises(ArchiveError, match="name its place in backup_key_file"):
+    with pytest.raises(ArchiveError, match="set its path in backup_key_file"):
         read(path, keys.open, None)
     (tmp_path / "key").write_text("another")
     with pytest.raises(SealedError, match="the key is another one"):
@@ -175,7 +175,7 @@ def test_an_archive_of_an_earlier_version_needs_its_key(tmp_path: Path) -> None:
 
 def test_something_else_is_no_archive(tmp_path: Path) -> None:
     (tmp_path / "shop-1.cluster").write_bytes(b"PK\x03\x04" * 100)
-    with pytest.raises(SealedError, match="no sealed archive"):
+    with pytest.raises(SealedError, match="not a sealed archive"):
         read(tmp_path / "shop-1.cluster", opener(), None)
 
 

@@ -92,7 +92,7 @@ def last_run_failed(_service, tasks):
 UNHEALTHY = {
     "it failed": ["bad-once"],
     "its scheduled run failed": ["bad-hourly"],
-    "an earlier run is no excuse": ["updated", last_run_failed],
+    "an earlier run is not an excuse": ["updated", last_run_failed],
     "a server that a reboot stopped": ["retried", ran_for_days],
     "a server that exits with 0": ["retried", publishes],
     "a restart loop": ["hourly", restarts_at_once],

@@ -34,7 +34,7 @@ JUDGEMENTS: dict[str, tuple[dict[str, Any], Answer, str | None]] = {
     "text": ({"contains": "<title>"}, answer(body=b"<title>x"), None),
     "no text": ({"contains": "<title>"}, answer(body=b"x"), "the body lacks '<title>'"),
     "png": ({"png": True}, answer(body=PNG), None),
-    "half a png": ({"png": True}, answer(body=PNG[:-3]), "no complete PNG"),
+    "half a png": ({"png": True}, answer(body=PNG[:-3]), "not a complete PNG"),
     "header": ({"header": {"X-Cache": "lru|redis"}}, answer(x_cache="redis"), None),
     "wrong header": (
         {"header": {"X-Cache": "lru|redis"}},

@@ -234,24 +234,24 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a truth for a text": (
         service({"environment": {"DEBUG": True}}),
-        "0.yml: services.web.environment.DEBUG: true is no text. Write it in quotes.",
+        "0.yml: services.web.environment.DEBUG: true is not text. Write it in quotes.",
     ),
     "a colon in a list of variables": (
         service({"environment": [{"DEBUG": "1"}]}),
-        "0.yml: services.web.environment: `- DEBUG: …` is no text. Write `- NAME=value`, or no "
+        "0.yml: services.web.environment: `- DEBUG: …` is not text. Write `- NAME=value`, or no "
         "dash before any name.",
     ),
     "a colon in a list of labels": (
         service({"deploy": {"labels": [{"traefik.port": 80}]}}),
-        "0.yml: services.web.deploy.labels: `- traefik.port: …` is no text.",
+        "0.yml: services.web.deploy.labels: `- traefik.port: …` is not text.",
     ),
     "a colon in a list of networks": (
         service({"networks": [{"front": None}]}),
-        "0.yml: services.web.networks: `- front: …` is no text. Write `- NAME`, or no dash",
+        "0.yml: services.web.networks: `- front: …` is not text. Write `- NAME`, or no dash",
     ),
     "a secret that is a number": (
         {**service({}), "secrets": {"pin": {"content": 83}}},
-        "0.yml: secrets.pin: its content is no text. Write it in quotes, or as a block behind |.",
+        "0.yml: secrets.pin: its content is not text. Write it in quotes, or as a block behind |.",
     ),
     "an env_file that is not there": (
         service({"env_file": "no.env"}),
@@ -260,7 +260,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a wrong env_file": (
         service({"env_file": "wrong.env"}),
-        "0.yml: services.web.env_file: wrong.env: line 1 is no NAME=VALUE. Correct it.",
+        "0.yml: services.web.env_file: wrong.env: line 1 is not NAME=VALUE. Correct it.",
     ),
     "a secret without a variable": (
         {**service({}), "secrets": {"key": {"environment": "KEY"}}},
@@ -269,7 +269,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     "no YAML": ("services: [", "0.yml: the compose file is not valid YAML: line "),
     "a tab": (
         "services:\n  web:\n    image: nginx\n\tports: []",
-        "0.yml: the compose file is not valid YAML: line 4: a tab stands where YAML wants "
+        "0.yml: the compose file is not valid YAML: line 4: there is a tab where YAML needs "
         "spaces. Correct",
     ),
     "a tab before a name": (
@@ -278,20 +278,19 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a service beside the others": (
         {**service({}), "db": {"image": "postgres"}},
-        "0.yml: db: a service stands beside `services`, not in it. Indent it",
+        "0.yml: db: a service is beside `services`, not in it. Indent it",
     ),
     "an option that YAML takes for a mapping": (
         service({"command": [{"--label": "a"}]}),
-        "0.yml: services.web.command: `- --label: …` is no text. Write it in quotes.",
+        "0.yml: services.web.command: `- --label: …` is not text. Write it in quotes.",
     ),
     "an option of a driver": (
         {**service({}), "networks": {"n": {"driver_opts": {"encrypted": True}}}},
-        "0.yml: networks.n.driver_opts.encrypted: true is no text. Write it in quotes.",
+        "0.yml: networks.n.driver_opts.encrypted: true is not text. Write it in quotes.",
     ),
     "a key twice": (
         "services:\n  web:\n    image: a\n    image: b",
-        "0.yml: the compose file is not valid YAML: line 4: image stands in line 3 too. "
-        "Correct it.",
+        "0.yml: the compose file is not valid YAML: line 4: image is in line 3 too. Correct it.",
     ),
 }
 

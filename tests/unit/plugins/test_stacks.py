@@ -39,17 +39,17 @@ def test_names_and_instances() -> None:
 
 # Each row: the list, what is said.
 WRONG: dict[str, tuple[Any, str]] = {
-    "a text": ("shop", "stacks: it is no list. "),
-    "a name with a slash": (["../shop"], "stacks[0].name: it is no name. "),
-    "a number": ([12], "stacks[0].name: it is no name. "),
-    "no name": ([{"from": "shop"}], "stacks[0].name: it is no name. "),
+    "a text": ("shop", "stacks: it is not a list. "),
+    "a name with a slash": (["../shop"], "stacks[0].name: it is not a name. "),
+    "a number": ([12], "stacks[0].name: it is not a name. "),
+    "no name": ([{"from": "shop"}], "stacks[0].name: it is not a name. "),
     "a misspelt key": (
         [{"name": "shop", "form": "x"}],
         "stacks[0].form: nothing here reads this key. Did you mean from?",
     ),
     "variables as a list": (
         [{"name": "shop", "env": ["PORT=1"]}],
-        "stacks[0].env: it is no dictionary. ",
+        "stacks[0].env: it is not a dictionary. ",
     ),
     "twice": (["shop", "shop"], "stacks[1]: shop is in the list already. "),
 }
@@ -73,18 +73,18 @@ ASKED: dict[str, tuple[list[str], list[str], str, str]] = {
         [],
         "rolling_update.yml",
         "stack: this inventory has several (shop, blog), and rolling_update.yml is about one of "
-        "them. Say which: -e stack=NAME",
+        "them. Name one: -e stack=NAME",
     ),
     "one and the edge": (["edge", "shop"], ["tag"], "rolling_update.yml", ""),
     "a tag for one and the edge": (
         ["edge", "shop"],
         ["tag"],
         "site.yml",
-        "tag: it is said of one stack, and this inventory has several (edge, shop). Say which: "
-        "-e stack=shop",
+        "tag: it applies to one stack, and this inventory has several (edge, shop). Name one: -e "
+        "stack=shop",
     ),
     "the one that is named": (["shop", "blog"], ["stack", "tag"], "rolling_update.yml", ""),
-    "a tag for all": (["shop", "blog"], ["tag"], "site.yml", "tag: it is said of one stack"),
+    "a tag for all": (["shop", "blog"], ["tag"], "site.yml", "tag: it applies to one stack"),
 }
 
 

@@ -94,7 +94,7 @@ RESULT: dict[str, Any] = {
 KEPT: dict[str, tuple[dict[str, Any] | None, bool, str]] = {
     "first": (None, False, "first release, tag 1.0"),
     "kept": ({"tag": "1.0"}, False, "kept tag 1.0, which the cluster runs"),
-    "asked": ({"tag": "1.0"}, True, "tag 1.0 as asked"),
+    "asked": ({"tag": "1.0"}, True, "tag 1.0 as requested"),
     "changed": ({"tag": "0.9"}, True, "changed from tag 0.9 to 1.0"),
 }
 
@@ -144,7 +144,7 @@ def test_release_summary_says_what_ended_on_one_node(nodes: list[str], said: boo
     lines = release_summary(
         {**RESULT, "services": {"page": page}}, "shop", "1", False, {}, HOSTS, HOSTS, 80, {}
     )
-    told = "    all on w1: rebalance.yml spreads what may run elsewhere"
+    told = "    all on w1: rebalance.yml spreads its tasks"
     assert (told in lines) == said
 
 
@@ -163,7 +163,7 @@ def test_a_dry_run_claims_no_release(current: dict[str, str] | None, text: str) 
 def test_release_summary_says_what_one_machine_lacks() -> None:
     cluster = {"workers": False, "zones": False}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster)
-    assert any("one kind of node" in line for line in lines)
+    assert any("no workers" in line for line in lines)
     assert any("no zones" in line for line in lines)
 
 
@@ -171,7 +171,7 @@ def test_release_summary_says_what_was_scaled() -> None:
     scale = {"web": {"replicas": 6, "instead_of": 3}}
     cluster = {"workers": True, "zones": True}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale)
-    assert any("web has 6 replicas by scale.yml; the inventory says 3" in line for line in lines)
+    assert any("web has 6 replicas by scale.yml; the inventory has 3" in line for line in lines)
     dry = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale, True)
     assert any("web would have 6 replicas" in line for line in dry)
 

@@ -222,8 +222,8 @@ def test_the_plan_names_the_zeros(spec: dict[str, Any], said: int) -> None:
     assert bool(plan.zeros) is bool(said)
     notices = [text for text in plan.notices if "settings of the swarm are 0" in text]
     assert len(notices) == said
-    assert all("site.yml puts back" in text and "CAConfig.NodeCertExpiry 90 days" in text
-               for text in notices)  # fmt: skip
+    assert all("site.yml restores the defaults" in text
+               and "CAConfig.NodeCertExpiry 90 days" in text for text in notices)  # fmt: skip
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.modules import swarm_unlock
 
-SILENT = EngineError(0, "no answer within 30 s")
+SILENT = EngineError(0, "no response within 30 s")
 
 
 class Locked:

@@ -148,7 +148,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         2,
         "all tasks run",
     ),
-    "completed, and what ended before it began is no doubt": (
+    "completed, and what ended before it began is not a doubt": (
         {
             "tasks": [
                 *GOOD[:1],
@@ -285,7 +285,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         "pending",
         False,
         1,
-        "waits for a place: no suitable node",
+        "waits for a suitable node: no suitable node",
     ),
     "failed before, now fits nowhere": (
         {
@@ -298,7 +298,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         "pending",
         False,
         1,
-        "waits for a place",
+        "waits for a suitable node",
     ),
     "starting": (
         {"tasks": [GOOD[0], task("b", "starting", slot=2)]},
@@ -319,7 +319,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         "failed",
         True,
         0,
-        "again and again",
+        "keep failing",
     ),
     "failures of long ago are no reason to give up": (
         {"tasks": [task("a", "starting", age=0), *CRASHES], "started": 3},
@@ -612,8 +612,8 @@ PLACES_COUNTED: dict[str, tuple[dict[str, Any], str, tuple[int, int], str]] = {
         {"tasks": [], "mode": GLOBAL, "constraints": SSD},
         "pending",
         (0, 0),
-        "waits for a place: no node that takes tasks meets "
-        "node.labels.ssd == true and node.role == worker",
+        "waits for a suitable node: no node that takes tasks meets node.labels.ssd == true and "
+        "node.role == worker",
     ),
     "a constraint that Swarm does not know": (
         {"tasks": [], "mode": GLOBAL, "constraints": ["node.lables.ssd == true"]},
@@ -625,13 +625,13 @@ PLACES_COUNTED: dict[str, tuple[dict[str, Any], str, tuple[int, int], str]] = {
         {"tasks": [], "mode": GLOBAL, "nodes": [node("n1", "down"), PAUSED[1]]},
         "pending",
         (0, 0),
-        "waits for a place: no node takes tasks",
+        "waits for a suitable node: no node takes tasks",
     ),
     "a job that no node may do": (
         {"tasks": [], "mode": GLOBAL_JOB, "constraints": SSD, "iteration": 3},
         "pending",
         (0, 0),
-        "waits for a place",
+        "waits for a suitable node",
     ),
     "a job, done on a node that was drained since": (
         {
@@ -673,7 +673,7 @@ PLACES_COUNTED: dict[str, tuple[dict[str, Any], str, tuple[int, int], str]] = {
         {"tasks": GOOD, "replicas": 1},
         "pending",
         (2, 1),
-        "more tasks run than it is to have",
+        "more tasks run than it should have",
     ),
 }
 
@@ -896,8 +896,8 @@ STORIES: dict[str, tuple[dict[str, Any], list[str]]] = {
         },
         [
             "   0.0 s  web: the update begins",
-            "  10.0 s  web.1 runs on host-n1, 6.0 s after its making",
-            "  30.0 s  web.2 runs on host-n2, 7.0 s after its making",
+            "  10.0 s  web.1 runs on host-n1, 6.0 s after its creation",
+            "  30.0 s  web.2 runs on host-n2, 7.0 s after its creation",
         ],
     ),
     "bad": (
@@ -1024,7 +1024,7 @@ ILL: dict[str, tuple[list[dict[str, Any]], str | None]] = {
         [GOOD[0], task("b", "pending", slot=2, node="", err="no suitable node")],
         "no suitable node",
     ),
-    "it runs just now": ([*GOOD, *crashing(60, 120)], "end again and again"),
+    "it runs just now": ([*GOOD, *crashing(60, 120)], "keep exiting"),
     "it ended once": ([*GOOD, *crashing(60)], None),
     "that was long ago": ([*GOOD, *crashing(700, 800)], None),
 }
