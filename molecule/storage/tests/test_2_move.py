@@ -21,15 +21,20 @@ def test_a_killed_move_loses_nothing_and_the_next_one_completes_it(make_stack):
 
     command = ["ansible-playbook", "-i", cluster().inventory]
     command += stack.words(MOVE, volume="data", to="w2")
+    # Ansible's own callback prints a task's name when it starts; ours prints it when it has ended.
+    verbose = {**environment(), "ANSIBLE_STDOUT_CALLBACK": "default"}
     with subprocess.Popen(
-        command, cwd=PROJECT, env=environment(), stdout=subprocess.PIPE, start_new_session=True
+        command, cwd=PROJECT, env=verbose, stdout=subprocess.PIPE, start_new_session=True
     ) as moving:
-        for line in moving.stdout:
-            if b"Copy while the services run" in line:
-                stack.inside("sh", "-c", "echo late >/data/late")
-                listing = stack.inside("python3", "-c", LISTING)
-            if b"Copy the rest" in line:
-                os.killpg(moving.pid, signal.SIGKILL)
+        try:
+            for line in moving.stdout:
+                if line.startswith(b"TASK") and b"Copy while the services run" in line:
+                    stack.inside("sh", "-c", "echo late >/data/late")
+                    listing = stack.inside("python3", "-c", LISTING)
+                if line.startswith(b"TASK") and b"Copy the rest, and verify" in line:
+                    break
+        finally:
+            os.killpg(moving.pid, signal.SIGKILL)
     assert moving.returncode == -signal.SIGKILL
     until(lambda: "volume_copy" not in w2.run("cat /proc/[0-9]*/cmdline"), 60, "an idle node")
 
