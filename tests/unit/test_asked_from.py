@@ -297,7 +297,7 @@ def test_a_connection_that_stays_cut_is_given_up_and_said(bench: Bench) -> None:
     away.cut = True
     problem = here.stop(20)
     thread.join()
-    assert "the host does not respond to (Connection timed out)" in problem
+    assert "the host does not respond (Connection timed out)" in problem
     assert "were not fetched" in problem
     assert len(here.read()[1]) > 10
 

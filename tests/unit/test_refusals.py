@@ -70,7 +70,7 @@ TYPED: dict[str, Faults] = {
         "SSH's port": ({"monsterstack_settings": {"port": 22}}, ["22", "SSH"]),
         "a number of replicas": (
             {"frontend": 9},
-            ["frontend: only scale.yml takes numbers", "stands in monsterstack_settings"],
+            ["frontend: only scale.yml takes numbers", "belongs in monsterstack_settings"],
         ),
         "an empty key": ({"secret_key": ""}, ["secret_key: it has no value"]),
         "a bad tag": ({"tag": "not a tag"}, ["tag", "not a tag"]),
@@ -179,7 +179,7 @@ INVENTORIES: dict[str, tuple[dict[str, Any], dict[str, Any], dict[str, list[str]
             "a worker without zone": ["w/zone"],
             "an unknown variable": ["swarm_adress_pool", "Did you mean swarm_address_pool?"],
             "two spellings of one address": ["short/ansible_host", "is the address of long too"],
-            "an address of nobody": ["nobody/ansible_host: 0.0.0.0 leads"],
+            "an address of nobody": ["nobody/ansible_host: 0.0.0.0 is a loopback or unspecified"],
             "a port that is none": [
                 "port/ansible_port: 'abc' is not a port",
                 "from 1 to 65535",
@@ -235,7 +235,7 @@ UNWATCHED: dict[str, tuple[str, dict[str, Any], Any, list[str]]] = {
         "rolling_update.yml",
         WATCH,
         None,
-        ["plain/definition.yml names nothing"],
+        ["plain/definition.yml defines no `probe`"],
     ),
     "while secrets are renewed": (
         "playbooks/rotate_secrets.yml",
@@ -250,7 +250,7 @@ UNWATCHED: dict[str, tuple[str, dict[str, Any], Any, list[str]]] = {
         "playbooks/rollback.yml",
         {"canary": True},
         None,
-        ["plain/definition.yml names nothing"],
+        ["plain/definition.yml defines no `probe`"],
     ),
 }
 
@@ -494,7 +494,9 @@ def test_a_misspelt_word_is_refused_without_a_survey(
     tmp_path: Path, playbook: str, word: str, meant: str
 ) -> None:
     done = run(tmp_path, playbook, "-e", f"{word}=x")
-    refused_first(done, [f"{word}: nothing here reads this variable", f"Did you mean {meant}?"])
+    refused_first(
+        done, [f"{word}: nothing here reads this extra variable", f"Did you mean {meant}?"]
+    )
     assert "Query" not in done.stdout
 
 

@@ -24,7 +24,7 @@ def test_a_playbook_about_one_stack_wants_its_name(tmp_path: Path) -> None:
     _stack, _name, *words = second_stack(tmp_path)
     done = run(tmp_path, "scale.yml", *words, "-e", "web=2", stacks=["shop", INSTANCE])
     refused_first(
-        done, ["this inventory has several (shop, shop-pr-12)", "Say which: -e stack=NAME"]
+        done, ["this inventory has several (shop, shop-pr-12)", "Name one: -e stack=NAME"]
     )
 
 

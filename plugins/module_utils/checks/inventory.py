@@ -123,7 +123,7 @@ def check_addresses(hosts: Sequence[InventoryHost]) -> list[Finding]:
             text = f"{address} is not an IP address"
             findings.append(error(where, text, "Correct it."))
         elif _leads_nowhere(address) and not host.local:
-            text = f"{address} is a loopback address"
+            text = f"{address} is a loopback or unspecified address"
             remedy = "Set it to the address that the other nodes reach it by."
             findings.append(error(where, text, remedy))
         # 2001:db8::1 and 2001:DB8:0::1 are one.

@@ -156,8 +156,8 @@ ADDRESSES = {
     "loopback": (
         [host("m1", address="127.0.0.1")],
         [
-            "error m1/ansible_host: 127.0.0.1 is a loopback address. Set it to the address that "
-            "the other nodes reach it by."
+            "error m1/ansible_host: 127.0.0.1 is a loopback or unspecified address. Set it to the "
+            "address that the other nodes reach it by."
         ],
     ),
     "loopback on this machine": ([host("m1", address="127.0.0.1", local=True)], []),
