@@ -2,6 +2,8 @@
 
 import contextlib
 
+import pytest
+
 from tests.machines.cluster import cluster, note, until
 from tests.machines.storage import FILL, LISTING, lose_power, pins, service
 
@@ -18,6 +20,15 @@ def dead_server():
         yield
     finally:
         cluster().managers[0].run(f"iptables -D {rule}")
+
+
+@pytest.fixture
+def writable_again():
+    """After an outage the server can hold writes back for a lease of 90 s, counted from the first
+    one. The next test must not meet that."""
+    yield
+    for node in cluster().nodes:
+        node.run("f=$(mktemp -p /mnt/shared) && rm $f", seconds=300)
 
 
 def test_the_folder_is_exported_to_the_nodes_alone():
@@ -44,6 +55,7 @@ def test_a_volume_moves_to_nfs_and_survives_the_loss_of_its_node(make_stack):
     note("storage", "power loss with NFS", seconds=lose_power(stack))
 
 
+@pytest.mark.usefixtures("writable_again")
 def test_a_dead_server_rejects_releases_and_hangs_nothing(make_stack):
     stack, server = make_stack("dead"), cluster().managers[0]
     server.run("mkdir -p /srv/shared/dead/own")
