@@ -315,7 +315,7 @@ def _lack(
 ) -> Finding:
     where = f"service {demand.service}"
     unheard = (
-        (f"; {', '.join(silent)} did not respond, so its capacity is not counted") if silent else ""
+        f"; {', '.join(silent)} did not respond, so its capacity is not counted" if silent else ""
     )
     bring = "Restore the unresponsive nodes (doctor.yml says what is wrong)"
     rules = " and ".join(str(constraint) for constraint in demand.constraints)

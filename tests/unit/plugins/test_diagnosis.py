@@ -398,7 +398,8 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "a task that Swarm has forgotten": (
         homeless,
-        [("error", ["0 of 1 tasks run", "no longer tries", "service update --force shop_page"])],
+        [("error", ["0 of 1 tasks run", "no longer tries to schedule",
+                    "service update --force shop_page"])],
     ),
     "its node is still away": (
         all_of(homeless, set_in("status/nodes/1/availability", "drain")),

@@ -130,7 +130,11 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
         "m2",
         ["m2 reports a leader", "'docker swarm leave --force' on m1 and then site.yml"],
     ),
-    "in no swarm": ([host("m2", cluster=None), host("m1")], "m2", ["not a manager of a", "m1"]),
+    "in no swarm": (
+        [host("m2", cluster=None), host("m1")],
+        "m2",
+        ["not a manager of a swarm", "m1"],
+    ),
     "a quorum that it sees": (
         [host("m1", OLD), host("m2", OLD), host("m3", OLD)],
         "m2",
