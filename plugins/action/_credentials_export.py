@@ -14,16 +14,12 @@ import yaml
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
-    has_braces,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import export
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import file_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import write
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, printing
+from ..module_utils.checks.command_line import has_braces
+from ..module_utils.cluster import export
+from ..module_utils.cluster.credentials import file_of
+from ..module_utils.engine.private_files import write
+from ..module_utils.model.definition import inventory_variable
+from ..plugin_utils import _compat, printing
 
 SPEC: dict[str, Any] = {
     "folder": {"type": "path", "required": True},

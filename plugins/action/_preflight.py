@@ -14,53 +14,21 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.action import (
-    cluster_plan,
-    credentials_plan,
-    preflight,
-    work_plan,
-)
-from ansible_collections.monsterstack.swarm.plugins.filter.registry_logins import registry_logins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import conditions
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    certificates,
-    credentials,
-    pins,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import lacking
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import (
-    primary_groups,
-    to_wake,
-    work_groups,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import rejections
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import flag
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import (
-    MissingReleaseError,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    printing,
-    stack_inputs,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import (
-    OURS,
-    Context,
-    as_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    DefinitionError,
-    definition_text,
-)
+from ..filter.registry_logins import registry_logins
+from ..module_utils.checks import conditions
+from ..module_utils.cluster import certificates, credentials, pins
+from ..module_utils.cluster.archive import lacking
+from ..module_utils.cluster.context import primary_groups, to_wake, work_groups
+from ..module_utils.model.check_names import rejections
+from ..module_utils.model.definition import FILE, inventory_variable
+from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.routes import EDGE
+from ..module_utils.model.run import flag
+from ..module_utils.release.rollback import MissingReleaseError
+from ..plugin_utils import _compat, printing, stack_inputs
+from ..plugin_utils.context import OURS, Context, as_variable
+from ..plugin_utils.stack_files import DefinitionError, definition_text
+from . import cluster_plan, credentials_plan, preflight, work_plan
 
 STEPS = (
     "inputs",

@@ -11,37 +11,18 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.monsterstack.swarm.plugins.action import (
-    _preflight,
-    cluster_plan,
-    preflight,
-    work_plan,
-)
-from ansible_collections.monsterstack.swarm.plugins.action.command_line import REGISTRY_VARIABLES
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
-    Wishes,
-    inventory_hosts,
-    make_plan,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import named
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import (
-    check_own_registry,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import notifications
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.from_preflight import PLAN
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import Context
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    content_of,
-    read_all,
-    stack_pins,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
+from ..module_utils.cluster.plan import Wishes, inventory_hosts, make_plan
+from ..module_utils.model.check_names import named
+from ..module_utils.model.findings import Finding, error, warning
+from ..module_utils.model.registries import check_own_registry
+from ..module_utils.watch import notifications
+from ..module_utils.watch.from_preflight import PLAN
+from ..plugin_utils import _compat
+from ..plugin_utils.context import Context
+from ..plugin_utils.stack_files import content_of, read_all, stack_pins
+from ..plugin_utils.vocabulary import COLLECTION
+from . import _preflight, cluster_plan, preflight, work_plan
+from .command_line import REGISTRY_VARIABLES
 
 # The inputs of preflight in site.yml that decide what it checks.
 AS_SITE = dict.fromkeys(

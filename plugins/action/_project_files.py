@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, project
+from ..plugin_utils import printing, project
 
 SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},

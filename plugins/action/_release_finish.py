@@ -8,23 +8,20 @@ from collections.abc import Mapping
 from dataclasses import asdict, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import ended
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
+from ..module_utils.engine import lock
+from ..module_utils.release import ended
+from ..module_utils.release.outcome import (
     KEEP_SPREAD,
     LEFTOVER_JOBS,
     USUAL_PACE,
     ReleaseOutcome,
     hook_failure,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
-    ReleasePlan,
-    file_head,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import controller_pid
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import RunLocks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_role import StackAction
+from ..module_utils.release.release_plan import ReleasePlan, file_head
+from ..plugin_utils import printing, progress
+from ..plugin_utils._compat import controller_pid
+from ..plugin_utils.run_locks import RunLocks
+from ..plugin_utils.stack_role import StackAction
 
 
 class ActionModule(StackAction):

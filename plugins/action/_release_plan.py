@@ -11,21 +11,15 @@ from typing import Any
 
 from ansible.template import trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.filter.complete_stack import complete_stack
-from ansible_collections.monsterstack.swarm.plugins.filter.secret_names import secret_names
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import definition, objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import given_sha256
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
-    FILES,
-    OBJECTS,
-    ReleasePlan,
-    Request,
-    file_head,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import lint_report, printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.skip_checks import skip_checks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_role import StackAction
+from ..filter.complete_stack import complete_stack
+from ..filter.secret_names import secret_names
+from ..module_utils.model import definition, objects
+from ..module_utils.model.routes import EDGE
+from ..module_utils.release.history import given_sha256
+from ..module_utils.release.release_plan import FILES, OBJECTS, ReleasePlan, Request, file_head
+from ..plugin_utils import lint_report, printing
+from ..plugin_utils.skip_checks import skip_checks
+from ..plugin_utils.stack_role import StackAction
 
 TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_seen)"
 # What the plan reads of stack_running.

@@ -9,12 +9,10 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.filter.release_summary import summary
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import HOST_INFO
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    changed_sources,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import left_out, printing
+from ..filter.release_summary import summary
+from ..module_utils.model.addresses import HOST_INFO
+from ..module_utils.release.images import changed_sources
+from ..plugin_utils import left_out, printing
 
 SPEC: dict[str, Any] = {
     **{name: {"type": "dict", "required": True} for name in ("record", "inputs", "summary")},

@@ -8,8 +8,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import outage
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import left_out
+from ..module_utils.watch import outage
+from ..plugin_utils import left_out
 
 SPEC: dict[str, Any] = {
     name: {"type": "dict", "required": True} for name in ("result", "smoke", "hosts")

@@ -10,15 +10,11 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import image_in
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    jobs,
-    rendering,
-    restarts,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks, printing
+from ..module_utils.checks import lint
+from ..module_utils.engine import private_files
+from ..module_utils.model.registries import image_in
+from ..module_utils.release import jobs, rendering, restarts
+from ..plugin_utils import plain_stacks, printing
 
 SPEC: dict[str, Any] = {
     "path": {"type": "str", "required": True},

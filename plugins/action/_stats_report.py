@@ -9,8 +9,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import stats
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, reports
+from ..module_utils.watch import stats
+from ..plugin_utils import printing, reports
 
 SPEC: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..plugin_utils import printing
 
 
 class ActionModule(printing.Speaking):

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
+from ..plugin_utils import printing, progress
 
 
 class ActionModule(printing.Speaking):

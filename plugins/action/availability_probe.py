@@ -12,9 +12,9 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, probe
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
+from ..module_utils.engine.daemon import detach
+from ..module_utils.watch import filtered, probe
+from ..module_utils.watch.probe_files import (
     CONTROLLER,
     HOST,
     REQUIRED_IF,
@@ -26,17 +26,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
     identity,
     new_run,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import FROM_A_MANAGER
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    deprecated,
-    filtered_ports,
-    printing,
-    progress,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe_relay import Relay
+from ..module_utils.watch.secure import Ways
+from ..module_utils.watch.smoke import FROM_A_MANAGER
+from ..plugin_utils import _compat, deprecated, filtered_ports, printing, progress
+from ..plugin_utils.outliving import run_module
+from ..plugin_utils.probe_relay import Relay
 
 # Where a host is to ask and the task has none, only this computer.
 NOBODY = (

@@ -11,23 +11,16 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import (
-    KEYS,
-    ArchiveError,
-    Keys,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import (
+from ..module_utils.cluster.archive import KEYS, ArchiveError, Keys
+from ..module_utils.cluster.backup import (
     Archive,
     BackupPlan,
     RestorePlan,
     plan_backup,
     plan_restore,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
-    Host,
-    inventory_hosts,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
+from ..module_utils.cluster.plan import Host, inventory_hosts
+from ..plugin_utils import deprecated, printing
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},

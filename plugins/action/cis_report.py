@@ -9,8 +9,8 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, reports
+from ..module_utils.watch import cis
+from ..plugin_utils import printing, reports
 
 # The variable in which the nodes' tasks have registered cis_checks.
 REGISTERED = "__cis_checks"

@@ -10,22 +10,11 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
-    Plan,
-    Wishes,
-    inventory_hosts,
-    make_plan,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery import (
-    Recovery,
-    plan_recovery,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import rejections
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated, printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    read_all,
-    stack_pins,
-)
+from ..module_utils.cluster.plan import Plan, Wishes, inventory_hosts, make_plan
+from ..module_utils.cluster.recovery import Recovery, plan_recovery
+from ..module_utils.model.check_names import rejections
+from ..plugin_utils import deprecated, printing
+from ..plugin_utils.stack_files import read_all, stack_pins
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},

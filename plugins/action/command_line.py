@@ -13,60 +13,25 @@ from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import backups, command_line
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
-    check_nobody,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals import (
-    READING_THE_STACK,
-    Asked,
-    Stack,
-    refusals,
-    tags_services,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import check_asked
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
-    check_inputs,
-    check_own,
-    check_typed,
-    stack_names,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
-    Word,
-    check_words,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
-    VARIABLE as SKIP_CHECKS,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
-    check_skipped,
-    named,
-    rejections,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import (
-    check_own_registry,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import inputs
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import notifications
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, notifier, printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phrases import (
-    dropped,
-    whole_phrases,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.skip_checks import skip_checks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    asked_stack,
-    listed_stacks,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import describe
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
+from ..module_utils.checks import backups, command_line
+from ..module_utils.checks.inventory import check_nobody
+from ..module_utils.checks.refusals import READING_THE_STACK, Asked, Stack, refusals, tags_services
+from ..module_utils.checks.stacks import check_asked
+from ..module_utils.checks.variables import check_inputs, check_own, check_typed, stack_names
+from ..module_utils.checks.words import Word, check_words
+from ..module_utils.model.check_names import VARIABLE as SKIP_CHECKS
+from ..module_utils.model.check_names import check_skipped, named, rejections
+from ..module_utils.model.definition import inventory_variable
+from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.registries import check_own_registry
+from ..module_utils.release import inputs
+from ..module_utils.watch import notifications
+from ..plugin_utils import _compat, notifier, printing
+from ..plugin_utils.phrases import dropped, whole_phrases
+from ..plugin_utils.skip_checks import skip_checks
+from ..plugin_utils.stack_files import asked_stack, listed_stacks
+from ..plugin_utils.stack_inputs import describe
+from ..plugin_utils.vocabulary import (
     COLLECTION,
     TARGETS,
     inputs_of,

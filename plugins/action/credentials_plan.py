@@ -12,10 +12,10 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.filter.htpasswd import htpasswd
-from ansible_collections.monsterstack.swarm.plugins.filter.secret_names import secret_names
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import credentials
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
+from ..filter.htpasswd import htpasswd
+from ..filter.secret_names import secret_names
+from ..module_utils.cluster import credentials
+from ..module_utils.cluster.credentials import (
     ABSENT,
     CLUSTER_FILE,
     HOSTS_FILE,
@@ -28,16 +28,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credent
     InUse,
     Wanted,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    write,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    HOST_INFO,
-    reached_at,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import rejections
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import Context
+from ..module_utils.engine.private_files import write
+from ..module_utils.model.addresses import HOST_INFO, reached_at
+from ..module_utils.model.check_names import rejections
+from ..plugin_utils import printing
+from ..plugin_utils.context import Context
 
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
 

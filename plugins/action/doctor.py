@@ -11,21 +11,13 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import HOST_INFO
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
-    InventoryHost,
-    inventory_host,
-    swarm_mtu,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis, status
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    deprecated,
-    printing,
-    reports,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.skip_checks import skip_checks
+from ..module_utils.model.addresses import HOST_INFO
+from ..module_utils.model.findings import Finding
+from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
+from ..module_utils.model.ports import DATA_PORT
+from ..module_utils.watch import diagnosis, status
+from ..plugin_utils import deprecated, printing, reports
+from ..plugin_utils.skip_checks import skip_checks
 
 # What the nodes' tasks have registered: its kind, the variable, and a key that a failed one lacks.
 # What a node saw in the background comes with a task of its own.

@@ -13,10 +13,8 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import (
-    REVERT_SECONDS,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import told
+from ..module_utils.engine.firewall import REVERT_SECONDS
+from ..plugin_utils.printing import told
 
 # Beyond the time after which the host takes the rules back: its timer, its SSH, a busy computer.
 GRACE = 45.0

@@ -8,10 +8,10 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import is_supported
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.left_out import Skipping
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import refuse, say, told
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.tags import selects
+from ..plugin_utils.distributions import is_supported
+from ..plugin_utils.left_out import Skipping
+from ..plugin_utils.printing import refuse, say, told
+from ..plugin_utils.tags import selects
 
 
 class ActionModule(Skipping):

@@ -10,17 +10,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, smoke
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    deprecated,
-    filtered_ports,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import (
-    UNPRINTED,
-    machine,
-    told,
-)
+from ..module_utils.watch import filtered, smoke
+from ..plugin_utils import _compat, deprecated, filtered_ports
+from ..plugin_utils.printing import UNPRINTED, machine, told
 
 PAUSE = 2.0  # seconds between two scans while a port is closed from inside too
 LEAST_SECONDS = 5  # for the requests, however long the ports took to open

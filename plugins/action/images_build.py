@@ -10,13 +10,8 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import (
-    SPEC,
-    image_names,
-    pack,
-    release_tags,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
+from ..module_utils.release.bake import SPEC, image_names, pack, release_tags
+from ..plugin_utils import printing, progress
 
 
 class ActionModule(ActionBase):

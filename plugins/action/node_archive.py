@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import progress
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import told
+from ..plugin_utils import progress
+from ..plugin_utils.printing import told
 
 # On the node, for files that are on their way.
 FOLDER = Path("/var/lib/monsterstack-swarm-archive")

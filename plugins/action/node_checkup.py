@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..plugin_utils import printing
 
 # Longer than a checkup may take: the node may have been switched off meanwhile.
 WAIT_SECONDS = 900.0

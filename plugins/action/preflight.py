@@ -14,13 +14,9 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import proxies, servers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.edge import (
-    check_edge_nodes,
-    check_led,
-    check_shared_address,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
+from ..module_utils.checks import proxies, servers
+from ..module_utils.checks.edge import check_edge_nodes, check_led, check_shared_address
+from ..module_utils.checks.inventory import (
     check_addresses,
     check_firewall,
     check_group_names,
@@ -32,15 +28,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventor
     check_ports,
     check_service_names,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.nodes import (
-    MEMORY_MIN,
-    Wanted,
-    check_nodes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import (
-    check_together,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
+from ..module_utils.checks.nodes import MEMORY_MIN, Wanted, check_nodes
+from ..module_utils.checks.stacks import check_together
+from ..module_utils.checks.variables import (
     check_services,
     check_stack_names,
     check_texts,
@@ -48,48 +38,20 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variable
     check_variables,
     stack_names,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
-    VARIABLES,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
-    named,
-    rejections,
-    skipped,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
-    InventoryHost,
-    inventory_host,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import excused
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import (
-    mistakes,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    deprecated,
-    preflight_options,
-    printing,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.skip_checks import skip_checks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    lines_with_undefined,
-    listed_stacks,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
-    known_variables,
-    role_variables,
-    typed_inputs,
-    vocabulary,
-)
+from ..module_utils.cluster.credentials import VARIABLES
+from ..module_utils.model import compose
+from ..module_utils.model.check_names import named, rejections, skipped
+from ..module_utils.model.definition import inventory_variable
+from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.hosts import InventoryHost, inventory_host
+from ..module_utils.model.ports import DATA_PORT
+from ..module_utils.model.routes import EDGE
+from ..module_utils.model.rules import excused
+from ..module_utils.model.stack_file import mistakes
+from ..plugin_utils import deprecated, preflight_options, printing
+from ..plugin_utils.skip_checks import skip_checks
+from ..plugin_utils.stack_files import lines_with_undefined, listed_stacks
+from ..plugin_utils.vocabulary import known_variables, role_variables, typed_inputs, vocabulary
 
 ERRORS: dict[str, Any] = {
     "type": "list",

@@ -11,14 +11,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
-    PREVIOUS,
-    file_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    write,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..module_utils.cluster.credentials import PREVIOUS, file_of
+from ..module_utils.engine.private_files import write
+from ..plugin_utils import printing
 
 LETTERS = string.ascii_letters + string.digits
 LENGTH = 32

@@ -8,11 +8,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
-    check_inputs,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import inputs_of
+from ..module_utils.checks.variables import check_inputs
+from ..plugin_utils import _compat, printing
+from ..plugin_utils.vocabulary import inputs_of
 
 SPEC: dict[str, Any] = {"role": {"type": "str", "required": True}}
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..plugin_utils import printing
 
 SPEC: dict[str, Any] = {
     "lines": {"type": "raw", "required": True},

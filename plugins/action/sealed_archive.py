@@ -12,16 +12,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import (
-    SPEC,
-    ArchiveError,
-    Keys,
-    keep_pair,
-    there,
-    unseal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import ALL_STACKS
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..module_utils.cluster.archive import SPEC, ArchiveError, Keys, keep_pair, there, unseal
+from ..module_utils.cluster.backup import ALL_STACKS
+from ..plugin_utils import printing
 
 
 class ActionModule(ActionBase):

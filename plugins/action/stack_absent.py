@@ -7,7 +7,7 @@ meta/runtime.yml gives this action to every module that has none of its own.
 
 from __future__ import annotations
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import Speaking
+from ..plugin_utils.printing import Speaking
 
 
 class ActionModule(Speaking):

@@ -8,11 +8,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import (
-    MissingReleaseError,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, stack_inputs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import DefinitionError
+from ..module_utils.release.rollback import MissingReleaseError
+from ..plugin_utils import printing, stack_inputs
+from ..plugin_utils.stack_files import DefinitionError
 
 SPEC: dict[str, Any] = {
     "stacks": {

@@ -12,17 +12,13 @@ from typing import Any
 from ansible.errors import AnsibleOptionsError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, definition
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import rejections
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    deprecated,
-    lint_report,
-    printing,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.skip_checks import skip_checks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import listed_stacks
+from ..module_utils.checks import lint, swarmkit
+from ..module_utils.model import compose, definition
+from ..module_utils.model.check_names import rejections
+from ..module_utils.release import jobs
+from ..plugin_utils import deprecated, lint_report, printing
+from ..plugin_utils.skip_checks import skip_checks
+from ..plugin_utils.stack_files import listed_stacks
 
 
 class ActionModule(printing.Speaking):

@@ -16,18 +16,11 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    deprecated,
-    printing,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import controller_pid
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.outliving import run_module
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import (
-    OwnedAction,
-    RunLocks,
-)
+from ..module_utils.engine import lock
+from ..plugin_utils import _compat, deprecated, printing
+from ..plugin_utils._compat import controller_pid
+from ..plugin_utils.outliving import run_module
+from ..plugin_utils.run_locks import OwnedAction, RunLocks
 
 # Seconds between two tries; at random, so that two that wait do not always meet.
 PAUSE = (3.0, 6.0)

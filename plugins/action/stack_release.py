@@ -6,10 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import (
-    given_sha256,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import Speaking
+from ..module_utils.release.history import given_sha256
+from ..plugin_utils.printing import Speaking
 
 
 class ActionModule(Speaking):

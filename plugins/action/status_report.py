@@ -10,16 +10,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    backups,
-    status,
-    status_page,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    deprecated,
-    printing,
-    reports,
-)
+from ..module_utils.watch import backups, status, status_page
+from ..plugin_utils import deprecated, printing, reports
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},

@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import rejections
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import content_of
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.tags import selects
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
+from ..module_utils.model.check_names import rejections
+from ..plugin_utils import _compat, printing
+from ..plugin_utils.stack_files import content_of
+from ..plugin_utils.tags import selects
+from ..plugin_utils.vocabulary import COLLECTION
 
 SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required": True}}
 

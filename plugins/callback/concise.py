@@ -30,15 +30,8 @@ from ansible import constants
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    failures,
-    heartbeat,
-    left_out,
-    printing,
-    progress,
-)
+from ..module_utils.model.text import as_lines
+from ..plugin_utils import _compat, failures, heartbeat, left_out, printing, progress
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
 

@@ -34,7 +34,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.backups import check_gaps
+from ..module_utils.watch.backups import check_gaps
 
 
 def backup_gaps(results: Mapping[str, Mapping[str, Any]]) -> list[str]:

@@ -45,7 +45,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import backup_timers
+from ..module_utils.cluster import backup_timers
 
 
 def plan(files: Mapping[str, str], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:

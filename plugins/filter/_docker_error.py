@@ -40,7 +40,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import redaction
+from ..module_utils.model import redaction
 
 
 class FilterModule:

@@ -57,7 +57,7 @@ _value:
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import packages, versions
+from ..module_utils.engine import packages, versions
 
 
 def engine_release(

@@ -38,9 +38,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transient import (
-    is_transient,
-)
+from ..module_utils.engine.transient import is_transient
 
 
 class FilterModule:

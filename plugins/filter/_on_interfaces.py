@@ -45,9 +45,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    on_interfaces,
-)
+from ..module_utils.model.addresses import on_interfaces
 
 
 class FilterModule:

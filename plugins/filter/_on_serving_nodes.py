@@ -49,7 +49,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import ports
+from ..module_utils.release import ports
 
 
 class FilterModule:

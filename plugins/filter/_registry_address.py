@@ -41,7 +41,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import address_of
+from ..module_utils.model.registries import address_of
 
 
 class FilterModule:

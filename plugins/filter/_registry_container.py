@@ -41,7 +41,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.registry import container
+from ..module_utils.cluster.registry import container
 
 
 class FilterModule:

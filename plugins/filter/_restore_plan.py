@@ -56,8 +56,8 @@ _value:
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores import Api
+from ..module_utils.cluster import restores
+from ..module_utils.cluster.restores import Api
 
 
 def restore_plan(

@@ -34,7 +34,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.backups import snapshot_lines
+from ..module_utils.watch.backups import snapshot_lines
 
 
 class FilterModule:

@@ -44,7 +44,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import storage
+from ..module_utils.cluster import storage
 
 
 def storage_plan(seen: Mapping[str, Any], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:

@@ -64,11 +64,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    networks,
-    stack_file,
-)
+from ..module_utils.model import compose, networks, stack_file
 
 
 def complete_stack(

@@ -39,7 +39,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ..module_utils.model import compose
 
 
 def compose_document(text: str) -> dict[str, Any]:

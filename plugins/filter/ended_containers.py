@@ -39,7 +39,7 @@ _value:
 
 from collections.abc import Callable
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import explain
+from ..module_utils.release.ended import explain
 
 
 class FilterModule:

@@ -93,11 +93,8 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.engine_plan import (
-    Wanted,
-    make_plan,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import distribution
+from ..module_utils.engine.engine_plan import Wanted, make_plan
+from ..plugin_utils.distributions import distribution
 
 
 def engine_plan(seen: Mapping[str, Any], host: str, **wanted: Any) -> dict[str, Any]:

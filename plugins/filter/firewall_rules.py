@@ -68,7 +68,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall
+from ..module_utils.engine import firewall
 
 
 def firewall_rules(nodes: list[str], **more: Any) -> str:

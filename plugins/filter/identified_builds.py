@@ -50,9 +50,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    identified_builds,
-)
+from ..module_utils.release.images import identified_builds
 
 
 class FilterModule:

@@ -50,8 +50,8 @@ _value:
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import images
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+from ..module_utils.release import images
+from ..plugin_utils import deprecated
 
 
 def image_references(

@@ -53,7 +53,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import refusals
+from ..module_utils.release.images import refusals
 
 
 class FilterModule:

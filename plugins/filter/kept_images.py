@@ -66,8 +66,8 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import kept_images
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+from ..module_utils.release.images import kept_images
+from ..plugin_utils import deprecated
 
 
 class FilterModule:

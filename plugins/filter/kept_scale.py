@@ -44,8 +44,8 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import kept_scale
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+from ..module_utils.release.history import kept_scale
+from ..plugin_utils import deprecated
 
 
 class FilterModule:

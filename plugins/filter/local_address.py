@@ -40,9 +40,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    local_address,
-)
+from ..module_utils.model.addresses import local_address
 
 
 class FilterModule:

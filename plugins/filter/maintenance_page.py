@@ -50,7 +50,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import closed
+from ..module_utils.model.routes import closed
 
 
 def maintenance_page(

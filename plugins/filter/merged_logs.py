@@ -49,7 +49,7 @@ _value:
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import logs
+from ..module_utils.watch import logs
 
 
 def merged_logs(

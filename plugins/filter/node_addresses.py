@@ -54,8 +54,8 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import hosts
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+from ..module_utils.model import hosts
+from ..plugin_utils import deprecated
 
 
 def node_addresses(

@@ -43,7 +43,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import node_set
+from ..module_utils.model.addresses import node_set
 
 
 class FilterModule:

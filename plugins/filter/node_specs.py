@@ -55,8 +55,8 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import hosts
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import deprecated
+from ..module_utils.model import hosts
+from ..plugin_utils import deprecated
 
 
 def node_specs(hostvars: Any, *given: Any, info_variable: str | None = None, **named: Any) -> Any:

@@ -49,7 +49,7 @@ _value:
 
 from collections.abc import Callable
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import as_wanted
+from ..module_utils.model.nodes import as_wanted
 
 
 class FilterModule:

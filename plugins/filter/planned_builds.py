@@ -51,9 +51,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    planned_builds,
-)
+from ..module_utils.release.images import planned_builds
 
 
 def _planned_builds(

@@ -45,7 +45,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe import part_of
+from ..module_utils.watch.probe import part_of
 
 
 class FilterModule:

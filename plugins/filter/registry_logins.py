@@ -43,8 +43,8 @@ import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import registries
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ..module_utils.model import registries
+from ..module_utils.model.findings import Finding
 
 
 def registry_logins(given: Any, own: str = "") -> dict[str, Any]:

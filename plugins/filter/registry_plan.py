@@ -48,7 +48,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import registry
+from ..module_utils.cluster import registry
 
 
 def registry_plan(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -92,13 +92,9 @@ import os
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import file_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.summary import (
-    release_summary,
-)
+from ..module_utils.cluster.credentials import file_of
+from ..module_utils.model.definition import inventory_variable
+from ..module_utils.release.summary import release_summary
 
 
 def summary(

@@ -54,7 +54,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ..module_utils.model import objects
 
 
 def secret_names(

@@ -42,7 +42,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import swarm_data_port
+from ..module_utils.model.hosts import swarm_data_port
 
 
 class FilterModule:

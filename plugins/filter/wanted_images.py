@@ -61,7 +61,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import wanted_images
+from ..module_utils.release.images import wanted_images
 
 
 class FilterModule:

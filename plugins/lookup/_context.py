@@ -38,7 +38,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import Context, as_variable
+from ..plugin_utils.context import Context, as_variable
 
 
 class LookupModule(LookupBase):

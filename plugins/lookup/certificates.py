@@ -91,17 +91,11 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import lacking
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certificates import (
-    CertificateError,
-    Pair,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    private,
-    write,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import typed
+from ..module_utils.cluster import certificates
+from ..module_utils.cluster.archive import lacking
+from ..module_utils.cluster.certificates import CertificateError, Pair
+from ..module_utils.engine.private_files import private, write
+from ..module_utils.model.routes import typed
 
 CA = "edge_ca"
 SERVER = "edge"

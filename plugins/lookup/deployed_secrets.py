@@ -38,8 +38,8 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import short_name
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import Context
+from ..module_utils.model.objects import short_name
+from ..plugin_utils.context import Context
 
 
 class LookupModule(LookupBase):

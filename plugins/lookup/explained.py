@@ -36,8 +36,8 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import explain
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import vocabulary
+from ..module_utils.checks.words import explain
+from ..plugin_utils.vocabulary import vocabulary
 
 
 class LookupModule(LookupBase):

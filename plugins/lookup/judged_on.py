@@ -38,8 +38,8 @@ from typing import Any
 from ansible.errors import AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.forks import load_once
+from ..plugin_utils import _compat
+from ..plugin_utils.forks import load_once
 
 
 class LookupModule(LookupBase):

@@ -55,17 +55,10 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    ENV,
-    VARIABLE,
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    content_of,
-    defined,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import of_inventory
+from ..module_utils.model.definition import ENV, VARIABLE, inventory_variable
+from ..plugin_utils import plain_stacks
+from ..plugin_utils.stack_files import content_of, defined
+from ..plugin_utils.stack_inputs import of_inventory
 
 
 class LookupModule(LookupBase):

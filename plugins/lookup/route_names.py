@@ -44,10 +44,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certificates import (
-    CertificateError,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.context import Context
+from ..module_utils.cluster.certificates import CertificateError
+from ..plugin_utils.context import Context
 
 KINDS = ("all", "ordered", "signed")
 

@@ -46,7 +46,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import defined
+from ..plugin_utils.stack_files import defined
 
 
 class LookupModule(LookupBase):

@@ -59,25 +59,13 @@ from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
-    check_typed_words,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stack_folders import (
-    has_services,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import stack_names
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
-    Word,
-    check_words,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    FORMER_FILE,
-    check_definition,
-    is_stack_file,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, as_typed
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
+from ..module_utils.checks.command_line import check_typed_words
+from ..module_utils.checks.stack_folders import has_services
+from ..module_utils.checks.variables import stack_names
+from ..module_utils.checks.words import Word, check_words
+from ..module_utils.model.definition import FILE, FORMER_FILE, check_definition, is_stack_file
+from ..plugin_utils import _compat, as_typed
+from ..plugin_utils.stack_files import (
     NO_DEFINITION,
     asked_stack,
     content_of,
@@ -85,7 +73,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files imp
     listed_stacks,
     nodes_of,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
+from ..plugin_utils.vocabulary import COLLECTION
 
 WORD = {"stacks_dir": Word("path", inventory=True)}
 # Asked for with every task and host: {path: what stat said of a file that was right}.

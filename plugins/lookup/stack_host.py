@@ -51,8 +51,8 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 from ansible.template import trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import is_result
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
+from ..module_utils.checks.variables import is_result
+from ..plugin_utils import _compat
 
 # What Ansible itself says of a host or a run; the new host has its own.
 MAGIC = frozenset(

@@ -48,10 +48,8 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import (
-    MissingReleaseError,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import take
+from ..module_utils.release.rollback import MissingReleaseError
+from ..plugin_utils.stack_inputs import take
 
 
 class LookupModule(LookupBase):

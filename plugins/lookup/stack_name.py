@@ -38,7 +38,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import asked_stack
+from ..plugin_utils.stack_files import asked_stack
 
 
 class LookupModule(LookupBase):

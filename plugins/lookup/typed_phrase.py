@@ -37,8 +37,8 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phrases import whole_phrases
+from ..plugin_utils import _compat
+from ..plugin_utils.phrases import whole_phrases
 
 
 class LookupModule(LookupBase):

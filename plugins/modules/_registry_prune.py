@@ -61,21 +61,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import registry_storage
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    ServiceError,
-    wait,
-)
+from ..module_utils.cluster import registry_storage
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.release import history
+from ..module_utils.release.services import ServiceError, wait
 
 RUNNING = {"label": ["com.docker.swarm.service.name=registry"], "status": ["running"]}
 # In the storage folder, from the first removal to the restart: the next run finishes the work.

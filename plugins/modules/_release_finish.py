@@ -61,18 +61,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transient import retried
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    cleanup,
-    pipelines,
-    records,
-)
+from ..module_utils.engine import lock
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.transient import retried
+from ..module_utils.release import cleanup, pipelines, records
 
 AFTER = [
     "verdict",

@@ -61,26 +61,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
-    cluster_lint,
-    comparison,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transient import retried
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines, staging
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
-    FILES,
-    OBJECTS,
-    ReleasePlan,
-    Request,
-    file_head,
-)
+from ..module_utils.checks import cluster_lint, comparison
+from ..module_utils.engine import private_files
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.transient import retried
+from ..module_utils.model.compose import ComposeError
+from ..module_utils.release import pipelines, staging
+from ..module_utils.release.release_plan import FILES, OBJECTS, ReleasePlan, Request, file_head
 
 Api = Mapping[str, Any]
 STEPS = ["release", "lint", "judge", "render", "inspected", "objects", "files"]

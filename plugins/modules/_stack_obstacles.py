@@ -58,24 +58,18 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+from ..module_utils.cluster import drain
+from ..module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
     EngineError,
     short_name,
     stack_filter,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import ports_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    ServiceError,
-    wait,
-)
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import update
+from ..module_utils.release.ports import ports_of
+from ..module_utils.release.services import ServiceError, wait
 
 # Seconds that Swarm gets for each part, beyond the stop_grace_period.
 SPARE_SECONDS = 120

@@ -85,15 +85,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    backups,
-    commands,
-    progress,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    private,
-)
+from ..module_utils.engine import backups, commands, progress
+from ..module_utils.engine.backups import BackupError
+from ..module_utils.engine.private_files import private
 
 
 def systemctl(*words: str) -> None:

@@ -75,13 +75,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
+from ..module_utils.cluster import restores
+from ..module_utils.engine import backups
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
 def main() -> None:

@@ -86,21 +86,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    folders,
-    progress,
-    system,
-    transfer,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transfer import (
-    TransferError,
-)
+from ..module_utils.engine import folders, progress, system, transfer
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host import STACK_LABEL
+from ..module_utils.engine.transfer import TransferError
 
 
 def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -> str:

@@ -65,23 +65,12 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import move
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deployable,
-    history,
-    timing,
-    volumes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-    look_at_releases,
-)
+from ..module_utils.cluster import move
+from ..module_utils.engine import host
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.model import compose
+from ..module_utils.release import deployable, history, timing, volumes
+from ..module_utils.release.records import look_at_releases
 
 
 def planned(engine: Engine, request: move.Request) -> dict[str, Any]:

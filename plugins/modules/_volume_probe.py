@@ -72,16 +72,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import folders
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import (
-    Mount,
-    masked,
-)
+from ..module_utils.engine import folders
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.model.mounts import Mount, masked
 
 
 def look_at_volume(engine: Engine, name: str) -> dict[str, Any]:

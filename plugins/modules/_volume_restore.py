@@ -114,20 +114,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    backups,
-    commands,
-    folders,
-    progress,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    epoch,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
+from ..module_utils.engine import backups, commands, folders, progress
+from ..module_utils.engine.backups import BackupError
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
+from ..module_utils.model import mounts
 
 Api = Mapping[str, Any]
 

@@ -70,21 +70,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain, restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    ServiceError,
-    wait,
-)
+from ..module_utils.cluster import drain, restores
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import update
+from ..module_utils.release.services import ServiceError, wait
 
 
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:

@@ -296,9 +296,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.filtered import scan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
+from ..module_utils.engine.daemon import detach
+from ..module_utils.watch.filtered import scan
+from ..module_utils.watch.probe_files import (
     HOST,
     REQUIRED_IF,
     SPARE_SECONDS,
@@ -306,7 +306,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
     ProbeError,
     ProbeFolder,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ..module_utils.watch.secure import Ways
 
 
 def start(options: dict[str, Any]) -> dict[str, Any]:

@@ -57,12 +57,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands, host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
+from ..module_utils.engine import commands, host
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
 def node_of(docker_host: str) -> dict[str, Any] | None:

@@ -58,12 +58,8 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import (
-    REMOVAL,
-    REVERT_SECONDS,
-    TABLE,
-)
+from ..module_utils.engine import commands
+from ..module_utils.engine.firewall import REMOVAL, REVERT_SECONDS, TABLE
 
 # The unit that loads the rules at boot reads them there.
 KEPT = Path("/etc/monsterstack-swarm-firewall.nft")

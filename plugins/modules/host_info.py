@@ -350,7 +350,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+from ..module_utils.engine import (
     backups,
     commands,
     docker_rules,
@@ -360,14 +360,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     sysctl,
     system,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import TABLE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.firewall import TABLE
+from ..module_utils.engine.system import read
+from ..module_utils.model import references
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 # By package manager: cloud-init ships the templates of all families, and uses one.
@@ -529,8 +525,8 @@ def look_at_services(
     All tasks at once: asked for by a service that has just gone, the engine gives none at all.
     Raises EngineError.
     """
-    from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-    from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import published
+    from ..module_utils.engine import lock
+    from ..module_utils.release.ports import published
 
     services, tasks = client.get("/services"), client.get("/tasks")
     secrets = client.get("/secrets")
@@ -554,13 +550,8 @@ def look_at_stacks(
 ) -> dict[str, Any]:
     """What stack_release reads, by stack; `secrets` are all of the swarm. Raises EngineError."""
     # On a manager alone: a module is compiled anew on each host, with whatever it imports.
-    from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-        history,
-        services,
-    )
-    from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-        look_at_releases,
-    )
+    from ..module_utils.release import history, services
+    from ..module_utils.release.records import look_at_releases
 
     names = [secret["Spec"]["Name"] for secret in secrets]
     looked = {stack: look_at_releases(client, stack) for stack in stacks}

@@ -171,7 +171,7 @@ filtered:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import SPEC, look
+from ..module_utils.watch.smoke import SPEC, look
 
 
 def main() -> None:

@@ -182,17 +182,10 @@ from urllib.error import HTTPError
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.docker_config import (
-    ask_helper,
-    read_config,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.docker_config import ask_helper, read_config
+from ..module_utils.model import references
+from ..module_utils.model.deprecation import DEPRECATED
 
 # Where the engine keeps what it trusts a registry by.
 TIMEOUT = 30  # seconds that a registry may take

@@ -54,12 +54,8 @@ left:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
+from ..module_utils.engine import host
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
 def remove(engine: Engine, names: list[str]) -> str:

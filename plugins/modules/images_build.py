@@ -101,16 +101,10 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.docker_config import (
-    other_login,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import (
-    FILE,
-    SPEC,
-    image_names,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.events import Build
+from ..module_utils.engine import commands
+from ..module_utils.engine.docker_config import other_login
+from ..module_utils.release.bake import FILE, SPEC, image_names
+from ..module_utils.release.events import Build
 
 DAY = 86400  # seconds
 PREFIX = "monsterstack-build-"  # the folder may hold other people's too

@@ -60,21 +60,10 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    ServiceError,
-    wait,
-)
+from ..module_utils.cluster import drain
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.release.services import ServiceError, wait
 
 
 def run(module: AnsibleModule, engine: Engine) -> list[str]:

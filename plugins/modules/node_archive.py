@@ -171,17 +171,11 @@ from typing import IO, Any, NoReturn
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands, progress
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import summarise_node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    private,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, quorum
+from ..module_utils.engine import commands, progress
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host import summarise_node
+from ..module_utils.engine.private_files import private
+from ..module_utils.model import mounts, quorum
 
 UNITS = ["docker.socket", "docker.service"]
 SERVICE_LABEL = "com.docker.swarm.service.name"

@@ -146,23 +146,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
-    parse_services,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
-    CLUSTER_PORT,
-    GOSSIP_PORT,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import inside
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.packets import Exchange
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import PARTIAL_CHAIN
+from ..module_utils.engine import host
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.system import read
+from ..module_utils.model.networks import parse_services
+from ..module_utils.model.ports import CLUSTER_PORT, GOSSIP_PORT
+from ..module_utils.watch import inside
+from ..module_utils.watch.packets import Exchange
+from ..module_utils.watch.secure import PARTIAL_CHAIN
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 TASK_LABEL = "com.docker.swarm.task.id"

@@ -124,34 +124,17 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import summarise_node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import (
-    same_node,
-    update,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import quorum
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
-    MAINTENANCE,
-    node_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import timing
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    look,
-    roll,
-    wait,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
+from ..module_utils.cluster import drain
+from ..module_utils.engine import progress
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host import summarise_node
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import same_node, update
+from ..module_utils.model import quorum
+from ..module_utils.model.nodes import MAINTENANCE, node_name
+from ..module_utils.release import timing
+from ..module_utils.release.services import look, roll, wait
+from ..module_utils.release.verdict import Snapshot
 
 
 class DrainError(Exception):

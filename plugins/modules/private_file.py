@@ -50,7 +50,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import ensure
+from ..module_utils.engine.private_files import ensure
 
 
 def main() -> None:

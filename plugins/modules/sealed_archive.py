@@ -182,11 +182,7 @@ import tarfile
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    age,
-    archive,
-    single_archive,
-)
+from ..module_utils.cluster import age, archive, single_archive
 
 
 def main() -> None:

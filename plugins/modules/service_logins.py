@@ -60,18 +60,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.docker_config import (
-    ask_helper,
-    read_config,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import rewrite
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import logins
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.docker_config import ask_helper, read_config
+from ..module_utils.engine.specs import rewrite
+from ..module_utils.model import references
+from ..module_utils.release import logins
 
 
 def hand_over(engine: Engine, service_id: str, registry: str, header: dict[str, str]) -> str:

@@ -67,26 +67,13 @@ restarted:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.respread import Mover
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    ServiceError,
-    choose,
-    look,
-    roll_over,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.spread import Layout
+from ..module_utils.cluster import drain
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.model import stopped
+from ..module_utils.release.respread import Mover
+from ..module_utils.release.services import ServiceError, choose, look, roll_over
+from ..module_utils.release.spread import Layout
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

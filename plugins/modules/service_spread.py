@@ -65,23 +65,10 @@ spread:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    ServiceError,
-    choose,
-    look,
-    roll_over,
-)
+from ..module_utils.cluster import drain
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.release.services import ServiceError, choose, look, roll_over
 
 # Where two nodes are equal Swarm takes the one with less work of other services, so both of two
 # tasks may end on the new node (seen in one of three runs). Then the same again.

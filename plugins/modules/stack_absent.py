@@ -106,22 +106,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.drain import still_there
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import (
-    STACK_LABEL,
-    named_volumes,
-    summarise_services,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import config_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ..module_utils.cluster.drain import still_there
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.host import STACK_LABEL, named_volumes, summarise_services
+from ..module_utils.engine.lock import config_name
+from ..module_utils.engine.specs import update
+from ..module_utils.model import mounts
+from ..module_utils.release import history
 
 PAUSE = 0.5  # seconds between two looks
 # HTTP statuses by which the engine says that something is in use still.

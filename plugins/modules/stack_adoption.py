@@ -113,28 +113,19 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    rehearsal,
-    stack_client,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+from ..module_utils.engine import rehearsal, stack_client
+from ..module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
     EngineError,
     short_name,
     stack_filter,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
-    as_lines,
-    headline,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import adoption, history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-    look_at_releases,
-    store,
-)
+from ..module_utils.model import compose, objects
+from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.text import as_lines, headline
+from ..module_utils.release import adoption, history
+from ..module_utils.release.records import look_at_releases, store
 
 
 def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:

@@ -215,20 +215,10 @@ findings:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import cluster_lint, lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    definition,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
-    as_lines,
-    headline,
-)
+from ..module_utils.checks import cluster_lint, lint
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.model import compose, definition
+from ..module_utils.model.text import as_lines, headline
 
 
 def main() -> None:

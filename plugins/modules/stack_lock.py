@@ -163,17 +163,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-    look_at_releases,
-)
+from ..module_utils.engine import lock
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.model.deprecation import DEPRECATED
+from ..module_utils.release import history
+from ..module_utils.release.records import look_at_releases
 
 # Seconds between two looks at a lock that may be renewed.
 PAUSE = 3.0

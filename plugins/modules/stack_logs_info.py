@@ -93,17 +93,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    ComposeError,
-    seconds,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import logs
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.model.compose import ComposeError, seconds
+from ..module_utils.watch import logs
 
 
 def read(params: Mapping[str, Any], engine: Engine) -> dict[str, Any]:

@@ -422,19 +422,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transient import retried
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    pipelines,
-    records,
-    staging,
-)
+from ..module_utils.checks import comparison
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.transient import retried
+from ..module_utils.model.compose import ComposeError
+from ..module_utils.release import pipelines, records, staging
 
 STATES = ["read", "recorded", "labelled", "admitted", "marked"]
 

@@ -112,14 +112,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import cleanup, staging
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.model import objects
+from ..module_utils.model.deprecation import DEPRECATED
+from ..module_utils.release import cleanup, staging
 
 KINDS = ("secret", "config")
 

@@ -255,36 +255,14 @@ from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
-    as_lines,
-    headline,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    events,
-    timing,
-    verdict,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import (
-    JOURNAL,
-    pull_error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import (
-    LOG_LINES,
-    look,
-    read_log,
-)
+from ..module_utils.engine import commands
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.model.deprecation import DEPRECATED
+from ..module_utils.model.text import as_lines, headline
+from ..module_utils.release import events, timing, verdict
+from ..module_utils.release.ended import JOURNAL, pull_error
+from ..module_utils.release.services import LOG_LINES, look, read_log
 
 PAUSE = 1.0  # seconds between two looks
 JOB_LOG_LINES = 200  # all that it leaves

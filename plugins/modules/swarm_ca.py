@@ -64,17 +64,10 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import trust
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+from ..module_utils.cluster import trust
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import update
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

@@ -119,15 +119,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import neighbours
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import demultiplex
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import drift, edge, status
+from ..module_utils.checks import neighbours
+from ..module_utils.engine import host, lock
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.frames import demultiplex
+from ..module_utils.watch import drift, edge, status
 
 
 def refused(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:

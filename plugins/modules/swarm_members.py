@@ -73,19 +73,12 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import summarise_node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    LockLostError,
-    Renewal,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import quorum
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import wait
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host import summarise_node
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import update
+from ..module_utils.model import quorum
+from ..module_utils.release.services import wait
 
 
 class MemberError(Exception):

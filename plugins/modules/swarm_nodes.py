@@ -112,13 +112,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.specs import update
+from ..module_utils.model.nodes import (
     Desired,
     find_node,
     inherit,

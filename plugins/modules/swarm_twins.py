@@ -60,19 +60,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
-    Heir,
-    heirs,
-    node_name,
-    undecided,
-)
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.specs import update
+from ..module_utils.model.deprecation import DEPRECATED
+from ..module_utils.model.nodes import Heir, heirs, node_name, undecided
 
 
 def with_labels(heir: Heir, spec: dict[str, Any]) -> dict[str, Any]:

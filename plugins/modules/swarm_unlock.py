@@ -73,14 +73,10 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import GOSSIP_PORT
+from ..module_utils.engine import commands
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.model.deprecation import old_name
+from ..module_utils.model.ports import GOSSIP_PORT
 
 
 def state_of(engine: Engine) -> str:

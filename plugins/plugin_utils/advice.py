@@ -10,8 +10,8 @@ from pathlib import Path
 
 from ansible import constants
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import COLLECTION
+from . import _compat
+from .vocabulary import COLLECTION
 
 # What says which stack is meant.
 WORDS = ("stack", "stacks_dir")

@@ -16,19 +16,11 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import LIST
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_yaml
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    SCHEMA,
-    VARIABLE,
-    Key,
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import Node
+from ..module_utils.checks.stacks import LIST
+from ..module_utils.model import stack_yaml
+from ..module_utils.model.definition import SCHEMA, VARIABLE, Key, inventory_variable
+from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.stack_yaml import Node
 
 ENDINGS = ("", ".yml", ".yaml")
 

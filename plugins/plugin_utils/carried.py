@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relative_mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import StackFile
+from ..module_utils.model import relative_mounts
+from ..module_utils.model.stack_file import StackFile
 
 
 def carry(stack: StackFile, beside: Path, root: Path) -> None:

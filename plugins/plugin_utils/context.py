@@ -18,50 +18,30 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.filter.complete_stack import complete_stack
-from ansible_collections.monsterstack.swarm.plugins.filter.compose_document import compose_document
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import definition_names
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.edge import (
-    check_edge_values,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import (
+from ..filter.complete_stack import complete_stack
+from ..filter.compose_document import compose_document
+from ..module_utils.checks import definition_names
+from ..module_utils.checks.edge import check_edge_values
+from ..module_utils.cluster import certificates
+from ..module_utils.cluster.context import (
     ClusterContext,
     Endpoint,
     Hosts,
     cluster_context,
     endpoint,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import (
-    image_in,
-    read_logins,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.relay import Edge
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
-    RunContext,
-    flag,
-    folders,
-    run_context,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    path_in_registry,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import needs_login
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks, stack_inputs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    asked_stack,
-    defined,
-    listed_stacks,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.variables import Variables
+from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.definition import inventory_variable
+from ..module_utils.model.references import parse_reference
+from ..module_utils.model.registries import image_in, read_logins
+from ..module_utils.model.relay import Edge
+from ..module_utils.model.routes import EDGE
+from ..module_utils.model.run import RunContext, flag, folders, run_context
+from ..module_utils.release.images import path_in_registry
+from ..module_utils.release.inputs import needs_login
+from . import plain_stacks, stack_inputs
+from .stack_files import asked_stack, defined, listed_stacks
+from .variables import Variables
 
 DEFAULT_STACK = "monsterstack"
 OURS = "monsterstack.swarm."

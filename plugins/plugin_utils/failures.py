@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.heartbeat import on_hosts
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import UNPRINTED
+from ..module_utils.model.text import as_lines
+from .heartbeat import on_hosts
+from .printing import UNPRINTED
 
 Result = Mapping[str, Any]
 # A heading with {} for the hosts, and the cause. A refusal of ours needs no heading.

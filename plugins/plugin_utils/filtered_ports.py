@@ -15,9 +15,9 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..module_utils.watch import filtered
+from ..module_utils.watch.secure import Ways
+from . import printing
 
 
 def scan_here(options: Mapping[str, Any]) -> dict[str, str]:

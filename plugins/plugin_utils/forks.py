@@ -11,7 +11,7 @@ from contextlib import suppress
 
 from ansible.plugins.loader import filter_loader, lookup_loader
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
+from . import _compat
 
 
 def load_once() -> None:

@@ -18,7 +18,7 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
+from . import printing, progress
 
 SILENT_SECONDS = 12.0
 TICK_SECONDS = 0.25

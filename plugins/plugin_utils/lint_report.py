@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..module_utils.model.rules import LEVELS
+from . import printing
 
 
 def publish(

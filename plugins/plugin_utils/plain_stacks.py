@@ -11,37 +11,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stack_folders import (
-    is_override,
-    stack_files_in,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import includes, stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    FORMER_FILE,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import (
-    DotEnv,
-    read_dotenv,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    notice,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import line_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_list,
-    as_mapping,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import build_options
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import carried
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    bytes_of,
-    has_definition,
-    text_of,
-)
+from ..module_utils.checks.stack_folders import is_override, stack_files_in
+from ..module_utils.model import includes, stack_file
+from ..module_utils.model.definition import FILE, FORMER_FILE
+from ..module_utils.model.dotenv import DotEnv, read_dotenv
+from ..module_utils.model.findings import Finding, error, notice, warning
+from ..module_utils.model.interpolation import line_of
+from ..module_utils.model.stack_schema import as_list, as_mapping
+from ..module_utils.release import build_options
+from . import carried
+from .stack_files import bytes_of, has_definition, text_of
 
 VALUES = ".env"
 TAG_VARIABLE = "TAG"

@@ -20,13 +20,10 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.plugins.action.normal import ActionModule as Normal
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
-    as_lines,
-    headline,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.advice import as_typed
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.left_out import Skipping
+from ..module_utils.model.text import as_lines, headline
+from . import _compat
+from .advice import as_typed
+from .left_out import Skipping
 
 ONE_LINE = "The line above says why."
 UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback

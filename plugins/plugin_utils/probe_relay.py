@@ -15,12 +15,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
-    ProbeFolder,
-    alive,
-    identity,
-    this_process,
-)
+from ..module_utils.watch.probe_files import ProbeFolder, alive, identity, this_process
 
 # How often the samples are fetched within a lease: every 5 s of 60.
 FETCHES = 12

@@ -22,8 +22,8 @@ from urllib.parse import quote
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress as wire
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
+from ..module_utils.engine import progress as wire
+from . import printing
 
 # A callback imports this file when the run begins, and the tasks' processes inherit the value.
 STARTED = time.monotonic()

@@ -21,14 +21,8 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
-    check_stack_names,
-    stack_names,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
-    COLLECTION,
-    role_variables,
-)
+from ..module_utils.checks.variables import check_stack_names, stack_names
+from .vocabulary import COLLECTION, role_variables
 
 EXAMPLE = COLLECTION / "examples/project"
 EXAMPLE_NAME = re.compile(r"\bshop\b")

@@ -17,16 +17,11 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import junit, notifications
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    left_out,
-    notifier,
-    printing,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import cli_option
+from ..module_utils.model.text import as_lines
+from ..module_utils.watch import junit, notifications
+from ..module_utils.watch.run_result import RunResult
+from . import _compat, left_out, notifier, printing
+from ._compat import cli_option
 
 OURS = "monsterstack.swarm."
 

@@ -22,14 +22,10 @@ from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils._compat import (
-    cli_option,
-    controller_pid,
-    detach_display,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import told
+from ..module_utils.engine import lock
+from ..module_utils.engine.daemon import detach
+from ._compat import cli_option, controller_pid, detach_display
+from .printing import told
 
 LOOK_SECONDS = 0.5
 # This process must not get it as its own: it would end with it.

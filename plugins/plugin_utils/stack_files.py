@@ -19,23 +19,11 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from jinja2 import nodes
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
-    check_typed_words,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import (
-    LIST,
-    Listed,
-    read_stacks,
-    without_edge,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import Word
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_yaml
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    FORMER_FILE,
-    VARIABLE,
-    is_stack_file,
-)
+from ..module_utils.checks.command_line import check_typed_words
+from ..module_utils.checks.stacks import LIST, Listed, read_stacks, without_edge
+from ..module_utils.checks.words import Word
+from ..module_utils.model import stack_yaml
+from ..module_utils.model.definition import FILE, FORMER_FILE, VARIABLE, is_stack_file
 
 NO_DEFINITION = Path(__file__).resolve().parents[2] / "playbooks/vars/no_definition.yml"
 WORD = {"stack": Word("name")}

@@ -13,37 +13,19 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import definition_names
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.edge import (
-    check_edge_values,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import check_tags
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals import (
-    typed_replicas,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import check_pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
-    check_overrides,
-    check_services,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    ENV,
-    FILE,
-    VARIABLE,
-    check_evaluated,
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import TEMPLATE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
-    from_record,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
+from ..module_utils.checks import definition_names
+from ..module_utils.checks.edge import check_edge_values
+from ..module_utils.checks.inventory import check_tags
+from ..module_utils.checks.refusals import typed_replicas
+from ..module_utils.checks.stacks import check_pins
+from ..module_utils.checks.variables import check_overrides, check_services
+from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.definition import ENV, FILE, VARIABLE, check_evaluated, inventory_variable
+from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.routes import EDGE
+from ..module_utils.model.stack_file import TEMPLATE
+from ..module_utils.release.from_record import from_record
+from ..module_utils.release.inputs import (
     Asked,
     definition_of,
     former_defaults,
@@ -53,19 +35,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
     stack_inputs,
     variable_tag,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    _compat,
-    as_typed,
-    plain_stacks,
-    printing,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import (
-    NO_DEFINITION,
-    content_of,
-    defined,
-    listed_stacks,
-    shared_networks,
-)
+from . import _compat, as_typed, plain_stacks, printing
+from .stack_files import NO_DEFINITION, content_of, defined, listed_stacks, shared_networks
 
 # Of these the names alone are taken: whoever evaluates a value may make a secret.
 SECRET = {"secrets", "derived_secrets"}

@@ -12,9 +12,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
-    ReleasePlan,
-)
+from ..module_utils.release.release_plan import ReleasePlan
 
 
 class StackAction(ActionBase):

@@ -15,11 +15,8 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
-    INVENTORY_VARIABLES,
-    stack_variables,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import Word
+from ..module_utils.checks.variables import INVENTORY_VARIABLES, stack_variables
+from ..module_utils.checks.words import Word
 
 COLLECTION = Path(__file__).resolve().parents[2]
 WORDS = COLLECTION / "playbooks/vars/words.yml"

@@ -9,11 +9,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import age
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
+from ..cluster import age
+from ..model.findings import Finding, error
 
 VARIABLES = ("backup_recipients", "backup_dir")
 

@@ -10,19 +10,11 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-    Service,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    notice,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
+from ..model.compose import Compose, Service
+from ..model.findings import Finding, error, notice, warning
+from ..model.hosts import InventoryHost
+from ..model.nodes import MAINTENANCE
+from ..model.placement import (
     Constraint,
     ConstraintError,
     Demand,

@@ -8,37 +8,15 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
-    data,
-    lint,
-    neighbours,
-    swarmkit,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import room_lines
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.labels import (
-    MONITORING,
-    middlewares_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-    short_name,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    placement,
-    references,
-    relay,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
-    EDGE,
-    are_read,
-    claims,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
+from ..engine import host
+from ..engine.client import Engine, EngineError, short_name, stack_filter
+from ..model import compose, placement, references, relay
+from ..model.findings import Finding
+from ..model.routes import EDGE, are_read, claims
+from ..release import volumes
+from . import data, lint, neighbours, swarmkit
+from .capacity import room_lines
+from .labels import MONITORING, middlewares_of
 
 
 def references_of(image: dict[str, Any]) -> list[str]:

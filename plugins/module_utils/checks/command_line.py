@@ -9,14 +9,8 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
-    Word,
-    check_words,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
+from ..model.findings import Finding, error
+from .words import Word, check_words
 
 BRACES = ("{{", "{%", "{#")
 # Tags that mean something to Ansible itself.

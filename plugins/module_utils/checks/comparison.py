@@ -14,23 +14,11 @@ from dataclasses import asdict, dataclass
 from itertools import takewhile
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, neighbours
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    rehearsal,
-    stack_client,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    references,
-    relay,
-    start_order,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+from ..engine import rehearsal, stack_client
+from ..engine.client import Engine, stack_filter
+from ..model import compose, references, relay, start_order
+from ..model.compose import ComposeError
+from ..release import (
     deferred,
     deployable,
     history,
@@ -45,10 +33,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     verdict,
     volumes,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.records import (
-    look_at_releases,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.services import look
+from ..release.records import look_at_releases
+from ..release.services import look
+from . import data, neighbours
 
 Api = Mapping[str, Any]
 

@@ -10,27 +10,14 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certificates import (
-    CertificateError,
-    Pair,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import REGISTRY
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import typed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
-    Values,
-    flag,
-    whole,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
+from ..cluster import certificates
+from ..cluster.certificates import CertificateError, Pair
+from ..cluster.credentials import REGISTRY
+from ..model.definition import FILE, inventory_variable
+from ..model.findings import Finding, error
+from ..model.routes import typed
+from ..model.run import Values, flag, whole
+from ..model.text import listed_in
 
 HOST_NAME = re.compile(r"([*][.])?[A-Za-z0-9.:_-]+$")
 NEW_CERTIFICATE = "a new one, or give neither it nor registry_key, so that one is made."

@@ -12,18 +12,15 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import demands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-    Service,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import Mount
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import GIVEN_UP
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node, fit
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.volumes import Cluster
+from ..model import mounts
+from ..model.compose import Compose, Service
+from ..model.findings import Finding
+from ..model.mounts import Mount
+from ..model.nodes import GIVEN_UP
+from ..model.placement import Node, fit
+from ..model.rules import RULES
+from ..release.volumes import Cluster
+from .capacity import demands
 
 # What volume_probe answered, by the nodes' host names.
 Seen = Mapping[str, Mapping[str, Any]]

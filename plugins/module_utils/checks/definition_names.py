@@ -8,18 +8,10 @@ import difflib
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    VARIABLE,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_mapping,
-)
+from ..model import compose, mounts
+from ..model.definition import FILE, VARIABLE
+from ..model.findings import Finding, warning
+from ..model.stack_schema import as_mapping
 
 
 def unknown_names(

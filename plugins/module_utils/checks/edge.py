@@ -10,25 +10,13 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
-    inventory_nodes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    is_ip,
-    network_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import seconds
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    eligible,
-    read_constraints,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ..model.addresses import is_ip, network_of
+from ..model.compose import seconds
+from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
+from ..model.placement import eligible, read_constraints
+from ..model.routes import EDGE
+from .capacity import inventory_nodes
 
 ADDRESS = "virtual_address"
 TRUSTED, SUBNET = "TRUSTED_PROXIES", "FORWARDER_SUBNET"

@@ -8,31 +8,15 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.node_ports import (
-    check_node_ports,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.versions import is_untested
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    DOCKERS,
-    is_ip,
-    own_addresses,
-    swarm_address,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import named
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    notice,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    mebibytes,
-)
+from ..engine import firewall
+from ..engine.versions import is_untested
+from ..model.addresses import DOCKERS, is_ip, own_addresses, swarm_address
+from ..model.check_names import named
+from ..model.compose import Compose
+from ..model.findings import Finding, error, notice, warning
+from ..model.hosts import InventoryHost
+from ..model.placement import mebibytes
+from .node_ports import check_node_ports
 
 CLOCK_LIMIT = 5.0
 DISK_MIN = 200 * 2**20  # bytes

@@ -10,28 +10,14 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall, lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    is_ip,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import (
-    NAME_LIMIT,
-    full_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
-    CLUSTER_PORT,
-    DATA_PORT,
-    GOSSIP_PORT,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import TAG_PATTERN
+from ..engine import firewall, lock
+from ..model.addresses import is_ip
+from ..model.compose import Compose
+from ..model.findings import Finding, error
+from ..model.hosts import InventoryHost
+from ..model.objects import NAME_LIMIT, full_name
+from ..model.ports import CLUSTER_PORT, DATA_PORT, GOSSIP_PORT
+from ..model.references import TAG_PATTERN
 
 RESERVED_PORTS = {
     CLUSTER_PORT: "Swarm's managers",

@@ -12,16 +12,10 @@ import difflib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, routes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-    Service,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ..model import mounts, routes
+from ..model.compose import Compose, Service
+from ..model.findings import Finding, warning
+from ..model.routes import EDGE
 
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)
 

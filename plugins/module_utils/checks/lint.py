@@ -13,57 +13,22 @@ from dataclasses import dataclass, field, replace
 from itertools import combinations
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, swarmkit
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
-    check_room,
-    inventory_nodes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import check_ports
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.labels import check_labels
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.writers import check_writers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import skipped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-    Service,
-    Volume,
-    parse,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import old_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
-    InventoryHost,
-    inventory_host,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    Node,
-    eligible,
-    mebibytes,
-    read_constraints,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    ARCHITECTURES,
-    REFERENCE,
-    image_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
-    DOES,
-    EDGE,
-    claims,
-    guarded_ports,
-    in_edge,
-    misread,
-    owner_of,
-    rules_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
-    GUESSES,
-    LEVELS,
-    RULES,
-    excused,
-    ignored_rule,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import obstacles, volumes
+from ..model import mounts
+from ..model.check_names import skipped
+from ..model.compose import Compose, Service, Volume, parse
+from ..model.deprecation import old_name
+from ..model.findings import Finding
+from ..model.hosts import InventoryHost, inventory_host
+from ..model.placement import Node, eligible, mebibytes, read_constraints
+from ..model.references import ARCHITECTURES, REFERENCE, image_name
+from ..model.routes import DOES, EDGE, claims, guarded_ports, in_edge, misread, owner_of, rules_of
+from ..model.rules import GUESSES, LEVELS, RULES, excused, ignored_rule
+from ..release import obstacles, volumes
+from . import data, swarmkit
+from .capacity import check_room, inventory_nodes
+from .inventory import check_ports
+from .labels import check_labels
+from .writers import check_writers
 
 ROUTE_TWICE = (
     "Give each a host or path of its own; a router's name is made from those of stack and service."

@@ -14,13 +14,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, relay
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE, ENABLE
+from ..engine.host import STACK_LABEL
+from ..model import mounts, relay
+from ..model.findings import Finding, warning
+from ..model.routes import EDGE, ENABLE
 
 Api = Mapping[str, Any]
 

@@ -12,14 +12,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import LOCKED_OUT
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import Compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ..model.compose import Compose
+from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
+from .inventory import LOCKED_OUT
 
 Port = tuple[int, str]  # number and protocol
 TAKEN = "port-taken"

@@ -8,18 +8,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import proxies, servers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
-    check_capacity,
-    check_pins,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import (
-    check_hosts,
-    check_pool,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import Compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ..model.compose import Compose
+from ..model.findings import Finding
+from ..model.hosts import InventoryHost
+from . import proxies, servers
+from .capacity import check_capacity, check_pins
+from .hosts import check_hosts, check_pool
 
 MEMORY_MIN = 400 * 2**20  # bytes: the engine and its system, without any service
 

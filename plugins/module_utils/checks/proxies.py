@@ -8,12 +8,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from urllib.request import proxy_bypass_environment  # type: ignore[attr-defined]
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
 
 REGISTRY_HOST = "registry.swarm.internal"  # the default of the role registry
 VARIABLES = ("docker_engine_config", "registry_host")

@@ -10,17 +10,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores import (
-    SNAPSHOT_ID,
-    last_second,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    ComposeError,
-    seconds,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import FILE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import is_network
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import TEMPLATE
+from ..cluster.restores import SNAPSHOT_ID, last_second
+from ..model.compose import ComposeError, seconds
+from ..model.definition import FILE
+from ..model.routes import is_network
+from ..model.stack_file import TEMPLATE
 
 WORKS = ("reboot", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")

@@ -6,19 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.versions import (
-    bugs_of,
-    is_untested,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import named
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import Compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import is_encrypted
+from ..engine.versions import bugs_of, is_untested
+from ..model.check_names import named
+from ..model.compose import Compose
+from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
+from ..model.networks import is_encrypted
 
 _KERNEL = (
     "Containers (LXC, OpenVZ) share their host's kernel: have {0} loaded there, or take a virtual "

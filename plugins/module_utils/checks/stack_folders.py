@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import ENDINGS
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import MAX_BYTES
+from ..model.stack_file import ENDINGS
+from ..model.stack_yaml import MAX_BYTES
 
 # By the text alone: a file with a mistake in it is a stack file too, and gets its own error.
 _SERVICES = re.compile(rb'(?m)^(?:\xef\xbb\xbf)?(?:services|include|[ {]*"services") *:')

@@ -9,28 +9,13 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
-    check_capacity,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint import (
-    ROUTE_TWICE,
-    planned,
-    same_host_ports,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import NAME_PATTERN
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import Compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
-    DOES,
-    EDGE,
-    are_read,
-    claims,
-    owner_of,
-)
+from ..model.compose import Compose
+from ..model.findings import Finding, error
+from ..model.hosts import InventoryHost
+from ..model.routes import DOES, EDGE, are_read, claims, owner_of
+from .capacity import check_capacity
+from .lint import ROUTE_TWICE, planned, same_host_ports
+from .words import NAME_PATTERN
 
 LIST = "stacks"
 KEYS = ("name", "from", "env")

@@ -18,16 +18,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.versions import is_untested
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import Service
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    Node,
-    eligible,
-    read_constraints,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
+from ..engine.versions import is_untested
+from ..model import compose
+from ..model.compose import Service
+from ..model.findings import Finding
+from ..model.placement import Node, eligible, read_constraints
+from ..model.rules import RULES
 
 Body = Mapping[str, Any]
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)

@@ -11,20 +11,11 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stack_folders import (
-    stack_files_in,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    FILE,
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ..model import stack_file
+from ..model.definition import FILE, inventory_variable
+from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
+from .stack_folders import stack_files_in
 
 # What an inventory may say beside the words of the command line and the inputs of the roles.
 INVENTORY_VARIABLES = (

@@ -6,16 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-    Service,
-    Volume,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
+from ..model import mounts
+from ..model.compose import Compose, Service, Volume
+from ..model.findings import Finding, warning
 
 RULE = "volume-writers"
 # A service label: "true", or the volumes and folders that the application can share.

@@ -19,15 +19,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import age, backup, sealed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
-    CLUSTER_FILE,
-    HOSTS_FILE,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    private,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.deprecation import DEPRECATED
+from ..engine.private_files import private
+from ..model.deprecation import DEPRECATED
+from . import age, backup, sealed
+from .credentials import CLUSTER_FILE, HOSTS_FILE
 
 MANIFEST = "manifest.json"
 BUFFER = 1 << 20

@@ -9,13 +9,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
-    Host,
-    without_disk,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import quorum
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import SHARED
+from ..model import quorum
+from ..model.mounts import SHARED
+from . import pins
+from .plan import Host, without_disk
 
 FORMAT = 1
 # Label of a restored volume: which archive it is from, so that a second run leaves it alone.

@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
+from ..model import mounts
+from ..model.text import sha256
 
 FOLDER = "/etc/swarm-backup"
 CONFIG = f"{FOLDER}/config.json"

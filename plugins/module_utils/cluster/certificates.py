@@ -14,9 +14,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import is_ip
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import typed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
+from ..model.addresses import is_ip
+from ..model.routes import typed
+from ..model.text import listed_in
 
 try:
     from cryptography import x509

@@ -8,28 +8,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    HOST_INFO,
-    node_set,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
-    node_addresses,
-    node_specs,
-    swarm_data_port,
-    swarm_mtu,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import as_wanted
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
-    RunContext,
-    Values,
-    flag,
-    path_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import (
-    on_serving_nodes,
-)
+from ..model.addresses import HOST_INFO, node_set
+from ..model.hosts import node_addresses, node_specs, swarm_data_port, swarm_mtu
+from ..model.nodes import as_wanted
+from ..model.routes import EDGE
+from ..model.run import RunContext, Values, flag, path_of
+from ..model.text import listed_in
+from ..release.ports import on_serving_nodes
 
 # TCP ports that the servers of a shared storage open to the nodes.
 STORAGE_PORTS = {"nfs": [2049], "glusterfs": [24007, 49152, 49153, 49154]}

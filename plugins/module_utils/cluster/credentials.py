@@ -13,11 +13,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import EDGE
+from ..model import objects
+from ..model.definition import inventory_variable
+from ..model.routes import EDGE
 
 REGISTRY = "registry"
 # Beside the credentials: the id of the cluster that was made with them.

@@ -14,17 +14,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import same_node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
-    parse_services,
-    task_ids,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
-    MAINTENANCE,
-    node_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
+from ..engine.specs import same_node
+from ..model import mounts
+from ..model.networks import parse_services, task_ids
+from ..model.nodes import MAINTENANCE, node_name
+from ..model.placement import (
     Constraint,
     Demand,
     Node,
@@ -34,11 +28,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement
     read_constraints,
     satisfies,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import (
-    GONE,
-    Snapshot,
-    judge,
-)
+from ..release.verdict import GONE, Snapshot, judge
 
 Api = Mapping[str, Any]
 

@@ -7,15 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
-    CLUSTER_FILE,
-    HOSTS_FILE,
-    PREVIOUS,
-    VARIABLES,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    inventory_variable,
-)
+from ..model.definition import inventory_variable
+from .credentials import CLUSTER_FILE, HOSTS_FILE, PREVIOUS, VARIABLES
 
 EXPORTED = {**VARIABLES, **{n: n for n in ("swarm_unlock_key", "backup_identity", "backup_key")}}
 # Every controller makes these again.

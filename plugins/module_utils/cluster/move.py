@@ -9,19 +9,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import Mount
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    Node,
-    mebibytes,
-    read_constraints,
-    satisfies,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.volumes import (
-    Cluster,
-    Running,
-)
+from ..model import compose, mounts
+from ..model.mounts import Mount
+from ..model.placement import Node, mebibytes, read_constraints, satisfies
+from ..release import volumes
+from ..release.volumes import Cluster, Running
 
 TO_SHARED = "shared"
 

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import GIVEN_UP
+from ..model.nodes import GIVEN_UP
 
 Bound = Mapping[str, Mapping[str, Sequence[str]]]
 

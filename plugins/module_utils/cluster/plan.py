@@ -8,19 +8,14 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import swarm_spec
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import quorum
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    HOST_INFO,
-    reached_at,
-    swarm_address,
-    with_port,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import inventory_labels
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import PIN
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import CLUSTER_PORT
+from ..engine import swarm_spec
+from ..model import quorum
+from ..model.addresses import HOST_INFO, reached_at, swarm_address, with_port
+from ..model.hosts import inventory_labels
+from ..model.mounts import PIN
+from ..model.nodes import MAINTENANCE
+from ..model.ports import CLUSTER_PORT
+from . import pins
 
 Nodes = Mapping[str, Mapping[str, Any]]
 # What a manager's engine answers while too few managers are there (swarmkit, raft.go).

@@ -8,10 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
-    Host,
-    second_leader,
-)
+from .plan import Host, second_leader
 
 
 @dataclass

@@ -14,12 +14,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    familiar,
-    parse_reference,
-    registry_of,
-)
+from ..model import objects
+from ..model.references import familiar, parse_reference, registry_of
 
 STACK = "registry"
 OURS = re.compile(r"registry_(certificate|key|htpasswd|login)_[0-9a-f]{12}")

@@ -15,9 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-)
+from ..model.references import parse_reference
 
 Api = Mapping[str, Any]
 

@@ -14,8 +14,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, stopped
+from ..model import mounts, stopped
+from . import drain
 
 Api = Mapping[str, Any]
 

@@ -15,7 +15,7 @@ import io
 import os
 from typing import IO, Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.age import SealedError
+from .age import SealedError
 
 try:
     from cryptography.exceptions import InvalidTag

@@ -10,10 +10,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import archive, sealed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.private_files import (
-    private,
-)
+from ..engine.private_files import private
+from . import archive, sealed
 
 
 def _key(path: Path, make: bool, check_mode: bool) -> tuple[str, bool]:

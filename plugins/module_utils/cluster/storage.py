@@ -10,11 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import (
-    SHARED,
-    SHARED_ROOT,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
+from ..model.mounts import SHARED, SHARED_ROOT
+from ..model.text import sha256
 
 MOUNT = "/etc/systemd/system/mnt-shared.mount"
 AUTOMOUNT = "/etc/systemd/system/mnt-shared.automount"

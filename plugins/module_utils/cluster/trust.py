@@ -7,11 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.swarm_spec import (
-    value_of,
-    with_value,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import node_name
+from ..engine.swarm_spec import value_of, with_value
+from ..model.nodes import node_name
 
 
 def absent(nodes: Sequence[Mapping[str, Any]]) -> list[str]:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from . import commands
 
 PROGRAM = "/usr/local/sbin/swarm-backup"
 CONFIG = Path("/etc/swarm-backup/config.json")

@@ -15,8 +15,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import login_key
+from ..model.references import login_key
+from . import commands
 
 
 def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[str, Any] | None:

@@ -13,7 +13,7 @@ import socket
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from . import commands
 
 BRIDGES = {"docker0", "docker_gwbridge"}
 # An engine with a bridge has both. It adds DOCKER-USER and DOCKER-INGRESS again while it runs, so

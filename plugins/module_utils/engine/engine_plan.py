@@ -8,20 +8,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    idle,
-    packages,
-    peer_rules,
-    sysctl,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import SYSCTL_FILE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.settings import (
-    engine_refusals,
-    engine_settings,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    own_addresses,
-)
+from ..model.addresses import own_addresses
+from . import idle, packages, peer_rules, sysctl
+from .host import SYSCTL_FILE
+from .settings import engine_refusals, engine_settings
 
 
 @dataclass(frozen=True)

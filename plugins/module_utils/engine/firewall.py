@@ -7,10 +7,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Sequence
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
-    CLUSTER_PORT,
-    GOSSIP_PORT,
-)
+from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
 
 TABLE = "inet monsterstack_swarm"
 # Loads also where there is no such table; nftables takes a file whole or not at all.

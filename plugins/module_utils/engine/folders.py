@@ -10,12 +10,9 @@ import threading
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import (
-    NETWORK_TYPES,
-    SHARED_ROOT,
-)
+from ..model.mounts import NETWORK_TYPES, SHARED_ROOT
+from . import commands
+from .system import read
 
 T = TypeVar("T")
 

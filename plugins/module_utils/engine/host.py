@@ -14,12 +14,8 @@ import struct
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import swarm_spec
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    mounts,
-    objects,
-    stopped,
-)
+from ..model import mounts, objects, stopped
+from . import swarm_spec
 
 # Where an engine keeps its data that was told nothing else.
 DATA_ROOT = "/var/lib/docker"

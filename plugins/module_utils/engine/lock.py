@@ -21,11 +21,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    EngineError,
-    epoch,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
+from .client import EngineError, epoch
+from .specs import update
 
 # macOS has none; there ps and sysctl tell about processes.
 HAS_PROC = platform.system() == "Linux"

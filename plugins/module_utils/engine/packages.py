@@ -11,10 +11,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import versions
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import (
-    OWN_SOURCES,
-)
+from . import versions
+from .system import OWN_SOURCES
 
 # The names in Docker's own repository, for apt and dnf alike; the engine comes first.
 DOCKER_ENGINE = ("docker-ce", "docker-ce-cli")

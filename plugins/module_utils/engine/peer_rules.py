@@ -14,11 +14,8 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.system import read
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
-    CLUSTER_PORT,
-    GOSSIP_PORT,
-)
+from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
+from .system import read
 
 COMMENT = "monsterstack.swarm"
 PRIORITY = "-2377"

@@ -13,12 +13,9 @@ import threading
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
+from ..model.compose import ComposeError
+from . import commands
+from .client import Engine, EngineError
 
 # Headers that belong to one connection.
 _OF_THE_CONNECTION = ("connection", "content-length", "date", "transfer-encoding")

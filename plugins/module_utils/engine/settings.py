@@ -8,13 +8,9 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import versions
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import DATA_ROOT
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
-    DEFAULT_MTU,
-    MTU_OPTION,
-    engine_mtu,
-)
+from ..model.networks import DEFAULT_MTU, MTU_OPTION, engine_mtu
+from . import versions
+from .host import DATA_ROOT
 
 # With user namespaces an engine keeps its data in a folder of its own below the usual one.
 _NAMESPACE = re.compile(r"/\d+\.\d+$")

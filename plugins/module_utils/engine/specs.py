@@ -8,10 +8,7 @@ import time
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-)
+from .client import Engine, EngineError
 
 # Each try reads the object again, so one more writer is enough for one more try.
 UPDATE_TRIES = 8

@@ -7,10 +7,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted
+from ..model import compose
+from ..model.compose import ComposeError
+from ..model.redaction import redacted
+from . import commands
 
 # The client's own log, where it goes to no terminal: time="…" level=warning msg="…".
 CLIENT_WARNING = re.compile(r'level=warning msg="((?:[^"\\]|\\.)*)"')

@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from . import commands
 
 # Where the role docker_engine lists Docker's repository.
 OWN_SOURCES = (

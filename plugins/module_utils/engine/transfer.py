@@ -14,7 +14,7 @@ import tarfile
 import tempfile
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from . import commands
 
 # Of the network, the image and the containers.
 NAME = "monsterstack-move"

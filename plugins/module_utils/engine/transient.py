@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from .client import EngineError
 
 T = TypeVar("T")
 

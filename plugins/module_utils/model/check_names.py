@@ -12,14 +12,8 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from enum import Enum
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
-    RULES,
-    is_forceable,
-)
+from .findings import Finding, error
+from .rules import RULES, is_forceable
 
 VARIABLE = "skip_checks"
 SKIPPED = f"(Skipped with {VARIABLE}.)"

@@ -7,20 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import go_templates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
-    EDGE,
-    EDGE_ONLY,
-    balanced,
-    beside,
-    in_edge,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_list,
-    as_mapping,
-    networks_of,
-    pairs,
-)
+from . import go_templates
+from .routes import EDGE, EDGE_ONLY, balanced, beside, in_edge
+from .stack_schema import as_list, as_mapping, networks_of, pairs
 
 
 def completed(

@@ -11,12 +11,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    stack_yaml,
-    start_order,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import image_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import IGNORED
+from . import stack_yaml, start_order
+from .references import image_name
+from .rules import IGNORED
 
 DURATION = re.compile(r"(\d+(?:\.\d+)?)(h|ms|us|µs|ns|m|s)")
 SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}

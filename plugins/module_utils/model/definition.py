@@ -11,21 +11,9 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
-    WAITS,
-    is_host,
-    is_login,
-    is_network,
-    is_path,
-    is_port,
-    is_route,
-    typed,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
+from .findings import Finding, error
+from .routes import WAITS, is_host, is_login, is_network, is_path, is_port, is_route, typed
+from .rules import RULES
 
 FILE = "definition.yml"
 # Its name in earlier versions. Docker's users call their stack files so too: those have `services`.

@@ -8,10 +8,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import (
-    MAX_ALIASED_CHARACTERS,
-    MAX_DEPTH,
-)
+from .stack_yaml import MAX_ALIASED_CHARACTERS, MAX_DEPTH
 
 _BLANK = r"[ \t\v\f\r\x85\xa0]*"
 _BETWEEN = re.compile(r"(?:\s+|#.*)*")

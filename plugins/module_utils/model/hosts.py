@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
+from .addresses import (
     HOST_INFO,
     is_ip,
     local_address,
@@ -19,14 +19,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses
     swarm_address,
     usable,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
-    DEFAULT_MTU,
-    engine_mtu,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import (
-    label_text,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
+from .networks import DEFAULT_MTU, engine_mtu
+from .nodes import label_text
+from .ports import DATA_PORT
 
 
 @dataclass(frozen=True)

@@ -12,21 +12,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_yaml
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
-    FormatError,
-    Values,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_list,
-    pairs,
-)
+from . import compose, stack_yaml
+from .dotenv import read_dotenv
+from .findings import Finding, error, warning
+from .interpolation import FormatError, Values
+from .stack_schema import as_list, pairs
 
 _PAIRS = ("args", "environment", "labels", "sysctls")
 _NAMES = ("depends_on", "networks")

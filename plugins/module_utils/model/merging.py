@@ -9,17 +9,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_list,
-    as_mapping,
-    networks_of,
-    pairs,
-)
+from . import compose
+from .findings import Finding, warning
+from .stack_schema import as_list, as_mapping, networks_of, pairs
 
 # Lists whose entries have a name of their own; a later entry takes an earlier one's place.
 _KEYED = {"ports": "published", "volumes": "target", "secrets": "source", "configs": "source"}

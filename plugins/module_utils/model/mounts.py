@@ -10,12 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    Compose,
-    Service,
-    Volume,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
+from .compose import Compose, Service, Volume
+from .text import sha256
 
 # Before a volume's name: the label of the one node that has its data.
 PIN = "monsterstack.volume."

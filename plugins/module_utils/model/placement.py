@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import network_of
+from .addresses import network_of
 
 # swarmkit's manager/constraint accepts these and no other keys, values without quotes.
 PATTERN = re.compile(r"\s*([a-zA-Z_][\w.-]+)\s*(==|!=)\s*([\w:\s.*()?+\[\]\\^$|/-]+?)\s*")

@@ -12,14 +12,8 @@ import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    HUB,
-    REFERENCE,
-)
+from .findings import Finding, error
+from .references import HUB, REFERENCE
 
 KEYS = ("address", "username", "password")
 DAY = 86400

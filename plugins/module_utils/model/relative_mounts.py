@@ -15,23 +15,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    error,
-    notice,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import (
-    CONFIG_LIMIT,
-    Content,
-    content_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import StackFile
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_list,
-    as_mapping,
-    source_of,
-)
+from . import compose
+from .findings import error, notice, warning
+from .objects import CONFIG_LIMIT, Content, content_of
+from .stack_file import StackFile
+from .stack_schema import as_list, as_mapping, source_of
 
 # For one stack. Managers hold every config in memory, of each recorded release, and each task
 # carries the list of its own.

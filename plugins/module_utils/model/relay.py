@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, routes
+from . import compose, routes
 
 Document = Mapping[str, Any]
 Labels = Mapping[str, str]

@@ -17,10 +17,8 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import network_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    image_name,
-)
+from .addresses import network_of
+from .references import image_name
 
 EDGE = "edge"  # the stack and the network
 ANY = "*."  # begins a host that stands for several

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from .findings import Finding
 
 # From what refuses a release to what is only said.
 LEVELS = ("error", "warning", "notice")

@@ -12,11 +12,8 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import (
-    OWN_PORT,
-    address_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import listed_in
+from .registries import OWN_PORT, address_of
+from .text import listed_in
 
 # Ansible's variables by name, each evaluated when it is read.
 Values = Mapping[str, Any]

@@ -14,40 +14,14 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    builds,
-    compose,
-    start_order,
-    swarm_terms,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.completion import completed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
-    read_env_file,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.merging import merged
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import (
-    CONFIG_LIMIT,
-    SECRET_LIMIT,
-    Content,
-    content_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
-    as_list,
-    as_mapping,
-    mistakes,
-    pairs,
-    source_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_values import (
-    GIVE,
-    Reader,
-    profiles_of,
-)
+from . import builds, compose, start_order, swarm_terms
+from .completion import completed
+from .findings import Finding, error, warning
+from .interpolation import read_env_file
+from .merging import merged
+from .objects import CONFIG_LIMIT, SECRET_LIMIT, Content, content_of
+from .stack_schema import as_list, as_mapping, mistakes, pairs, source_of
+from .stack_values import GIVE, Reader, profiles_of
 
 __all__ = ["StackFile", "completed", "merged", "mistakes", "mount_files", "names", "read"]
 

@@ -8,14 +8,8 @@ import difflib
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    go_templates,
-    start_order,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
+from . import go_templates, start_order
+from .findings import Finding, error
 
 # PAIRS are names with values, as a mapping or as a list of NAME=VALUE. TEXT takes numbers too. TIME
 # is a text with a unit. MODE is a file's, whose digits are octal. Several texts are those that an

@@ -8,16 +8,9 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
-    FormatError,
-    Values,
-    line_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import (
+from .findings import Finding, error
+from .interpolation import FormatError, Values, line_of
+from .stack_schema import (
     ANY,
     DEPENDS_ON,
     MODE,

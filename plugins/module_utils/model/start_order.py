@@ -14,12 +14,7 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    notice,
-    warning,
-)
+from .findings import Finding, error, notice, warning
 
 KEY = "x-monsterstack-depends-on"
 

@@ -8,13 +8,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import kept_scale
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import kept_images
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.spec_diff import (
-    container,
-    differences,
-)
+from ..model import stack_file
+from .history import kept_scale
+from .images import kept_images
+from .spec_diff import container, differences
 
 Api = Mapping[str, Any]
 

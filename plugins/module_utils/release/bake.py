@@ -13,13 +13,9 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.build_options import (
-    private_files,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import sent_paths
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.source_label import (
-    source_label,
-)
+from .build_options import private_files
+from .images import sent_paths
+from .source_label import source_label
 
 FILE = "bake.json"
 

@@ -9,10 +9,8 @@ from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import content_bytes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    ARCHITECTURES,
-)
+from ..model.objects import content_bytes
+from ..model.references import ARCHITECTURES
 
 # The image is built without them.
 NO_EFFECT = ("cache_from", "extra_hosts", "network", "shm_size")

@@ -6,12 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ..engine.client import Engine, stack_filter
+from ..model import objects
+from . import history
 
 
 def remove_service(engine: Engine, name: str) -> bool:

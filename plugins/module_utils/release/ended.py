@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import mebibytes
+from ..model.placement import mebibytes
 
 # The command that prints the engine's log of the last hour.
 JOURNAL = ("journalctl", "--identifier=dockerd", "--since=-1h", "--output=cat")

@@ -9,12 +9,9 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import node_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import (
-    Result,
-    Snapshot,
-)
+from ..engine import progress
+from ..model.nodes import node_name
+from .verdict import Result, Snapshot
 
 MOST_COUNTS = 4  # lines about one service's replicas, however many it has
 MOST_ERRORS = 3  # per service

@@ -11,13 +11,10 @@ import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    familiar,
-    parse_reference,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import IGNORED, MOVES
+from ..engine.client import short_name
+from ..model import compose, stopped
+from ..model.references import familiar, parse_reference
+from ..model.rules import IGNORED, MOVES
 
 Api = Mapping[str, Any]
 Record = dict[str, Any]

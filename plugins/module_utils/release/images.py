@@ -13,22 +13,11 @@ from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import label_text
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    SOURCES,
-    familiar,
-    parse_reference,
-    registry_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import image_in
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    build_options,
-    dockerfile,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.dockerignore import (
-    ignore_patterns,
-    is_ignored,
-)
+from ..model.nodes import label_text
+from ..model.references import SOURCES, familiar, parse_reference, registry_of
+from ..model.registries import image_in
+from . import build_options, dockerfile
+from .dockerignore import ignore_patterns, is_ignored
 
 # What a stack file says of a build beside its context.
 BUILD_OPTIONS = (

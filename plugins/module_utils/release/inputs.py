@@ -12,28 +12,14 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-    registry_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.registries import host_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
-    ANY,
-    labels_of,
-    open_host,
-    typed,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import REGISTRY_HOST
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import (
-    kept_scale,
-    same_image,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    kept_images,
-    path_in_registry,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import target
+from ..model import compose
+from ..model.references import parse_reference, registry_of
+from ..model.registries import host_of
+from ..model.routes import ANY, labels_of, open_host, typed
+from ..model.run import REGISTRY_HOST
+from .history import kept_scale, same_image
+from .images import kept_images, path_in_registry
+from .rollback import target
 
 # The tag of a first release where nobody says one.
 FIRST_TAG = "1.0"

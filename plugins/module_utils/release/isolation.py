@@ -13,23 +13,9 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    relay,
-    routes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.relay import (
-    RELAY,
-    Edge,
-    Listener,
-    Membership,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deferred,
-    deployable,
-    history,
-    timing,
-)
+from ..model import compose, relay, routes
+from ..model.relay import RELAY, Edge, Listener, Membership
+from . import deferred, deployable, history, timing
 
 Document = Mapping[str, Any]
 

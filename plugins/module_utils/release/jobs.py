@@ -13,18 +13,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, start_order
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    familiar,
-    parse_reference,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deployable,
-    history,
-    sequence,
-    timing,
-)
+from ..model import compose, start_order
+from ..model.compose import ComposeError
+from ..model.references import familiar, parse_reference
+from . import deployable, history, sequence, timing
 
 Document = Mapping[str, Any]
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.objects import UNDER_WAY
+from ..model import references
+from ..model.objects import UNDER_WAY
 
 
 def at_registries(

@@ -13,9 +13,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import ports_of
+from ..engine.client import short_name
+from ..model import compose
+from .ports import ports_of
 
 Api = Mapping[str, Any]
 

@@ -8,14 +8,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.transient import (
-    is_rejection,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import docker_error
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
-    ReleasePlan,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.spread import Before
+from ..engine.transient import is_rejection
+from ..model.redaction import docker_error
+from .release_plan import ReleasePlan
+from .spread import Before
 
 Api = Mapping[str, Any]
 

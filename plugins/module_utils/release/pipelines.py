@@ -10,11 +10,8 @@ from __future__ import annotations
 
 import base64
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ..engine.client import Engine, stack_filter
+from ..model import objects
 
 LABEL = "monsterstack.swarm.pipeline"
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import node_name
+from ..model.nodes import node_name
 
 Api = Mapping[str, Any]
 

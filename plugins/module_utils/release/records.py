@@ -10,13 +10,9 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ..engine.client import Engine, EngineError, stack_filter
+from ..model import objects
+from . import history
 
 
 def look_at_releases(

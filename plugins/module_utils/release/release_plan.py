@@ -13,8 +13,8 @@ from typing import Any
 
 from ansible.module_utils.common.dict_transformations import dict_merge
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.isolation import Move
+from ..model import compose, objects
+from .isolation import Move
 
 Api = Mapping[str, Any]
 

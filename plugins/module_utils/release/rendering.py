@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs
+from ..model import compose, objects
+from . import jobs
 
 HEAD = "# Written by monsterstack.swarm"
 OFFLINE = (

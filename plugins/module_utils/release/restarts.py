@@ -12,8 +12,8 @@ import copy
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred
+from ..model import compose
+from . import deferred
 
 PATH = "deploy.restart_policy.condition"
 

@@ -8,11 +8,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.start_order import (
-    Condition,
-    Order,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable
+from ..model.start_order import Condition, Order
+from . import deployable
 
 
 @dataclass(frozen=True)

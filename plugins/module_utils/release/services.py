@@ -8,25 +8,13 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-    short_name,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import demultiplex
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, relay
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    events,
-    history,
-    plan,
-    timing,
-    verdict,
-    volumes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
+from ..engine import progress
+from ..engine.client import Engine, EngineError, short_name, stack_filter
+from ..engine.frames import demultiplex
+from ..engine.specs import update
+from ..model import objects, relay
+from . import events, history, plan, timing, verdict, volumes
+from .verdict import Snapshot
 
 PAUSE = 1.0  # seconds between two looks
 LOG_LINES = 20

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ..engine import commands
 
 LABEL = "org.opencontainers.image.source"
 _REMOTE = re.compile(r"(?:\w+://)?(?:[^/]*@)?github\.com[:/]+([\w-]+)/([\w.-]+?)(?:\.git)?/?")

@@ -9,10 +9,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import (
-    IMAGE_LABEL,
-    same_image,
-)
+from .history import IMAGE_LABEL, same_image
 
 Api = Mapping[str, Any]
 

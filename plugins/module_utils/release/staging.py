@@ -8,14 +8,10 @@ import base64
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-    stack_filter,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.specs import update
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ..engine.client import Engine, EngineError, stack_filter
+from ..engine.specs import update
+from ..model import objects, stopped
+from . import history
 
 
 def create_objects(

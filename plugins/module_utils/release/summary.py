@@ -8,12 +8,8 @@ import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
-    HOST_INFO,
-    reached_at,
-    with_port,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import inventory_labels
+from ..model.addresses import HOST_INFO, reached_at, with_port
+from ..model.hosts import inventory_labels
 
 
 def _places(nodes: Iterable[str], zones: Mapping[str, str]) -> str:

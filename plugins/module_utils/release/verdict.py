@@ -14,23 +14,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    epoch,
-    short_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import node_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    ConstraintError,
-    eligible,
-    mebibytes,
-    node_from_api,
-    parse_constraint,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ports import published
+from ..engine.client import epoch, short_name
+from ..model.nodes import node_name
+from ..model.placement import ConstraintError, eligible, mebibytes, node_from_api, parse_constraint
+from ..model.redaction import redacted
+from ..model.references import parse_reference
+from .ports import published
 
 Api = Mapping[str, Any]
 

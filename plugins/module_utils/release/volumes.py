@@ -13,20 +13,11 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    mounts,
-    stopped,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import Mount
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
-    Node,
-    node_from_api,
-    read_constraints,
-    satisfies,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import MOVES
+from ..engine.client import short_name
+from ..model import compose, mounts, stopped
+from ..model.mounts import Mount
+from ..model.placement import Node, node_from_api, read_constraints, satisfies
+from ..model.rules import MOVES
 
 Api = Mapping[str, Any]
 

@@ -9,18 +9,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores import (
-    is_path,
-    plain_name,
-    shown_time,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    notice,
-    warning,
-)
+from ..cluster.restores import is_path, plain_name, shown_time
+from ..model import mounts
+from ..model.findings import Finding, error, notice, warning
 
 Api = Mapping[str, Any]
 

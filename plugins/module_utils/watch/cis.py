@@ -16,9 +16,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Optional
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-)
+from ..model.references import parse_reference
 
 Facts = Mapping[str, Any]
 Verdict = Optional[list[str]]

@@ -15,47 +15,22 @@ from dataclasses import dataclass, field, replace
 from itertools import permutations
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import DISK_MIN
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.nodes import (
-    Wanted,
-    check_nodes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import plan as cluster
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.versions import is_untested
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import is_ip
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
-    named,
-    skipped,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-    notice,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
-    engine_mtu,
-    task_ids,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import mebibytes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import (
-    CLUSTER_PORT,
-    DATA_PORT,
-    GOSSIP_PORT,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.quorum import votes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import UNDER_WAY
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    backups,
-    drift,
-    edge,
-    from_preflight,
-    status,
-    support,
-)
+from ..checks import servers
+from ..checks.hosts import DISK_MIN
+from ..checks.nodes import Wanted, check_nodes
+from ..cluster import plan as cluster
+from ..engine.client import epoch
+from ..engine.versions import is_untested
+from ..model.addresses import is_ip
+from ..model.check_names import named, skipped
+from ..model.findings import Finding, error, notice, warning
+from ..model.hosts import InventoryHost
+from ..model.networks import engine_mtu, task_ids
+from ..model.placement import mebibytes
+from ..model.ports import CLUSTER_PORT, DATA_PORT, GOSSIP_PORT
+from ..model.quorum import votes
+from ..release.verdict import UNDER_WAY
+from . import backups, drift, edge, from_preflight, status, support
 
 GOSSIP, GOSSIP_UDP, CLUSTER = f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{CLUSTER_PORT}/tcp"
 DATA, ESP = "VXLAN", "ESP"

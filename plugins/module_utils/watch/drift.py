@@ -16,29 +16,13 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock, rehearsal
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    short_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    mounts,
-    relay,
-    stopped,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deployable,
-    history,
-    isolation,
-    spec_diff,
-)
+from ..cluster import restores
+from ..engine import lock, rehearsal
+from ..engine.client import Engine, short_name
+from ..engine.host import STACK_LABEL
+from ..model import compose, mounts, relay, stopped
+from ..model.findings import Finding, warning
+from ..release import deployable, history, isolation, spec_diff
 
 Api = Mapping[str, Any]
 # The Specs that a record's stack file gives, by full name; empty where they cannot be made.

@@ -11,14 +11,9 @@ from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import (
-    parse_certificate,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import (
-    PARTIAL_CHAIN,
-    PORT,
-)
+from ..engine.client import epoch
+from ..engine.host import parse_certificate
+from .secure import PARTIAL_CHAIN, PORT
 
 PROXY = "edge_proxy"  # the service that visitors meet
 ACME = "edge_acme"  # the one that gets certificates by ACME

@@ -7,11 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
-    CHECKS,
-    Subject,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ..model.check_names import CHECKS, Subject
+from ..model.findings import Finding
 
 STOPS = "Until then, site.yml stops at this check."
 PLAN = "cluster-plan"

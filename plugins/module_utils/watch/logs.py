@@ -14,8 +14,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import short_name
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import frames
+from ..engine.client import short_name
+from ..engine.frames import frames
 
 # Where the playbook registers what a node has.
 REGISTERED = "__stack_logs"

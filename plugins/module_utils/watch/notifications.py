@@ -11,10 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    error,
-)
+from ..model.findings import Finding, error
 
 # Ansible warns about a variable named notify, which is also a keyword of tasks.
 VARIABLES = ("notifications", "notify")

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import smoke
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import SCHEME
+from . import smoke
+from .secure import SCHEME
 
 Api = Mapping[str, Any]
 

@@ -22,7 +22,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import GOSSIP_PORT
+from ..model.ports import GOSSIP_PORT
 
 MAGIC = 0x6D737731
 SOURCE_PORT = 47891

@@ -20,12 +20,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import SCHEME, Ways
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import (
-    Answer,
-    in_request,
-    judge,
-)
+from .secure import SCHEME, Ways
+from .smoke import Answer, in_request, judge
 
 VERSION_HEADER = "x-version"
 MAX_REQUESTS = 100_000

@@ -22,13 +22,8 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import (
-    begun,
-    ended,
-    exists,
-    runs,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe, secure
+from ..engine.lock import begun, ended, exists, runs
+from . import probe, secure
 
 RUN = re.compile(r"\d{8}T\d{6}\.\d{6}Z-\d+")
 KEPT_RUNS = 20

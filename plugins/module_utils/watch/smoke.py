@@ -12,16 +12,9 @@ from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import with_port
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
-    as_lines,
-    headline,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import (
-    OPTIONS,
-    SCHEME,
-    Ways,
-)
+from ..model.addresses import with_port
+from ..model.text import as_lines, headline
+from .secure import OPTIONS, SCHEME, Ways
 
 REQUEST_TIMEOUT = 5.0  # seconds
 PAUSE = 0.5  # seconds between two attempts

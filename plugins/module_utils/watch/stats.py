@@ -11,12 +11,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    epoch,
-    short_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.logs import task_name
+from ..engine.client import epoch, short_name
+from ..engine.host import STACK_LABEL
+from .logs import task_name
 
 Api = Mapping[str, Any]
 

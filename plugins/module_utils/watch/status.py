@@ -8,23 +8,14 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    epoch,
-    short_name,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import STACK_LABEL
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import MTU_OPTION
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stopped import is_stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deferred,
-    history,
-    restarts,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import WORK_SECONDS
+from ..engine.client import epoch, short_name
+from ..engine.host import STACK_LABEL
+from ..model import routes
+from ..model.networks import MTU_OPTION
+from ..model.references import parse_reference
+from ..model.stopped import is_stopped
+from ..release import deferred, history, restarts
+from ..release.verdict import WORK_SECONDS
 
 Api = Mapping[str, Any]
 

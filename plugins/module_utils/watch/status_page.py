@@ -13,17 +13,11 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import held_by
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
-    parse_reference,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.status import (
-    NO_PLACE,
-    has_no_place,
-    nodes_by_zone,
-)
+from ..engine.lock import held_by
+from ..model.nodes import MAINTENANCE
+from ..model.references import parse_reference
+from . import edge
+from .status import NO_PLACE, has_no_place, nodes_by_zone
 
 Data = dict[str, Any]
 

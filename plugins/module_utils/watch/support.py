@@ -13,13 +13,8 @@ from dataclasses import dataclass
 from datetime import date, datetime, timezone
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
-    Finding,
-    warning,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
-    path_in_registry,
-)
+from ..model.findings import Finding, warning
+from ..release.images import path_in_registry
 
 Series = tuple[int, int]
 
