@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from enum import Enum
 from typing import Any
 
 from ..engine.client import epoch, short_name
@@ -23,8 +24,26 @@ from .ports import published
 
 Api = Mapping[str, Any]
 
-# From the worst to the best: the verdict of a stack is its worst service's.
-VERDICTS = ("failed", "rolled_back", "paused", "pending", "converged")
+
+class Verdict(str, Enum):
+    """The state of a service after a release, from the worst to the best."""
+
+    FAILED = "failed"
+    ROLLED_BACK = "rolled_back"
+    PAUSED = "paused"
+    PENDING = "pending"
+    CONVERGED = "converged"
+
+    def __str__(self) -> str:
+        return self.value
+
+    @classmethod
+    def worst(cls, verdicts: Iterable[Verdict]) -> Verdict:
+        """Return the worst of `verdicts`, or CONVERGED if there are none."""
+        return min(verdicts, key=list(cls).index, default=cls.CONVERGED)
+
+
+VERDICTS = tuple(verdict.value for verdict in Verdict)
 # How a task ends by itself. "shutdown" and "remove" are the orchestrator's doing, and "orphaned"
 # and a lost node's tasks say nothing of the release.
 ENDED_BADLY = ("failed", "rejected")
