@@ -1,10 +1,28 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is wrong, where, and what to do: the form of every refusal, warning and notice."""
+"""Errors, warnings and notices. Each finding has a place, a problem and a remedy."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass
+from enum import Enum
+
+
+class Level(str, Enum):
+    """The severity of a finding, worst first. Only an error stops a run."""
+
+    ERROR = "error"
+    WARNING = "warning"
+    NOTICE = "notice"
+
+    def __str__(self) -> str:
+        return self.value
+
+    @property
+    def rank(self) -> int:
+        """The sort key that puts errors first."""
+        return list(Level).index(self)
 
 
 @dataclass(frozen=True)
@@ -27,8 +45,18 @@ class Finding:
         text += "" if text.endswith((".", "?")) else "."
         return f"{text} {self.remedy}".strip()
 
+    def to_json(self) -> dict[str, str]:
+        """Return the fields as plain strings, because Ansible does not accept enums."""
+        return {**asdict(self), "level": str(self.level)}
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, str]) -> Finding:
+        """Rebuild a finding from the result of `to_json`."""
+        fields = dict(data)
+        return cls(Level(fields.pop("level")).value, **fields)
+
     def with_rule(self) -> str:
-        """The text, and the name of its rule or check if it has one."""
+        """Return the finding's text, followed by the name of its rule or check if it has one."""
         return f"{self} [{self.rule}]" if self.rule else str(self)
 
 
