@@ -6,6 +6,7 @@ the data holds the files that Ansible made: the same content is compared.
 
 from __future__ import annotations
 
+import re
 import urllib.request
 from pathlib import Path
 
@@ -25,8 +26,7 @@ files.put(
     _sudo=True,
 )
 systemd.service(name="It runs", service="docker.service", running=True, enabled=True, _sudo=True)
-for line in (EXPECTED / "sysctl").read_text().splitlines()[1:]:  # after the comment
-    key, _equals, value = line.partition(" = ")
+for key, value in re.findall(r"^([^#\s]+) = (.*)$", (EXPECTED / "sysctl").read_text(), re.M):
     server.sysctl(name=f"Kernel: {key}", key=key, value=value, _sudo=True)
 files.line(
     name="The registry's name",

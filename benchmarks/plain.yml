@@ -5,14 +5,14 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Copy it
+    - name: Copy the stack file
       ansible.builtin.copy:
         src: "{{ file }}"
         dest: /root/{{ stack }}.yml
         mode: "0600"
 
-    - name: Deploy it
+    - name: Deploy the stack
       community.docker.docker_stack:
         name: "{{ stack }}"
         compose: ["/root/{{ stack }}.yml"]
-        detach: false
+        detach: "{{ detach | default(false) | bool }}"  # true only for the untimed first deployment
