@@ -21,7 +21,7 @@ from ..plugin_utils import _compat
 from ..plugin_utils.context import Context
 from ..plugin_utils.stack_files import content_of, read_all, stack_pins
 from ..plugin_utils.vocabulary import COLLECTION
-from . import _preflight, cluster_plan, preflight, work_plan
+from . import _survey_steps, cluster_plan, preflight, work_plan
 from .command_line import REGISTRY_VARIABLES
 
 # The inputs of preflight in site.yml that decide what it checks.
@@ -42,7 +42,7 @@ IN_A_STACK = ("service ", "network ", "secret ", "config ")
 SPEC: dict[str, Any] = {}
 
 
-class ActionModule(_preflight.ActionModule, work_plan.ActionModule):
+class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
     """Runs the steps of site.yml's preflight, and collects what they would print or reject."""
 
     def run(
@@ -59,7 +59,7 @@ class ActionModule(_preflight.ActionModule, work_plan.ActionModule):
         self._fits: dict[str, Any] = {}
         self._unusable: set[str] = set()
         self._passes("release_settings")
-        for step in _preflight.STEPS:
+        for step in _survey_steps.STEPS:
             if step in PREPARING:
                 continue
             if step in OF_EACH_STACK:

@@ -12,8 +12,6 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..filter.htpasswd import htpasswd
-from ..filter.secret_names import secret_names
 from ..module_utils.cluster import credentials
 from ..module_utils.cluster.credentials import (
     ABSENT,
@@ -33,6 +31,7 @@ from ..module_utils.model.addresses import HOST_INFO, reached_at
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils import printing
 from ..plugin_utils.context import Context
+from ..plugin_utils.secret_values import htpasswd, secret_names
 
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
 

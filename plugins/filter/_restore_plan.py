@@ -57,7 +57,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ..module_utils.cluster import restores
-from ..module_utils.cluster.restores import Api
+from ..module_utils.model.api import Api
 
 
 def restore_plan(

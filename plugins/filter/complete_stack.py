@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the release plays: thin over module_utils/model/stack_file.py."""
+"""The filter complete_stack; plugin_utils/documents.py implements it."""
 
 from __future__ import annotations
 
@@ -61,28 +61,10 @@ _value:
   type: raw
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.model import compose, networks, stack_file
-
-
-def complete_stack(
-    document: Mapping[str, Any],
-    images: Mapping[str, str] | None = None,
-    settings: Mapping[str, Any] | None = None,
-    secrets: Mapping[str, str] | None = None,
-    configs: Mapping[str, str] | None = None,
-    routes: Mapping[str, Mapping[str, str]] | None = None,
-    as_text: bool = False,
-    encryption: bool = True,
-) -> dict[str, Any] | str:
-    """stack_file.completed; with `as_text` as Docker's client is to read it."""
-    result = stack_file.completed(
-        document, images or {}, settings or {}, secrets or {}, configs or {}, routes
-    )
-    result = result if encryption else networks.unencrypted(result)
-    return compose.dump(compose.escaped(result)) if as_text else result
+from ..plugin_utils.documents import complete_stack as complete_stack
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the release plays: thin over module_utils/model/compose.py."""
+"""The filter compose_document; plugin_utils/documents.py implements it."""
 
 from __future__ import annotations
 
@@ -37,17 +37,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.model import compose
-
-
-def compose_document(text: str) -> dict[str, Any]:
-    """compose.load, with an error that Ansible shows."""
-    try:
-        return compose.load(str(text))
-    except compose.ComposeError as error:
-        raise AnsibleFilterError(str(error)) from error
+from ..plugin_utils.documents import compose_document as compose_document
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One line of an htpasswd file, always the same for the same password and seed."""
+"""The filter htpasswd; plugin_utils/secret_values.py implements it."""
 
 from __future__ import annotations
 
@@ -43,35 +43,9 @@ _value:
   type: str
 """
 
-import base64
-import functools
-import hashlib
 from collections.abc import Callable
 
-from ansible.errors import AnsibleFilterError
-
-# 2**10, the least that OWASP's password storage cheat sheet asks for: the registry computes it
-# again with every request, and one pull makes many.
-ROUNDS = 10
-# bcrypt writes base64 with an alphabet of its own.
-STANDARD = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
-BCRYPT = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
-
-
-@functools.lru_cache(maxsize=8)  # conditions ask for the same line again and again
-def htpasswd(user: str, password: str, seed: str) -> str:
-    """`user:hash` and a line break. Raises AnsibleFilterError for what bcrypt would cut off."""
-    try:
-        import bcrypt
-    except ImportError as problem:
-        raise AnsibleFilterError(
-            "htpasswd needs the Python library bcrypt on the controller: pip install bcrypt."
-        ) from problem
-    if len(password.encode()) > 72:
-        raise AnsibleFilterError(f"the password of {user} is longer than bcrypt's 72 bytes.")
-    salt = base64.b64encode(hashlib.sha256(seed.encode()).digest()[:16]).decode().rstrip("=")
-    setting = f"$2b${ROUNDS}${salt.translate(str.maketrans(STANDARD, BCRYPT))}"
-    return f"{user}:{bcrypt.hashpw(password.encode(), setting.encode()).decode()}\n"
+from ..plugin_utils.secret_values import htpasswd
 
 
 class FilterModule:

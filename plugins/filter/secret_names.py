@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the roles stack and registry: thin over module_utils/objects.py."""
+"""The filter secret_names; plugin_utils/secret_values.py implements it."""
 
 from __future__ import annotations
 
@@ -49,26 +49,9 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable, Mapping
-from typing import Any
+from collections.abc import Callable
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.model import objects
-
-
-def secret_names(
-    values: Mapping[str, Any],
-    stack: str,
-    key: str,
-    adopted: Mapping[str, str] | None = None,
-    kind: str = "secret",
-) -> dict[str, str]:
-    """Full name by short name. Raises AnsibleFilterError for what Swarm would not take."""
-    try:
-        return objects.full_names(stack, values, key, adopted, kind)
-    except ValueError as problem:
-        raise AnsibleFilterError(f"{kind}s of the stack {stack}: {problem}") from problem
+from ..plugin_utils.secret_values import secret_names as secret_names
 
 
 class FilterModule:

@@ -11,7 +11,7 @@ version_added: 0.2.0
 description:
   - B(This module is private to the collection.) It can change or go at any time. Do not use it in
     your own playbooks.
-  - Runs the steps of M(monsterstack.swarm._preflight) for every stack, with the variables of the
+  - Runs the steps of M(monsterstack.swarm._survey_steps) for every stack, with the variables of the
     first manager and the facts that the nodes registered.
   - Runs on the controller and contacts no host. It prints nothing, writes nothing and never fails.
 author: The monsterstack.swarm contributors (@monsterstack)

@@ -108,7 +108,7 @@ import socket
 import tarfile
 import tempfile
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -118,8 +118,7 @@ from ..module_utils.engine import backups, commands, folders, progress
 from ..module_utils.engine.backups import BackupError
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 from ..module_utils.model import mounts
-
-Api = Mapping[str, Any]
+from ..module_utils.model.api import Api
 
 SERVICE = "com.docker.swarm.service.name"
 SCRATCH = ".restoring"  # behind the volume's name

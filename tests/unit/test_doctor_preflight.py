@@ -10,7 +10,7 @@ import textwrap
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.action import _preflight, _preflight_report
+from ansible_collections.monsterstack.swarm.plugins.action import _preflight_report, _survey_steps
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
     CHECKS,
     Subject,
@@ -39,7 +39,7 @@ def test_the_steps_that_the_doctor_leaves_out_check_nothing():
     """A stopped stack is rejected there, but only for playbooks that set survey_started."""
     assert "survey_started" not in load("playbooks/site.yml")[0]["vars"]
     for step in _preflight_report.PREPARING:
-        source = textwrap.dedent(inspect.getsource(getattr(_preflight.ActionModule, f"_{step}")))
+        source = textwrap.dedent(inspect.getsource(getattr(_survey_steps.ActionModule, f"_{step}")))
         used = {node.attr for node in ast.walk(ast.parse(source)) if hasattr(node, "attr")}
         assert not used & {"_validate", "_call", "_warnings"}, step
         assert source.count("RejectedError") == source.count("survey_started"), step

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import difflib
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..model.findings import Finding, error
+from ..model.text import closest, did_you_mean
 from .words import Word, check_words
 
 BRACES = ("{{", "{%", "{#")
@@ -133,8 +133,8 @@ def check_readers(
         error(
             name,
             f"this extra variable is not read by {readers}",
-            f"{_did_you_mean(name, taken)}It belongs to {', '.join(words[name].playbooks)}. "
-            f"Without it the run may change more than you intend.{takes}",
+            f"{did_you_mean(name, taken)} It belongs to {', '.join(words[name].playbooks)}. "
+            f"Without it the run may change more than you intend.{takes}".lstrip(),
         )
         for name in sorted(set(typed) & set(words))
         if words[name].playbooks and not set(words[name].playbooks) & set(run)
@@ -161,11 +161,6 @@ def check_synonyms(
         and re.fullmatch(pattern, name, re.IGNORECASE)
         and (not own_tasks or {one.strip() for one in str(value).split(",")} <= set(nodes))
     ]
-
-
-def _did_you_mean(name: str, known: Collection[str]) -> str:
-    close = difflib.get_close_matches(name, known, 1)
-    return f"Did you mean {close[0]}? " if close else ""
 
 
 def check_limit(
@@ -203,7 +198,7 @@ def check_tags_typed(
         if tag not in GENERAL_TAGS or not known:
             findings.append(_no_such_tag(f"--tags {tag}", tag, known))
     for tag in sorted(set(skip) - set(known)):
-        if tag in GENERAL_TAGS - {"never"} or difflib.get_close_matches(tag, known, 1, 0.75):
+        if tag in GENERAL_TAGS - {"never"} or closest(tag, known, 0.75):
             findings.append(_no_such_tag(f"--skip-tags {tag}", tag, known))
     if "images" in skip and "images" in known:
         text = "a release needs its images, so the stack would be left out too"
@@ -216,5 +211,5 @@ def _no_such_tag(where: str, tag: str, known: Collection[str]) -> Finding:
     if not known:
         text = "this playbook has no parts that could be run alone or left out"
         return error(where, text, "Without the option all of it is done.")
-    remedy = f"{_did_you_mean(tag, known)}Use {', '.join(known)}."
+    remedy = f"{did_you_mean(tag, known)} Use {', '.join(known)}.".lstrip()
     return error(where, "this playbook has no such tag", remedy)

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
@@ -12,6 +11,7 @@ from ..model import compose, mounts
 from ..model.definition import FILE, VARIABLE
 from ..model.findings import Finding, warning
 from ..model.stack_schema import as_mapping
+from ..model.text import did_you_mean
 
 
 def unknown_names(
@@ -57,7 +57,6 @@ def _unknown(
     place: str, names: Iterable[Any], known: Collection[str], kind: str
 ) -> Iterator[Finding]:
     for name in (str(one) for one in names if one not in known):
-        close = difflib.get_close_matches(name, known, 1)
-        remedy = f"Did you mean {close[0]}?" if close else "Correct it, or take it out."
+        remedy = did_you_mean(name, known) or "Correct it, or take it out."
         where = f"{FILE}: {VARIABLE}.{place}"
         yield warning(where, f"{kind} {name} is not known", remedy, "definition-unknown")

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import difflib
 import ipaddress
 import re
 from collections.abc import Collection, Mapping, Sequence
@@ -16,6 +15,7 @@ from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.placement import eligible, read_constraints
 from ..model.routes import EDGE
+from ..model.text import did_you_mean
 from .capacity import inventory_nodes
 
 ADDRESS = "virtual_address"
@@ -46,8 +46,7 @@ def check_edge_values(given: Mapping[str, Any], own: Mapping[str, str]) -> list[
     for name, value in given.items():
         where = f"edge_env.{name}"
         if name not in own:
-            close = difflib.get_close_matches(str(name), own, 1)
-            remedy = f"Did you mean {close[0]}?" if close else "Take it out."
+            remedy = did_you_mean(name, own) or "Take it out."
             findings.append(error(where, "the edge has no such value", remedy))
             continue
         text = str(value).lower() if isinstance(value, bool) else str(value)

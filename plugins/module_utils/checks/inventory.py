@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import difflib
 import ipaddress
 import re
 from collections.abc import Collection, Mapping, Sequence
@@ -18,6 +17,7 @@ from ..model.hosts import InventoryHost
 from ..model.objects import NAME_LIMIT, full_name
 from ..model.ports import CLUSTER_PORT, DATA_PORT, GOSSIP_PORT
 from ..model.references import TAG_PATTERN
+from ..model.text import did_you_mean
 
 RESERVED_PORTS = {
     CLUSTER_PORT: "Swarm's managers",
@@ -84,11 +84,11 @@ def check_group_names(
     nodes = {host.name for host in hosts}
     findings: list[Finding] = []
     for group, names in groups.items():
-        close = difflib.get_close_matches(group.lower(), ("managers", "workers"), 1, 0.85)
+        hint = did_you_mean(group.lower(), ("managers", "workers"), 0.85)
         left = [name for name in names if name not in nodes]
-        if close and left:
+        if hint and left:
             text = f"nothing reads a group of this name, so {', '.join(left)} would not be a node"
-            findings.append(error(f"group {group}", text, f"Did you mean {close[0]}?"))
+            findings.append(error(f"group {group}", text, hint))
     return findings
 
 

@@ -8,7 +8,6 @@ in the bundled stack's network, or if the cluster is known to have that stack.
 
 from __future__ import annotations
 
-import difflib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
@@ -16,6 +15,7 @@ from ..model import mounts, routes
 from ..model.compose import Compose, Service
 from ..model.findings import Finding, warning
 from ..model.routes import EDGE
+from ..model.text import did_you_mean
 
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)
 
@@ -132,11 +132,10 @@ def _unknown_key(name: str) -> Problems:
     for depth, key in enumerate(parts):
         path = ".".join("*" if index == 2 else one for index, one in enumerate(parts[:depth]))
         if path in KEYS and key not in KEYS[path]:
-            close = difflib.get_close_matches(key, KEYS[path], 1, 0.75)
             remedy = "Write it as Traefik 3 does, or use a route in definition.yml."
             yield (
                 f"Traefik 3 does not know {key} in the label {name}",
-                f"Did you mean {close[0]}?" if close else remedy,
+                did_you_mean(key, KEYS[path], 0.75) or remedy,
             )
             return
 
@@ -170,8 +169,7 @@ def _undefined(name: str, value: str, defined: Collection[str]) -> Problems:
     for item in _items(value):
         own, _at, provider = item.lower().partition("@")
         if provider in ("", "swarm") and own not in defined:
-            close = difflib.get_close_matches(own, sorted(defined), 1)
-            remedy = f"Did you mean {close[0]}?" if close else "Define it, or take it out."
+            remedy = did_you_mean(own, defined) or "Define it, or take it out."
             yield f"{name} names {item}, which no service defines, so the route fails", remedy
 
 

@@ -16,10 +16,9 @@ from typing import Any
 
 from ..engine.host import STACK_LABEL
 from ..model import mounts, relay
+from ..model.api import Api
 from ..model.findings import Finding, warning
 from ..model.routes import EDGE, ENABLE
-
-Api = Mapping[str, Any]
 
 RULE = "route-neighbour"
 

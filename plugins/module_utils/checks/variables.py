@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -15,6 +14,7 @@ from ..model import stack_file
 from ..model.definition import FILE, inventory_variable
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
+from ..model.text import closest, did_you_mean
 from .stack_folders import stack_files_in
 
 # What an inventory may say beside the words of the command line and the inputs of the roles.
@@ -134,8 +134,7 @@ def check_inputs(role: str, given: Iterable[str], inputs: Iterable[str]) -> list
 
 def _meant(name: str, known: Collection[str], likeness: float) -> str | None:
     """The known name of which this is a slip, else the closest one; `likeness` is from 0 to 1."""
-    close = _slips(name).intersection(known) or difflib.get_close_matches(name, known, 1, likeness)
-    return min(close, default=None)
+    return min(_slips(name).intersection(known), default=None) or closest(name, known, likeness)
 
 
 def _slips(name: str) -> set[str]:
@@ -176,22 +175,22 @@ def check_variables(
     findings: list[Finding] = []
     for variable, names in sorted(users.items()):
         ours = variable.startswith(tuple(prefixes))
-        near = difflib.get_close_matches(variable, known, 1, 0.85 if ours else 0.88)
-        close = near or (difflib.get_close_matches(variable, known, 1, 0.6) if ours else [])
+        near = closest(variable, known, 0.85 if ours else 0.88)
+        close = near or (closest(variable, known) if ours else None)
         if not ours and not close:
             continue
         where = variable if len(names) == everyone else f"{', '.join(names)}/{variable}"
-        hint = f"Did you mean {close[0]}?" if close else ""
+        hint = f"Did you mean {close}?" if close else ""
         others = "If it belongs to another playbook, name it in other_variables."
         # Without its recipients a backup is made all the same, and they cannot open it.
-        if near and (ours or near == ["backup_recipients"]):
+        if near and (ours or near == "backup_recipients"):
             text = "nothing here has such a variable"
             findings.append(error(where, text, f"{hint} {others}"))
         elif ours:
             text = "it begins like a variable of this collection, and nothing here reads it"
             findings.append(warning(where, text, f"{hint} {others}".strip()))
         else:
-            findings.append(warning(where, f"this looks like {close[0]}, but is not read", hint))
+            findings.append(warning(where, f"this looks like {close}, but is not read", hint))
     return findings
 
 
@@ -224,12 +223,11 @@ def check_services(named: Mapping[str, Iterable[str]], services: Collection[str]
         error(
             place,
             f"the stack file has no service {name}",
-            f"Did you mean {close[0]}?" if close else f"It has {', '.join(services)}.",
+            did_you_mean(name, services) or f"It has {', '.join(services)}.",
         )
         for place, names in named.items()
         for name in names
         if name not in services
-        for close in [difflib.get_close_matches(name, services, 1)]
     ]
 
 
@@ -241,8 +239,8 @@ def check_overrides(name: str, given: Any, defaults: Mapping[str, Any]) -> list[
     for key, value in given.items():
         default = defaults.get(key)
         if key not in defaults:
-            close = difflib.get_close_matches(str(key), [str(one) for one in defaults], 1)
-            hint = f"Did you mean {name}.{close[0]}?" if close else f"Use {_words(defaults)}."
+            close = closest(key, defaults)
+            hint = f"Did you mean {name}.{close}?" if close else f"Use {_words(defaults)}."
             findings.append(error(f"{name}.{key}", "nothing here has such a key", hint))
         elif isinstance(default, Mapping):
             findings += check_overrides(f"{name}.{key}", value, default)

@@ -10,12 +10,12 @@ therefore rolled over to other nodes first, in the order start-first that its up
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 from ..engine.specs import same_node
 from ..model import mounts
+from ..model.api import Api
 from ..model.networks import parse_services, task_ids
 from ..model.nodes import MAINTENANCE, node_name
 from ..model.placement import (
@@ -29,8 +29,6 @@ from ..model.placement import (
     satisfies,
 )
 from ..release.verdict import GONE, Snapshot, judge
-
-Api = Mapping[str, Any]
 
 SPREAD = "node.labels."
 

@@ -10,14 +10,12 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
+from ..model.api import Api
 from ..model.references import parse_reference
-
-Api = Mapping[str, Any]
 
 
 @dataclass(frozen=True)

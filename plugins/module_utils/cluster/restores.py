@@ -15,9 +15,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import mounts, stopped
+from ..model.api import Api
 from . import drain
-
-Api = Mapping[str, Any]
 
 # Of a service that a restore has stopped: the IDs of the nodes that had its tasks.
 PAUSED = "monsterstack.swarm.restoring"

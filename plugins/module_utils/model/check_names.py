@@ -7,13 +7,13 @@ The lint's rules are in rules.py. Both tables share one namespace, and a name ne
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from enum import Enum
 
 from .findings import Finding, error
 from .rules import RULES, is_forceable
+from .text import did_you_mean
 
 VARIABLE = "skip_checks"
 SKIPPED = f"(Skipped with {VARIABLE}.)"
@@ -142,8 +142,7 @@ def check_skipped(names: Iterable[str]) -> list[Finding]:
             remedy = "Only lint.ignore in the stack's definition.yml can allow this."
         else:
             problem = f"there is no check {name}"
-            close = difflib.get_close_matches(name.lower(), sorted(SKIPPABLE), 1)
             remedy = "A rejection ends with the name of its check, in square brackets."
-            remedy = f"Did you mean {close[0]}?" if close else remedy
+            remedy = did_you_mean(name.lower(), SKIPPABLE) or remedy
         findings.append(error(VARIABLE, problem, remedy))
     return findings

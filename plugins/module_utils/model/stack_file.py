@@ -7,7 +7,6 @@ Nothing here opens a file: whoever calls says how one is read.
 
 from __future__ import annotations
 
-import difflib
 import hashlib
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -22,6 +21,7 @@ from .merging import merged
 from .objects import CONFIG_LIMIT, SECRET_LIMIT, Content, content_of
 from .stack_schema import as_list, as_mapping, mistakes, pairs, source_of
 from .stack_values import GIVE, Reader, profiles_of
+from .text import did_you_mean
 
 __all__ = ["StackFile", "completed", "merged", "mistakes", "mount_files", "names", "read"]
 
@@ -103,8 +103,7 @@ def read(
         one for body in as_mapping(together.get("services")).values() for one in profiles_of(body)
     }
     for one in [one for one in profiles if one not in known]:
-        close = difflib.get_close_matches(one, known, 1)
-        remedy = f"Did you mean {close[0]}?" if close else "Take it out of `profiles`."
+        remedy = did_you_mean(one, known) or "Take it out of `profiles`."
         text = f"no service has the profile {one}"
         result.findings.append(error(next(iter(files)), text, remedy))
     for name in sorted(str(one) for one in running if not _NAME.fullmatch(str(one))):

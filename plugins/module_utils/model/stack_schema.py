@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from . import go_templates, start_order
 from .findings import Finding, error
+from .text import did_you_mean
 
 # PAIRS are names with values, as a mapping or as a list of NAME=VALUE. TEXT takes numbers too. TIME
 # is a text with a unit. MODE is a file's, whose digits are octal. Several texts are those that an
@@ -198,8 +198,7 @@ def no_such_key(where: str, key: str, known: Mapping[str, Any], value: Any) -> F
     if known is SHAPE and {"image", "build"} & set(as_mapping(value)):
         text = "a service is beside `services`, not in it"
         return error(where, text, "Indent it and its lines below `services:`.")
-    close = difflib.get_close_matches(key, known, 1, 0.8)
-    remedy = INSTEAD.get(key) or (f"Did you mean {close[0]}?" if close else "Take it out.")
+    remedy = INSTEAD.get(key) or did_you_mean(key, known, 0.8) or "Take it out."
     return error(where, "a stack file for Swarm has no such key", remedy)
 
 

@@ -8,13 +8,13 @@ services, under the top-level key KEY, which the client accepts and Swarm never 
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
 from .findings import Finding, error, notice, warning
+from .text import did_you_mean
 
 KEY = "x-monsterstack-depends-on"
 
@@ -149,9 +149,8 @@ def _missing(
         text = f"does not wait for {one.on}, which a profile leaves out"
         remedy = "Name the profile under `profiles` in definition.yml, or add `required: false`."
     else:
-        close = difflib.get_close_matches(str(one.on), [str(name) for name in services], 1)
         text = f"depends on {one.on}, which is no service of the stack"
-        remedy = f"Did you mean {close[0]}?" if close else "Add that service, or take the name out."
+        remedy = did_you_mean(one.on, services) or "Add that service, or take the name out."
     if one.waits and not is_resting:
         yield error(f"{file}: services.{one.service}.depends_on", f"it {text}", remedy)
     else:

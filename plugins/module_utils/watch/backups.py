@@ -7,13 +7,12 @@ from __future__ import annotations
 import fnmatch
 from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
-from typing import Any
 
 from ..cluster.restores import is_path, plain_name, shown_time
 from ..model import mounts
+from ..model.api import Api
 from ..model.findings import Finding, error, notice, warning
-
-Api = Mapping[str, Any]
+from ..model.text import table_lines
 
 BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
 LEFT_OUT = "backup-status"  # the name of the check
@@ -130,6 +129,4 @@ def snapshot_lines(repository: Api) -> list[str]:
     ]
     if not rows:
         return [f"The repository has no snapshots yet. To back up now: {BY_HAND}"]
-    rows.insert(0, ("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM"))
-    widths = [max(map(len, column)) for column in zip(*rows)]
-    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    return table_lines([("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM"), *rows])

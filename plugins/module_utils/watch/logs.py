@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timezone
 from typing import Any
 
-from ..engine.client import short_name
+from ..engine.client import epoch, short_name
 from ..engine.frames import frames
 
 # Where the playbook registers what a node has.
@@ -49,11 +49,11 @@ def read_lines(pieces: Iterable[bytes], task: str) -> Iterator[Line]:
 
 
 def _utc(time: str, zone: str) -> str:
-    """`2026-12-18T16:25:41.012345678Z`, of a time in any zone."""
+    """Convert a time to UTC and keep its nanoseconds: `2026-12-18T16:25:41.012345678Z`."""
     if zone == "Z":
         return f"{time}Z"
     whole, _point, fraction = time.partition(".")
-    moment = datetime.fromisoformat(f"{whole}{zone}").astimezone(timezone.utc)
+    moment = datetime.fromtimestamp(epoch(f"{whole}{zone}"), timezone.utc)
     return f"{moment:%Y-%m-%dT%H:%M:%S}.{fraction or 0}Z"
 
 

@@ -7,10 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ..model.api import Api
 from . import smoke
 from .secure import SCHEME
-
-Api = Mapping[str, Any]
 
 
 def has_unanswered(result: Api) -> bool:

@@ -13,9 +13,9 @@ from typing import Any
 
 from ..engine.client import epoch, short_name
 from ..engine.host import STACK_LABEL
+from ..model.api import Api
+from ..model.text import table_lines
 from .logs import task_name
-
-Api = Mapping[str, Any]
 
 # Where the playbook registers what a node has.
 REGISTERED = "__task_stats"
@@ -112,15 +112,7 @@ def lines(found: Api, wanted: str = "") -> list[str]:
             f"No task{f' of {wanted}' if wanted else ''} runs on the nodes that responded.",
             *notes,
         ]
-    rows = [HEAD, *map(_row, tasks)]
-    widths = [max(map(len, column)) for column in zip(*rows)]
-    table = [
-        "  ".join(
-            cell.rjust(width) if 2 <= place < len(HEAD) - 1 else cell.ljust(width)
-            for place, (cell, width) in enumerate(zip(row, widths))
-        ).rstrip()
-        for row in rows
-    ]
+    table = table_lines([HEAD, *map(_row, tasks)], right_aligned=range(2, len(HEAD) - 1))
     cpus, memory = (sum(task[what] for task in tasks) for what in ("cpus", "memory"))
     total = f"Together: {cpus:.1%} CPU (100% is one core) and {size(memory)} of memory."
     return [*table, "", total, *notes]

@@ -1,7 +1,7 @@
 ---
 # Called by name, before any host is contacted.
 - name: Validate the inventory and the stack
-  monsterstack.swarm._preflight:
+  monsterstack.swarm._survey_steps:
     steps: [inputs, inventory]
   register: survey_inputs
   run_once: true

@@ -6,6 +6,6 @@
     __survey_steps: [inventory, hosts, credentials]
 
 - name: Validate the stacks together
-  monsterstack.swarm._preflight:
+  monsterstack.swarm._survey_steps:
     steps: [together]
   run_once: true

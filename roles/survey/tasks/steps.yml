@@ -1,6 +1,6 @@
 ---
 - name: Run preflight
-  monsterstack.swarm._preflight:
+  monsterstack.swarm._survey_steps:
     steps: "{{ __survey_steps }}"
   # For the step `work`: the inputs that site.yml gives these roles.
   vars:

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.filter.complete_stack import complete_stack
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
@@ -19,6 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.documents import complete_stack
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cis import (
     container,
     facts,

@@ -25,7 +25,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary impo
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
-PREFLIGHT = ("command_line", "_preflight", "preflight", "cluster_plan", "credentials_plan")
+PREFLIGHT = ("command_line", "_survey_steps", "preflight", "cluster_plan", "credentials_plan")
 # The errors of these modules can be skipped, so a default name would be the wrong one.
 SELF_NAMING = ("hosts", "node_ports", "servers", "proxies", "capacity")
 

@@ -1,11 +1,12 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""_preflight: see the module of that name for its documentation."""
+"""_survey_steps: see the module of that name for its documentation."""
 
 from __future__ import annotations
 
 import datetime
 import os
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from types import ModuleType
@@ -14,11 +15,11 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 
-from ..filter.registry_logins import registry_logins
 from ..module_utils.checks import conditions
 from ..module_utils.cluster import certificates, credentials, pins
 from ..module_utils.cluster.archive import lacking
 from ..module_utils.cluster.context import primary_groups, to_wake, work_groups
+from ..module_utils.model import registries
 from ..module_utils.model.check_names import rejections
 from ..module_utils.model.definition import FILE, inventory_variable
 from ..module_utils.model.findings import Finding, error
@@ -89,9 +90,10 @@ class ActionModule(ActionBase):
     def _inventory(self) -> None:
         context = self._context
         run, inputs, values = context.run, context.inputs, context.values
-        logins = registry_logins(values.get("registries") or [], run.registry)
+        _logins, login_errors = registries.read_logins(values.get("registries") or [], run.registry)
         if flag(values, "survey_release"):
-            logins["errors"] += registry_logins(context.logins)["ending"]
+            logins, _errors = registries.read_logins(context.logins, "")
+            login_errors += registries.check_lasting(logins, time.time())
         file, prefix = f"{inputs['folder']}/{FILE}", f"{run.stack}_"
         errors = [one for stack in context.stacks.values() for one in stack["errors"]]
         self._validate(
@@ -109,7 +111,7 @@ class ActionModule(ActionBase):
             data_port=context.cluster.data_port,
             stack_errors=errors + stack_inputs.as_data(conditions.check_definition(inputs)),
             from_record=flag(values, "survey_from_record"),
-            errors=logins["errors"],
+            errors=stack_inputs.as_data(login_errors),
             conditions=[{**one, "holds": False} for one in stack_inputs.as_data(self._broken())],
             edge={"addresses": run.virtual_addresses, "nodes": context.edge_env.get("NODES") or ""},
             ignore=_ignored(inputs),

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: _preflight
+module: _survey_steps
 short_description: "[PRIVATE] Run steps of the role survey in one task"
 version_added: 0.1.0
 description:
@@ -36,7 +36,7 @@ options:
 
 EXAMPLES = r"""
 - name: Resolve the stack configuration
-  monsterstack.swarm._preflight:
+  monsterstack.swarm._survey_steps:
     steps: [inputs]
   register: survey_inputs
 """

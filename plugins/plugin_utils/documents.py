@@ -1,0 +1,38 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Parse and complete stack files on the controller."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+
+from ..module_utils.model import compose, networks, stack_file
+
+
+def compose_document(text: str) -> dict[str, Any]:
+    """Parse a stack file. Raises AnsibleFilterError if the file is invalid."""
+    try:
+        return compose.load(str(text))
+    except compose.ComposeError as error:
+        raise AnsibleFilterError(str(error)) from error
+
+
+def complete_stack(
+    document: Mapping[str, Any],
+    images: Mapping[str, str] | None = None,
+    settings: Mapping[str, Any] | None = None,
+    secrets: Mapping[str, str] | None = None,
+    configs: Mapping[str, str] | None = None,
+    routes: Mapping[str, Mapping[str, str]] | None = None,
+    as_text: bool = False,
+    encryption: bool = True,
+) -> dict[str, Any] | str:
+    """Fill a release's values into a stack file; `as_text` returns YAML for Docker's client."""
+    result = stack_file.completed(
+        document, images or {}, settings or {}, secrets or {}, configs or {}, routes
+    )
+    result = result if encryption else networks.unencrypted(result)
+    return compose.dump(compose.escaped(result)) if as_text else result
