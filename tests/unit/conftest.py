@@ -1,4 +1,4 @@
-"""What the tests of several files share."""
+"""Fixtures for all unit tests, and the selection of bin/test quick."""
 
 from __future__ import annotations
 
@@ -10,10 +10,22 @@ from http.server import ThreadingHTTPServer
 
 import pytest
 
+from tests.unit.playing import PROJECT
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _startup_cache(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Load tests/startup into each Ansible process, unless pytest's cache is turned off."""
+    with pytest.MonkeyPatch.context() as patch:
+        if cache := getattr(request.config, "cache", None):
+            patch.setenv("STARTUP_CACHE", str(cache.mkdir("startup")))
+            patch.setenv("PYTHONPATH", str(PROJECT / "tests/startup"), prepend=os.pathsep)
+        yield
+
 
 @pytest.fixture
 def port(request: pytest.FixtureRequest) -> Iterator[int]:
-    """The port of a server of the loopback whose handler is the test file's own `Page`."""
+    """Serve the test file's handler `Page` on loopback, and return the port."""
     with ThreadingHTTPServer(("127.0.0.1", 0), request.module.Page) as server:
         thread = threading.Thread(target=server.serve_forever, args=(0.01,))
         thread.start()

@@ -1,0 +1,37 @@
+"""The cache in tests/startup never hides an edit from a test."""
+
+import subprocess
+import sys
+
+from tests.unit.playing import PROJECT
+
+PROGRAM = """
+import sys
+import yaml
+
+value, filename = sys.argv[1:]
+exec(compile(f"def read(): return {value}", filename, "exec", dont_inherit=True))
+document = yaml.load(f"key: {value} " + "#" * 60_000, yaml.CSafeLoader)
+print(read(), document["key"], read.__code__.co_filename)
+"""
+
+
+def test_entries_depend_on_the_content_and_not_on_the_path(tmp_path, monkeypatch):
+    cache, program = tmp_path / "cache", tmp_path / "ansible-playbook"
+    cache.mkdir()
+    program.write_text(PROGRAM)
+    monkeypatch.setenv("STARTUP_CACHE", str(cache))
+    monkeypatch.setenv("PYTHONPATH", str(PROJECT / "tests/startup"))
+
+    def run(value, filename):
+        output = subprocess.check_output([sys.executable, program, value, filename], text=True)
+        assert output.split() == [value, value, filename]
+        return {entry: entry.stat().st_ino for entry in cache.iterdir()}
+
+    entries = run("1", "first.py")
+    assert len(entries) == 2
+    assert run("1", "moved.py") == entries
+    assert len(run("2", "first.py")) == 4
+    for entry in entries:
+        entry.write_bytes(entry.read_bytes()[:5])
+    run("1", "first.py")
