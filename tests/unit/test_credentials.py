@@ -383,12 +383,12 @@ def test_another_salt_does_not_reach_the_services(controller: Controller) -> Non
 
 
 @pytest.mark.fault("A7")
-@pytest.mark.parametrize("force", ["false", "true"], ids=["plain", "force=true"])
-def test_an_older_password_does_not_reach_the_services(controller: Controller, force: str) -> None:
+def test_an_older_password_does_not_reach_the_services(controller: Controller) -> None:
     controller.put(redis_password="older")
-    done = controller.run("-e", f"force={force}")
-    assert done.returncode == 2, done.stdout
-    assert "redis_password is not what the services of monsterstack use" in words_of(done)
+    for force in ("false", "true"):
+        done = controller.run("-e", f"force={force}")
+        assert done.returncode == 2, done.stdout
+        assert "redis_password is not what the services of monsterstack use" in words_of(done)
     # rotate_secrets.yml was interrupted here: it goes on.
     controller.file("redis_password.previous").write_text("x\n")
     assert controller.run().returncode == 0
@@ -527,15 +527,21 @@ NOTED = {"others": ("192.0.2.1", True), "the same": ("m1", False), "none": ("", 
 
 @pytest.mark.fault("A6")
 @pytest.mark.parametrize(("noted", "refused"), NOTED.values(), ids=NOTED)
-def test_a_new_cluster_beside_the_credentials_of_another(
-    controller: Controller, noted: str, refused: bool
-) -> None:
-    """A second inventory that leads to one folder made its cluster with the first one's
-    credentials, and wrote its id over the first one's."""
-    controller.put(cluster_id=CLUSTER, cluster_hosts=noted)
+def test_a_new_cluster_may_reuse_only_the_credentials_of_its_hosts(noted, refused):
+    here = credentials.Here("/kept", recorded=CLUSTER, hosts=frozenset(noted.split()))
+    plan = credentials.make_plan(None, {}, here, credentials.Wanted("shop"), ["m1"])
+    assert [error.partition(":")[0] for error in plan.errors] == (["/kept"] if refused else [])
+
+
+@pytest.mark.fault("A6")
+def test_a_new_cluster_beside_the_credentials_of_another(controller: Controller) -> None:
+    """A second inventory must not create its cluster with the first one's credentials."""
+    controller.put(cluster_id=CLUSTER, cluster_hosts="192.0.2.1")
     done = controller.run(exists=False, stacks={})
-    assert done.returncode == (2 if refused else 0), done.stdout
-    assert ("in no cluster yet" in words_of(done)) == refused
+    assert done.returncode == 2, done.stdout
+    assert "in no cluster yet" in words_of(done)
+    controller.file("cluster_hosts").write_text("m1\n")
+    assert controller.run(exists=False, stacks={}).returncode == 0
 
 
 @pytest.mark.fault("A6")
@@ -634,17 +640,15 @@ SPOILT: dict[str, tuple[str, bytes | None, str]] = {
 
 
 @pytest.mark.fault("A7")
-@pytest.mark.parametrize(("name", "content", "piece"), SPOILT.values(), ids=SPOILT)
-def test_a_file_without_a_value_is_no_credential(
-    name: str, content: bytes | None, piece: str, controller: Controller
-) -> None:
+@pytest.mark.parametrize("exists", [True, False], ids=["running cluster", "new cluster"])
+def test_a_file_without_a_value_is_no_credential(exists: bool, controller: Controller) -> None:
     controller.put()
-    file = controller.file(name)
-    file.unlink(missing_ok=True)
-    file.mkdir() if content is None else file.write_bytes(content)
-    done = controller.run(
-        exists=name != "secret_key"
-    )  # a new cluster must not begin with it either
+    for name, content, _piece in SPOILT.values():
+        file = controller.file(name)
+        file.unlink(missing_ok=True)
+        file.mkdir() if content is None else file.write_bytes(content)
+    done = controller.run(exists=exists)
     assert done.returncode == 2, done.stdout
-    assert piece in words_of(done), done.stdout
+    for _name, _content, piece in SPOILT.values():
+        assert piece in words_of(done), done.stdout
     assert "names=" not in done.stdout

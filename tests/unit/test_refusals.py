@@ -1,7 +1,7 @@
-"""Bad inventories and arguments, given to the playbook itself: refused before any host is touched.
+"""Playbooks reject bad inventories and extra variables before they contact any host.
 
-The addresses are of a range for documentation: a run that reached for a host would not come back
-within the time that is allowed here.
+Each path to a rejection has one run here. Further cases of a check belong in the tables of
+test_words.py and plugins/, which start no playbook.
 """
 
 from __future__ import annotations
@@ -116,7 +116,7 @@ TYPED: dict[str, Faults] = {
             ["/nowhere/images.tar cannot be found"],
         ),
     },
-    # Of a compose file only the first fault is said.
+    # Only the first error of a compose file is reported, so each of these needs a run.
     "fewer than no replicas": {
         "fewer than no replicas": (
             {"monsterstack_settings": {"frontend": {"replicas": -1}}},
@@ -203,7 +203,7 @@ def test_inventories_that_are_refused(
 @pytest.mark.fault("C1")
 @pytest.mark.parametrize("playbook", ["site.yml", "playbooks/logs.yml", "playbooks/doctor.yml"])
 def test_an_inventory_without_our_groups(tmp_path: Path, playbook: str) -> None:
-    """Seen: logs.yml ended well and said that there are no logs, because it had asked nobody."""
+    """Without this check, logs.yml would query no host and report that there are no logs."""
     inventory = tmp_path / "hosts.json"
     inventory.write_text(json.dumps({"manager": {"hosts": hosts(1)}}))
     done = ansible_playbook("-i", inventory, playbook)
@@ -213,38 +213,11 @@ def test_an_inventory_without_our_groups(tmp_path: Path, playbook: str) -> None:
 WATCH = {"canary": True, "tag": "2"}
 # Each row: the playbook, its words, the `probe` of definition.yml, what the refusal must name.
 UNWATCHED: dict[str, tuple[str, dict[str, Any], Any, list[str]]] = {
-    "site.yml": (
-        "site.yml",
-        {"canary": True},
-        {"path": "/"},
-        ["canary: this extra variable is not read by site.yml"],
-    ),
-    "scale.yml": (
-        "playbooks/scale.yml",
-        {"canary": True, "web": "2"},
-        {"path": "/"},
-        ["canary: this extra variable is not read by scale.yml"],
-    ),
     "without its probe": (
         "rolling_update.yml",
         {**WATCH, "probe": False},
         {"path": "/"},
         ["canary: with probe=false nothing watches", "Leave out one of"],
-    ),
-    "a stack without one": (
-        "rolling_update.yml",
-        WATCH,
-        None,
-        ["plain/definition.yml defines no `probe`"],
-    ),
-    "while secrets are renewed": (
-        "playbooks/rotate_secrets.yml",
-        {"canary": True},
-        {"path": "/"},
-        [
-            "canary: this extra variable is not read by rotate_secrets.yml",
-            "Without it the run may change more than you intend",
-        ],
     ),
     "a rollback of such a stack": (
         "playbooks/rollback.yml",
@@ -273,7 +246,7 @@ def test_a_canary_that_nobody_watches(
 @pytest.mark.fault("P10")
 @pytest.mark.parametrize("playbook", ["site.yml", "playbooks/teardown.yml"])
 def test_no_stack_is_called_like_the_clusters_registry(tmp_path: Path, playbook: str) -> None:
-    """Its release or its end would remove the registry's service, whose stack has that name."""
+    """A release or teardown of such a stack would remove the registry's service."""
     folder = tmp_path / "stacks" / "registry"
     folder.mkdir(parents=True)
     (folder / "definition.yml").write_text(json.dumps({"stack_definition": {"tag": "1"}}))
@@ -293,7 +266,7 @@ def refuses(
     extra: dict[str, Any],
     words: list[str],
 ) -> None:
-    """The playbook ends before any host is looked at and says these words."""
+    """Assert that the playbook prints these words and fails before it gathers facts."""
     refused_first(play(tmp_path, playbook, managers, workers, extra), words)
 
 
@@ -313,7 +286,7 @@ def play(
 
 
 def refused_each(done: subprocess.CompletedProcess[str], faults: dict[str, list[str]]) -> None:
-    """Refused before any host is looked at, and each fault has a line that says its words."""
+    """Assert that the run failed before gathering facts, with a line for each fault."""
     refused_first(done, [])
     lines = done.stdout.splitlines()
     unsaid = [
@@ -333,7 +306,7 @@ def refused_first(done: subprocess.CompletedProcess[str], words: list[str]) -> N
 
 
 def run(folder: Path, playbook: str | Path, *options: str, **inherited: Any) -> Any:
-    """A playbook with one manager and one worker; `inherited` stands in group_vars/all."""
+    """Run a playbook on one manager and one worker, with `inherited` in group_vars/all."""
     inventory = folder / "inventory" / "hosts.json"
     (inventory.parent / "group_vars").mkdir(parents=True, exist_ok=True)
     inventory.write_text(
@@ -343,21 +316,10 @@ def run(folder: Path, playbook: str | Path, *options: str, **inherited: Any) -> 
     return ansible_playbook("-i", inventory, Path("playbooks", playbook), *options)
 
 
-# What a playbook would do with a word that lies in wait in the inventory.
-@pytest.mark.parametrize(
-    ("playbook", "inherited"),
-    [
-        ("teardown.yml", {"confirm": "monsterstack", "volumes": True, "swarm": True}),
-        ("node_remove.yml", {"node": "n4", "dead": True, "data": "lost"}),
-        ("maintenance.yml", {"do": "reboot", "force": True}),
-    ],
-    ids=lambda value: value if isinstance(value, str) else "-",
-)
 @pytest.mark.fault("A8")
-def test_words_of_the_inventory_are_refused(
-    tmp_path: Path, playbook: str, inherited: dict[str, Any]
-) -> None:
-    done = run(tmp_path, playbook, **inherited)
+def test_words_of_the_inventory_are_refused(tmp_path: Path) -> None:
+    inherited = {"confirm": "monsterstack", "volumes": True, "swarm": True}
+    done = run(tmp_path, "teardown.yml", **inherited)
     refused_first(done, [f"{word}: the inventory sets a variable" for word in inherited])
 
 
@@ -378,14 +340,11 @@ def test_braces_are_refused_before_they_are_used(tmp_path: Path) -> None:
 # Each row: the playbook, its words, a piece of the refusal.
 UNNAMED: dict[str, tuple[str, list[str], str]] = {
     "a stack that nobody has confirmed": ("teardown.yml", [], "-e confirm=monsterstack"),
-    "the name of another one": ("teardown.yml", ["confirm=shop"], "-e confirm=monsterstack"),
     "a group that is dead": (
         "node_remove.yml",
         ["node=n1,workers", "dead=true"],
         "workers is a group of the inventory. Name single nodes",
     ),
-    "all of them": ("node_remove.yml", ["node=all", "dead=true"], "all is a group"),
-    "a group in good order": ("node_remove.yml", ["node=managers"], "managers is a group"),
     "an update of nothing": (
         "rolling_update.yml",
         ["services=db"],
@@ -406,11 +365,6 @@ UNNAMED: dict[str, tuple[str, list[str], str]] = {
     "a folder for a report": ("doctor.yml", ["report=/"], "report: / is a folder. Name a file in"),
     "another name for node": ("maintenance.yml", ["do=reboot", "host=n1"], "Write -e node="),
     "no work": ("maintenance.yml", ["do=rebot"], "do=rebot: there is no such action"),
-    "nobody is dead": (
-        "site.yml",
-        ["dead=true"],
-        "dead: this extra variable is not read by site.yml",
-    ),
 }
 
 
@@ -457,30 +411,6 @@ def test_options_that_pass_over_every_judge(tmp_path: Path, options: list[str]) 
     assert "Remove it" in done.stdout
 
 
-# Each row: a playbook, a word that it does not read, what the refusal says of it.
-UNREAD: dict[str, tuple[str, str, str]] = {
-    "another release": ("rollback.yml", "tag=2.0", "It belongs to adopt.yml, lint.yml,"),
-    "another node": ("backup.yml", "node=n1", "It belongs to maintenance.yml, node_remove.yml,"),
-    "a machine that is left out": ("site.yml", "dead=true", "It belongs to node_remove.yml."),
-    "nothing is looked at": (
-        "audit.yml",
-        "report=x",
-        "It belongs to doctor.yml, lint.yml, stats.yml.",
-    ),
-}
-
-
-@pytest.mark.fault("A8")
-@pytest.mark.parametrize(("playbook", "word", "piece"), UNREAD.values(), ids=UNREAD)
-def test_a_word_that_nothing_reads_is_refused(
-    tmp_path: Path, playbook: str, word: str, piece: str
-) -> None:
-    done = run(tmp_path, playbook, "-e", word)
-    refused_first(
-        done, [f"{word.split('=')[0]}: this extra variable is not read by {playbook}", piece]
-    )
-
-
 @pytest.mark.fault("A8")
 @pytest.mark.parametrize(
     ("playbook", "word", "meant"),
@@ -502,7 +432,7 @@ def test_a_misspelt_word_is_refused_without_a_survey(
 
 @pytest.mark.fault("A8")
 def test_playbooks_of_others_pass_on_what_ours_read(tmp_path: Path) -> None:
-    """What is typed is for all that is run, through a playbook of somebody else's too."""
+    """An extra variable is accepted if any playbook that the user's own imports reads it."""
     first = f"[{{'import_playbook': '{PROJECT}/rolling_update.yml'}}]"
     (tmp_path / "first.yml").write_text(first)
     own = {"hosts": "localhost", "gather_facts": False, "tasks": []}
@@ -552,12 +482,9 @@ def test_replicas_are_typed_never_inherited(tmp_path: Path) -> None:
 
 
 @pytest.mark.fault("C7")
-@pytest.mark.parametrize(
-    ("playbook", "word"), [("node_remove.yml", "node"), ("restore.yml", "archive")]
-)
-def test_a_number_is_no_name(tmp_path: Path, playbook: str, word: str) -> None:
-    done = run(tmp_path, playbook, "-e", json.dumps({word: 5}))
-    refused_first(done, [f"{word}: 5 cannot be its value", "Write a text: in JSON"])
+def test_a_number_is_no_name(tmp_path: Path) -> None:
+    done = run(tmp_path, "node_remove.yml", "-e", json.dumps({"node": 5}))
+    refused_first(done, ["node: 5 cannot be its value", "Write a text: in JSON"])
 
 
 @pytest.mark.fault("C14")

@@ -1,4 +1,4 @@
-"""An inventory that speaks of several stacks, given to site.yml."""
+"""Validation of a user's own stack, in an inventory that configures several stacks."""
 
 from __future__ import annotations
 
@@ -8,15 +8,22 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.errors import AnsibleOptionsError
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 
+from ansible_collections.monsterstack.swarm.plugins.lookup import stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+    check_definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.plain_stacks import files_of
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.test_refusals import refused_first, run
 
 
 def second_stack(tmp_path: Path, more: str = "") -> list[str]:
-    """A stack without ports, probe and smoke test, somewhere else; the words that name it."""
+    """Write a stack without ports, probe or smoke test, and return the options that select it."""
     folder = tmp_path / "stacks" / "shop"
     folder.mkdir(parents=True)
     (folder / "definition.yml").write_text(
@@ -29,7 +36,7 @@ def second_stack(tmp_path: Path, more: str = "") -> list[str]:
 
 
 def test_an_inventory_speaks_of_several_stacks(tmp_path: Path) -> None:
-    """Issue 12, point 10: what is said of the stack that this run is not about is no mistake."""
+    """Variables of a stack that the run does not release are accepted."""
     said = {"monsterstack_settings": {"port": 80}, "shop_images": {}, "monsterstack_setings": {}}
     done = run(tmp_path, "site.yml", *second_stack(tmp_path), **said)
     refused_first(done, ["monsterstack_setings: nothing here has such a variable"])
@@ -42,20 +49,28 @@ def test_a_probe_needs_a_port(tmp_path: Path) -> None:
     refused_first(done, ["neither settings.port nor a route of the edge to send requests to"])
 
 
-# Each row: what stands in the stack's file, pieces of the refusal.
+@pytest.mark.fault("A8", "C14")
+@pytest.mark.parametrize(
+    ("content", "place", "remedy"),
+    [
+        ({"force": True}, "force", "Take it out"),
+        ({"volumes": True}, "volumes", "under stack_definition"),
+        ({"pins": {}}, "pins", "under stack_definition"),
+        ({"stack_defintion": {}}, "stack_defintion", "stack_definition?"),
+        ({"stack_definition": {"pin": {}}}, "stack_definition.pin", "pins?"),
+        ({"stack_definition": {"backups": []}}, "stack_definition.backups", "backup?"),
+    ],
+    ids=["force", "volumes", "misplaced", "misspelt root", "misspelt pins", "misspelt backup"],
+)
+def test_an_unknown_key_of_a_definition_is_an_error(content, place, remedy):
+    (finding,) = check_definition("definition.yml", {"stack_definition": {}, **content})
+    assert (finding.level, finding.where) == ("error", f"definition.yml: {place}")
+    assert remedy in finding.remedy
+
+
+# Each row: text appended to definition.yml, and pieces of the error.
 FILES: dict[str, tuple[str, list[str]]] = {
-    "a word that forces": (
-        "force: true\n",
-        ["/shop/definition.yml: force: a stack's file", "Take it out"],
-    ),
-    "a word that destroys": ("volumes: true\n", ["/shop/definition.yml: volumes: a stack's file"]),
-    "out of its place": ("pins: {}\n", ["pins: a stack's file", "Move it under stack_definition"]),
-    "misspelt": ("stack_defintion: {}\n", ["stack_defintion: ", "Did you mean stack_definition?"]),
-    "misspelt pins": ("  pin: {}\n", ["stack_definition.pin: ", "Did you mean pins?"]),
-    "a misspelt backup": (
-        "  backups: []\n",
-        ["stack_definition.backups: ", "Did you mean backup?"],
-    ),
+    "an extra variable": ("force: true\n", ["/shop/definition.yml: force: a stack's file"]),
     "no YAML": ("  pins: [\n", ["/shop/definition.yml, line 5: ", "Correct it"]),
 }
 
@@ -65,7 +80,7 @@ FILES: dict[str, tuple[str, list[str]]] = {
 def test_a_stacks_file_sets_no_variable_but_its_own(
     tmp_path: Path, more: str, pieces: list[str]
 ) -> None:
-    """Ansible takes what stands beside stack_definition for a word of the command line."""
+    """A key beside stack_definition would act like an extra variable."""
     done = run(tmp_path, "site.yml", *second_stack(tmp_path, more))
     assert done.returncode != 0
     assert "Gather facts" not in done.stdout
@@ -103,12 +118,8 @@ def test_a_stack_that_is_not_there(tmp_path: Path) -> None:
     assert f"stack: there is no stack shopp in {tmp_path}/stacks; it has shop. " in done.stdout
 
 
-# Each row: the files of the stack's folder beside compose.yml.j2, pieces of the first thing said.
-NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
-    "the earlier name": (
-        {"stack.yml": "stack_definition: {tag: '1'}"},
-        ["/shop/stack.yml is called definition.yml from now on: rename it."],
-    ),
+# Each row: the files beside compose.yml.j2, and pieces of the error.
+MISNAMED = {
     "the earlier name, with a mistake": (
         {"stack.yml": "stack_definition:\n  before: [x\n  tag: '1'"},
         ["/shop/stack.yml, ", "Correct it."],
@@ -136,6 +147,35 @@ NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
     "one that only Docker can read": (
         {"definition.yml": "stack_definition: {tga: '1'}", "stack.yml": "services: !reset {"},
         ["/shop/definition.yml: stack_definition.tga: nothing here reads this key"],
+    ),
+}
+
+
+@pytest.mark.parametrize(("files", "pieces"), MISNAMED.values(), ids=MISNAMED)
+def test_the_lookup_names_the_file_to_correct(tmp_path, monkeypatch, files, pieces):
+    folder = tmp_path / "stacks/shop"
+    folder.mkdir(parents=True)
+    for name, text in {"compose.yml.j2": "services: {}", **files}.items():
+        (folder / name).write_text(text)
+    lookup = stack_file.LookupModule(DataLoader(), Templar())
+    # Only Ansible's plugin loader defines a lookup's options; both are false by default.
+    monkeypatch.setattr(lookup, "set_options", lambda **_options: None)
+    monkeypatch.setattr(lookup, "get_option", lambda _name: False)
+    with pytest.raises(AnsibleOptionsError) as raised:
+        lookup.run(["shop"], {"inventory_hostname": "m1", "playbook_dir": f"{tmp_path}/playbooks"})
+    for piece in pieces:
+        assert piece in str(raised.value)
+
+
+# Each row: the files beside compose.yml.j2 (an empty text removes one), and what a run prints once.
+NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
+    "the earlier name": (
+        {"stack.yml": "stack_definition: {tag: '1'}"},
+        ["/shop/stack.yml is called definition.yml from now on: rename it."],
+    ),
+    "both names": (
+        dict.fromkeys(("definition.yml", "stack.yml"), "stack_definition: {tag: '1'}"),
+        ["/shop has definition.yml and stack.yml"],
     ),
     "a stack file of Docker's alone": (
         {"stack.yml": "services: {}", "compose.yml.j2": ""},
@@ -205,7 +245,7 @@ def test_a_relative_folder_is_one_of_the_working_directory(tmp_path: Path, inher
 
 
 def test_values_of_the_inventory_that_cannot_be_meant(tmp_path: Path) -> None:
-    """Each in words of ours; Ansible's own would name the task that needed the value."""
+    """The error names the variable; Ansible's own would name the task that needed it."""
     given = {"monsterstack_settings": {"port": "{{ nope }}"}, "monsterstack_secrets": None}
     done = run(tmp_path, "site.yml", **given)
     refused_first(done, ["monsterstack_settings: it cannot be evaluated: 'nope' is undefined."])
@@ -213,7 +253,7 @@ def test_values_of_the_inventory_that_cannot_be_meant(tmp_path: Path) -> None:
 
 
 def test_a_plain_stack_file(tmp_path: Path) -> None:
-    """All that is wrong with it is said at once, before any host is looked at."""
+    """All errors of a stack file are reported at once, before facts are gathered."""
     folder = tmp_path / "stacks/my-shop"
     folder.mkdir(parents=True)
     (folder / "docker-stack.yml").write_text(
@@ -235,7 +275,7 @@ def test_a_plain_stack_file(tmp_path: Path) -> None:
 
 
 def test_services_get_a_tag_by_its_variable(tmp_path: Path) -> None:
-    """As those that are built here do."""
+    """`services` may name a service whose image uses ${TAG}, like one that is built."""
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     services = "{web: {image: 'shop/web:${TAG:-1.0}'}, db: {image: 'redis:8'}}"
@@ -272,7 +312,7 @@ def test_a_key_that_docker_does_not_know_is_refused_in_a_template_too(tmp_path: 
 
 
 def test_what_an_inventory_says_of_the_edge(tmp_path: Path) -> None:
-    """All before any host is looked at; a certificate for all names of a domain wants its DNS."""
+    """A wildcard certificate needs a DNS-01 challenge, which is checked before facts."""
     route = "  routes: [{host: '*.example.com', service: cache, port: 6379}]\n"
     words = second_stack(tmp_path, route)
     given: dict[str, Any] = {
@@ -317,7 +357,7 @@ def test_a_secret_in_the_wrong_shape_is_not_shown(tmp_path: Path, name: str, val
 
 
 def test_a_private_ca_that_could_sign_nothing(tmp_path: Path) -> None:
-    """Engines, cluster and registry had changed before that was said."""
+    """A key that does not match its certificate is rejected before any host changes."""
     now = datetime.datetime.now(datetime.UTC)
     one, other = (certificates.make_ca(name, now) for name in "ab")
     pair = {"edge_ca_key": one.key, "edge_ca_certificate": other.certificate}

@@ -1,4 +1,4 @@
-"""The list of words, who explains it, and what playbooks refuse by it before they ask any host."""
+"""The extra variables: their help, and which uses of them the playbooks reject."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import command_line
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals import (
     RULES,
     Asked,
@@ -40,7 +41,7 @@ def test_a_default_is_a_value_of_its_word() -> None:
 
 
 def test_the_defaults_are_those_that_count() -> None:
-    """Where a template has a default for a word, the list says the same."""
+    """Each default of an extra variable in a template equals the one in words.yml."""
     files = [*PROJECT.glob("playbooks/**/*.yml"), *PROJECT.glob("roles/*/tasks/**/*.yml")]
     text = "\n".join(path.read_text(encoding="utf-8") for path in files)
     found = re.findall(r"(?<![\w.])(\w+) \| default\((true|false|\d+|'[\w/.]+')\)", text)
@@ -48,6 +49,65 @@ def test_the_defaults_are_those_that_count() -> None:
     assert len(used) > 10
     wrong = {(name, value) for name, value in used if WORDS[name].usual not in ("", value)}
     assert not wrong
+
+
+def levels_and_places(findings):
+    return [(finding.level, finding.where) for finding in findings]
+
+
+@pytest.mark.fault("A8", "B4")
+@pytest.mark.parametrize(
+    ("variable", "rejected_by", "read_by"),
+    [
+        ("canary", "site.yml", "rolling_update.yml"),
+        ("canary", "scale.yml", "rolling_update.yml"),
+        ("canary", "rotate_secrets.yml", "rollback.yml"),
+        ("tag", "rollback.yml", "adopt.yml"),
+        ("node", "backup.yml", "maintenance.yml"),
+        ("dead", "site.yml", "node_remove.yml"),
+        ("report", "audit.yml", "doctor.yml"),
+    ],
+)
+def test_a_playbook_rejects_a_variable_that_it_does_not_read(variable, rejected_by, read_by):
+    findings = command_line.check_readers({variable}, WORDS, {rejected_by})
+    assert levels_and_places(findings) == [("error", variable)]
+    assert rejected_by in findings[0].problem
+    assert read_by in findings[0].remedy
+    assert command_line.check_readers({variable}, WORDS, {read_by}) == []
+
+
+def test_the_message_about_an_unread_variable():
+    (finding,) = command_line.check_readers({"dead"}, WORDS, {"site.yml"})
+    assert str(finding) == (
+        "dead: this extra variable is not read by site.yml. It belongs to node_remove.yml. "
+        "Without it the run may change more than you intend."
+    )
+
+
+@pytest.mark.fault("A8")
+@pytest.mark.parametrize(
+    "variable", ["confirm", "volumes", "swarm", "node", "dead", "data", "do", "force"]
+)
+def test_an_inventory_may_not_set_a_destructive_variable(variable):
+    findings = command_line.check_inherited((), WORDS, {"m1": {variable}})
+    assert levels_and_places(findings) == [("error", variable)]
+
+
+@pytest.mark.fault("C7")
+@pytest.mark.parametrize("variable", ["node", "archive"])
+def test_a_name_must_be_text(variable):
+    findings = command_line.check_typed_words({variable: 5}, WORDS)
+    assert levels_and_places(findings) == [("error", variable)]
+    assert command_line.check_typed_words({variable: "n5"}, WORDS) == []
+
+
+@pytest.mark.parametrize("name", PLAYBOOKS)
+def test_every_playbook_starts_by_validating_the_command_line(name):
+    """The tables of this file apply to a playbook only through this import."""
+    while name != "command_line.yml":
+        first = yaml.safe_load((PROJECT / "playbooks" / name).read_text(encoding="utf-8"))[0]
+        assert "ansible.builtin.import_playbook" in first, name
+        name = first["ansible.builtin.import_playbook"]
 
 
 def test_help_needs_no_inventory() -> None:
@@ -62,7 +122,7 @@ def test_help_needs_no_inventory() -> None:
 
 
 def test_a_playbook_with_a_rule_says_its_name() -> None:
-    """Without it nothing would be refused, and the rule would look as if it held."""
+    """A rule runs only if its playbook sets survey_operation."""
     named = {}
     for name in PLAYBOOKS:
         first = yaml.safe_load((PROJECT / "playbooks" / name).read_text(encoding="utf-8"))[0]
@@ -115,6 +175,7 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
     "two that are dead": ("node_remove", {"node": "w1,w2", "dead": "true"}, []),
     "one that the inventory lost": ("node_remove", {"node": "w9"}, []),
     "a group goes": ("node_remove", {"node": "managers"}, ["node=managers: managers is a group"]),
+    "all go": ("node_remove", {"node": "all", "dead": "true"}, ["node=all: all is a group"]),
     "nobody is new": ("node_replace", {}, [ANEW]),
     "a new one": ("node_replace", {"node": "w1"}, []),
     "an unknown one": ("node_replace", {"node": "w1,w9"}, [ANEW]),
@@ -188,7 +249,7 @@ def test_a_stack_without_services_to_scale() -> None:
 
 
 def test_nobody_types_what_the_playbooks_say_themselves() -> None:
-    """Else teardown.yml would go without the name that confirms it."""
+    """Overriding survey_operation would let teardown.yml run without confirmation."""
     typed = ("-i", "inventory/local", "-e", "survey_operation=none")
     done = ansible_playbook("playbooks/teardown.yml", *typed)
     assert done.returncode == 2, done.stdout
