@@ -321,7 +321,7 @@ def _take_one(
 def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
     """Findings as preflight takes them, with `more` of their fields."""
     keys = ("where", "problem", "remedy", *more)
-    return [{key: getattr(one, key) for key in keys} for one in findings]
+    return [{key: finding.to_json()[key] for key in keys} for finding in findings]
 
 
 def of_inventory(
