@@ -8,14 +8,14 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Audit the engine, its files and the running containers
       monsterstack.swarm.cis_checks:
       register: __cis_checks
 
-- name: Make the table
+- name: Report the audit
   hosts: localhost
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -8,7 +8,7 @@
     survey_stacks: true
     survey_lock: cluster
 
-- name: Collect and seal
+- name: Create the encrypted backup
   hosts: managers:workers
   become: true
   gather_facts: false

@@ -10,7 +10,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Gather facts
@@ -25,19 +25,19 @@
       # Whom host_info found silent would only be waited for again.
       when: inventory_hostname in __managers and survey_host.engine.running
 
-    - name: Try the inventory's logins at registries
+    - name: Test the registry logins
       monsterstack.swarm.registry_login_info:
         logins: "{{ __registries_tried }}"
       register: __registry_logins
       when: inventory_hostname in __managers and survey_host.engine.running and __registries_tried | length > 0
 
-    - name: Write to the shared storage
+    - name: Test the shared storage
       monsterstack.swarm._volume_probe:
         writes: [{place: shared, path: /mnt/shared, read_only: false}]
       register: __shared_writes
       when: "'/etc/systemd/system/mnt-shared.mount' in survey_host.files | default({})"
 
-    - name: Check up on every node
+    - name: Test the network and the node
       ansible.builtin.import_role:
         name: monsterstack.swarm.swarm
         tasks_from: checkup.yml
@@ -55,7 +55,7 @@
       monsterstack.swarm._preflight_report:
       register: __preflight_report
 
-    - name: Findings
+    - name: Print the findings
       monsterstack.swarm.doctor:
         managers: "{{ __managers }}"
         workers: "{{ __workers }}"

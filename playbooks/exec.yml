@@ -12,7 +12,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: List each node's containers
@@ -27,7 +27,7 @@
     - name: Continue with the hosts that respond
       ansible.builtin.meta: clear_host_errors
 
-- name: Run the command in one of them
+- name: Run the command in one task
   hosts: "{{ __with_task | default('localhost', true) }}"
   become: "{{ __with_task | length > 0 }}"
   gather_facts: false
@@ -43,7 +43,7 @@
       when: not __with_task
 
     # Ansible rejects a result that is not UTF-8, so iconv drops such bytes.
-    - name: Run it
+    - name: Run the command
       ansible.builtin.command:
         argv:
           - bash

@@ -8,12 +8,12 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Put them in order
+    - name: Order the nodes
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: turns.yml
 
-- name: One node after the other
+- name: Maintain one node at a time
   hosts: "{{ 'in_turn' if 'in_turn' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -55,6 +55,6 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Node by node
+    - name: Print the report of each node
       monsterstack.swarm.say:
         lines: "{{ groups['in_turn'] | map('extract', hostvars, 'node_turn_cost') if 'in_turn' in groups else do ~ ': no node needs it.' }}"

@@ -9,7 +9,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read the locks
@@ -28,7 +28,7 @@
     __answering: "{{ groups['managers'] | default([]) | map('extract', hostvars) | selectattr('__locks', 'defined')
       | selectattr('__locks.locks', 'defined') | map(attribute='inventory_hostname') | first | default('localhost') }}"
   tasks:
-    - name: Show them
+    - name: Print the locks
       monsterstack.swarm.say:
         refuse: "{{ __locks.locks is not defined }}"
         lines: "{{ __locks.lines | default(['No manager responds. playbooks/doctor.yml says why.']) or ['Nobody has a lock.'] }}"

@@ -12,7 +12,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read the stack's logs
@@ -26,12 +26,12 @@
         __skip_unreachable: true
       register: __stack_logs
 
-- name: Show them
+- name: Show the logs
   hosts: localhost
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: By time
+    - name: Print the logs in time order
       monsterstack.swarm.say:
         refuse: "{{ __nodes | map('extract', hostvars) | selectattr('__stack_logs.lines', 'defined') | length == 0 }}"
         quoted: true

@@ -9,7 +9,7 @@
     survey_operation: maintenance
     survey_lock: cluster
 
-- name: Which nodes need it
+- name: Find the nodes that need maintenance
   hosts: managers:workers
   become: true
   gather_facts: false
@@ -22,7 +22,7 @@
       survey_plan.node_ids[inventory_hostname] | default('')) | map(attribute='labels')
       | select('contains', 'monsterstack.swarm.maintenance') | length > 0 }}"
   tasks:
-    - name: Those whose engine gets new settings, or newer packages
+    - name: Select the nodes with new engine settings or packages
       ansible.builtin.include_role:
         name: monsterstack.swarm.docker_engine
         tasks_from: "{{ 'upgrades' if do == 'upgrade' else 'changes' }}.yml"
@@ -33,16 +33,16 @@
         docker_engine_take_over: true
       when: do in ['engine', 'upgrade'] and __wanted
 
-    - name: All of them for any other work, and those on which work was begun
+    - name: Select the nodes for other or unfinished maintenance
       ansible.builtin.group_by:
         key: wants_turn
       changed_when: false
       when: __wanted and (do not in ['engine', 'upgrade'] or __begun)
 
-- name: One node after the other
+- name: Maintain one node at a time
   ansible.builtin.import_playbook: in_turn.yml
 
-- name: Spread the tasks again
+- name: Rebalance the tasks
   hosts: "{{ 'swarm_primary' if 'in_turn' in groups and rebalance | default(true) | bool else 'all:!all' }}"
   become: true
   gather_facts: false

@@ -8,7 +8,7 @@
     survey_operation: maintenance_page
     survey_cluster: true
 
-- name: Show the page, or end it
+- name: Turn the maintenance page on or off
   hosts: swarm_primary
   become: true
   gather_facts: false

@@ -27,13 +27,13 @@
       guard_work: "{{ playbook_dir }}/tasks/remove.yml"
       guard_refusal: "{{ 'The node is removed, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
 
-- name: Take the backup repository's password from a node that has left
+- name: Remove the backup password from the removed node
   hosts: "{{ 'leaves_backups' if 'leaves_backups' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: End its scheduled backups
+    - name: Remove the node's scheduled backups
       ansible.builtin.import_role:
         name: monsterstack.swarm.volume_backup
         tasks_from: remove.yml

@@ -33,7 +33,7 @@
         survey_services: "{{ inventory_hostname in __managers }}"  # for ports in mode host
       when: __run.asked_from == 'host' or hostvars.localhost.__scanned.closed | default([]) | length > 0
 
-    - name: Go on without the others
+    - name: Continue with the hosts that respond
       ansible.builtin.meta: clear_host_errors
 
 - name: Probe the endpoint through every node

@@ -8,7 +8,7 @@
     survey_cluster: true
     survey_lock: cluster
 
-- name: Spread the tasks again
+- name: Rebalance the tasks
   hosts: swarm_primary
   become: true
   gather_facts: false

@@ -30,7 +30,7 @@
         survivor: "{{ survivor | default('') }}"
       register: __recovery
 
-- name: One manager becomes the quorum, the others join again
+- name: Rebuild the cluster from the surviving manager
   # Nobody in a dry run: the plan has said it all.
   hosts: "{{ 'all:!all' if ansible_check_mode else (hostvars.localhost.__recovery | default({})).answering | default(['all:!all']) }}"
   become: true

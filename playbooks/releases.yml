@@ -8,7 +8,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read services and releases
@@ -17,12 +17,12 @@
         __skip_unreachable: true
       register: __swarm_status
 
-- name: Show them
+- name: Show the releases
   hosts: localhost
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Releases, newest first
+    - name: Print the releases, newest first
       monsterstack.swarm.status_report:
         managers: "{{ __managers }}"
         releases: "{{ __stack }}"

@@ -8,7 +8,7 @@
     survey_cluster: true
     survey_started: true
 
-- name: Restart it
+- name: Restart the services
   hosts: swarm_primary
   become: true
   gather_facts: false

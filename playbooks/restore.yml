@@ -33,7 +33,7 @@
     survey_restore: true
     survey_unlock: true
 
-- name: Decide where it goes
+- name: Plan the restore
   hosts: managers:workers
   gather_facts: false
   any_errors_fatal: true
@@ -45,7 +45,7 @@
       archive_without: "{{ without | default('') | string | split(',') | map('trim') | reject('equalto', '') }}"
       archive_aside: "{{ aside | default(false) | bool }}"
 
-- name: Engines, volumes, and the state of one manager
+- name: Install the engines, and restore the volumes and the swarm state
   hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:workers' }}"  # a dry run touches nothing
   become: true
   gather_facts: false
@@ -70,7 +70,7 @@
     - <<: *archive
       archive_step: restore
 
-- name: One manager becomes the quorum, the others join
+- name: Rebuild the cluster from the restored manager
   hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:workers' }}"
   become: true
   gather_facts: false
@@ -88,5 +88,5 @@
       recovery_lock_wait: "{{ __lock_wait }}"
       recovery_keep_lock: true
 
-- name: Apply everything
+- name: Apply the inventory
   ansible.builtin.import_playbook: site.yml

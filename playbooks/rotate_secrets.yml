@@ -11,7 +11,7 @@
     survey_release: true
     survey_started: true
 
-- name: Make the new values
+- name: Generate the new secrets
   hosts: swarm_primary
   become: true
   gather_facts: false
@@ -25,18 +25,18 @@
       guard_prepare: {name: monsterstack.swarm.survey, tasks_from: inputs.yml}
       guard_work: "{{ playbook_dir }}/tasks/new_values.yml"
 
-- name: Both values are right, the services take the new one
+- name: Deploy the new secrets while the old ones stay valid
   ansible.builtin.import_playbook: release.yml
   vars:
     release_probe: true
     release_keeps_images: true
 
-- name: Forget the old values
+- name: Delete the old secrets
   hosts: swarm_primary
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Forget the old values
+    - name: Delete the old secrets
       monsterstack.swarm.renewed_secrets:
         folder: "{{ credentials_folder }}"
         stack: "{{ __stack }}"
@@ -44,7 +44,7 @@
         names: "{{ __inputs.renewable }}"
         state: ended
 
-- name: Only the new value is right
+- name: Deploy without the old secrets
   ansible.builtin.import_playbook: release.yml
   vars:
     release_probe: true

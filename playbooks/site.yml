@@ -20,7 +20,7 @@
   any_errors_fatal: true
   vars_files: [vars/common.yml]
   tasks:
-    - name: Validate it
+    - name: Validate the stack
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: each_stack.yml
@@ -32,11 +32,11 @@
       tags: [always]
 
 # The survey has filled the groups of the plays below: without work they have no hosts.
-- name: Engines that get new settings, one after the other and without work
+- name: Reconfigure running engines, one drained node at a time
   ansible.builtin.import_playbook: in_turn.yml
   tags: [docker_engine]
 
-- name: Engines, cluster, registry
+- name: Set up the engines, the cluster and the registry
   hosts: "{{ 'managers:workers' if 'has_work' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -49,7 +49,7 @@
       tags: [always]
 
     # Before the next one is made: whoever is interrupted then has credentials of a cluster that is gone.
-    - name: Forget whose the credentials were
+    - name: Remove the previous cluster's ID from the credentials folder
       ansible.builtin.file:
         path: "{{ credentials_folder }}/cluster_id"
         state: absent
@@ -88,7 +88,7 @@
       registry_manager: "{{ survey_plan.primary }}"
       registry_nodes: "{{ __managers }}"
   post_tasks:
-    - name: Note beside the credentials whose they are
+    - name: Link the credentials to the new cluster
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: note.yml
@@ -108,7 +108,7 @@
       run_once: true
       tags: [always]
 
-- name: Shared storage
+- name: Set up the shared storage
   hosts: "{{ 'shared_storage_work' if 'shared_storage_work' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -121,7 +121,7 @@
       shared_storage_host_info: "{{ survey_host | default({}) }}"
       shared_storage_force: "{{ __force }}"
 
-- name: One address for the edge
+- name: Set up the virtual IP
   hosts: "{{ 'virtual_address_work' if 'virtual_address_work' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -133,13 +133,13 @@
       virtual_address_host_info: "{{ survey_host }}"
       virtual_address_nodes: "{{ __cluster.edge_addresses }}"
 
-- name: Images, stack, smoke test, summary
+- name: Release the stacks
   ansible.builtin.import_playbook: release.yml
   vars:
     release_judges_first: true
 
 # After the release, so that a repository that is down stops none.
-- name: Scheduled backups
+- name: Schedule the backups
   hosts: "{{ 'volume_backup_work' if 'volume_backup_work' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -171,7 +171,7 @@
       register: __surveyed
       tags: [stack, volume_backup]
 
-    - name: Name it
+    - name: Print the data without a backup
       monsterstack.swarm.say:
         lines: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='__surveyed', default={})))
           | monsterstack.swarm._backup_gaps }}"

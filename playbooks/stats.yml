@@ -10,7 +10,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Sample the containers
@@ -24,7 +24,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Tasks against their limits
+    - name: Print each task's usage and limits
       monsterstack.swarm._stats_report:
         nodes: "{{ __nodes }}"
         wanted: "{{ [stack | default(''), service | default('')] | select | join('_') }}"

@@ -10,7 +10,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Go on even if no node responds
+    - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read nodes, services, tasks and releases
@@ -48,12 +48,12 @@
         - inventory_hostname == ansible_play_hosts | map('extract', hostvars) | selectattr('__swarm_status.answers')
           | map(attribute='inventory_hostname') | first | default('')
 
-- name: Show it
+- name: Show the status
   hosts: localhost
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: The cluster
+    - name: Print the status and write the status page
       monsterstack.swarm.status_report:
         managers: "{{ __managers }}"
         template: "{{ playbook_dir }}/templates/status.html.j2"

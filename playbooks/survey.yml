@@ -11,7 +11,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Validate it before any host is contacted
+    - name: Validate the inventory before any host is contacted
       ansible.builtin.import_role:
         name: monsterstack.swarm.survey
         tasks_from: controller.yml
@@ -25,7 +25,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Check whether it responds
+    - name: Check whether the node responds
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: dead.yml
@@ -52,7 +52,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Wake them first
+    - name: Start and unlock the engines
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
         tasks_from: wake.yml

@@ -14,7 +14,7 @@
     __job: "{{ do | default('backup') }}"
   tasks:
     # Also finds the nodes that respond, before one of them is chosen.
-    - name: Run it on every node
+    - name: Run the backup job on every node
       monsterstack.swarm._volume_backup:
         command: run
         jobs: "{{ [__job] if __job in ['backup', 'drill'] else [] }}"

@@ -76,7 +76,7 @@
         - name: Send the archive's volumes to their nodes
           when: archive is defined and not ansible_check_mode
           block:
-            - name: Unpack them on the controller
+            - name: Unpack the volumes on the controller
               monsterstack.swarm.sealed_archive:
                 <<: *archives
                 state: unpacked
@@ -84,14 +84,14 @@
                 members: "{{ __plan.hosts.values() | flatten | map(attribute='file') }}"
               run_once: true
 
-            - name: Create a folder for them
+            - name: Create a temporary folder on the node
               ansible.builtin.file:
                 path: /var/lib/monsterstack-swarm-archive
                 state: directory
                 mode: "0711"
               when: __own | length > 0
 
-            - name: Copy them
+            - name: Copy the volumes to the node
               ansible.builtin.copy:
                 src: "{{ __unpacked }}/{{ item.file }}"
                 dest: /var/lib/monsterstack-swarm-archive/{{ item.name }}.tar
@@ -145,7 +145,7 @@
       run_once: true
       when: __plan.start | length > 0
 
-    - name: Wait until they are healthy
+    - name: Wait until the services are healthy
       monsterstack.swarm.stack_verdict:
         stack: "{{ __stack }}"
         services: "{{ __own_started }}"
@@ -159,7 +159,7 @@
           | select('in', __started.services) | map('regex_replace', '^' ~ __stack ~ '_', '') | list }}"
       when: __started is changed and __own_started | length > 0
 
-    - name: Print their state
+    - name: Print the state of the services
       monsterstack.swarm.say:
         lines: "{{ __verdict.summary }}"
       run_once: true

@@ -9,7 +9,7 @@
 
 # A service without tasks: Traefik reads its labels, and the edge's service `pages` answers. So a release or a stop of the
 # stack changes nothing of it.
-- name: Lead the visitors to the page, or to the stack again
+- name: Route clients to the maintenance page or to the stack
   community.docker.docker_swarm_service:
     name: "{{ __stack }}-maintenance"
     image: maintenance-page  # nobody runs it

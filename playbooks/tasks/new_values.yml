@@ -12,7 +12,7 @@
       + (__stack_running.running | default({}) | dict2items | selectattr('value.drift', 'defined')
       | selectattr('value.drift', 'contains', 'image') | map(attribute='key'))) | unique }}"
 
-- name: Make new values, and keep those that the cluster has
+- name: Generate new secrets, and keep the deployed ones
   monsterstack.swarm.renewed_secrets:
     folder: "{{ credentials_folder }}"
     stack: "{{ __stack }}"

@@ -1,5 +1,5 @@
 ---
-- name: Let it leave, without work on it
+- name: Drain the node and leave the swarm
   ansible.builtin.import_role:
     name: monsterstack.swarm.swarm
     tasks_from: leave.yml
@@ -8,7 +8,7 @@
     swarm_force: "{{ __force }}"
 
 # Else keepalived there would go on with it, and find a later web server healthy.
-- name: Leave the shared address to others
+- name: Remove the virtual IP from the node
   ansible.builtin.include_role:
     name: monsterstack.swarm.virtual_address
     tasks_from: leave.yml
@@ -16,7 +16,7 @@
       delegate_to: "{{ __run.named_nodes[0] }}"
   when: __alive | length > 0 and hostvars[__run.named_nodes[0]].survey_host.files['/etc/monsterstack-swarm-address'] is defined
 
-- name: Remove it from the list
+- name: Remove the node from the swarm's node list
   ansible.builtin.import_role:
     name: monsterstack.swarm.swarm
     tasks_from: forget.yml

@@ -63,7 +63,7 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     words = ["-e", json.dumps({**LOGIN, **inputs})]
     done = ansible_playbook("-i", source, tmp_path / "play.yml", "--check", *words, timeout=90)
-    assert "Lock | The cluster" in done.stdout, done.stdout
+    assert "Lock | Lock the cluster" in done.stdout, done.stdout
     skipped = "skipping: [m1]" in done.stdout
     # Whether an engine is here, and what it says, is not asked for: a template that fails is.
     assert skipped or "the locks of the cluster: " in done.stdout or done.returncode == 0, (

@@ -76,7 +76,7 @@ class Controller:
         plays = [
             play
             for play in yaml.safe_load((PROJECT / "playbooks/restore.yml").read_text())
-            if play["name"] in ("Open the archive", "Decide where it goes")
+            if play["name"] in ("Open the archive", "Plan the restore")
         ]
         assert len(plays) == 2
         for play in plays:

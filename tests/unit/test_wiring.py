@@ -451,7 +451,7 @@ def test_images_alone_are_no_release(tmp_path: Path) -> None:
 @pytest.mark.parametrize("label", [False, True], ids=["as usual", "begun before"])
 def test_an_upgrade_that_was_interrupted_is_taken_up(label: bool, tmp_path: Path) -> None:
     """Its packages are new already, and nobody has restarted the engine."""
-    which = play("maintenance.yml", "Which nodes need it")
+    which = play("maintenance.yml", "Find the nodes that need maintenance")
     which["tasks"] = [
         which["tasks"][-1],
         {f"{OURS}.say": {"lines": "{{ inventory_hostname }} in {{ group_names | join('+') }}."}},

@@ -1,3 +1,3 @@
 ---
-- name: Do one step
+- name: Run the requested step
   ansible.builtin.import_tasks: "{{ archive_step }}.yml"

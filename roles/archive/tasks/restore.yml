@@ -1,6 +1,6 @@
 ---
 # Before anything can use the volumes: a node without its state starts no service.
-- name: Restore | Volumes, and the state of one manager
+- name: Restore | Restore the volumes and the swarm state
   block:
     - name: Restore | Unpack the archives on the controller
       monsterstack.swarm.sealed_archive:
@@ -14,7 +14,7 @@
       become: false
       run_once: true
 
-    - name: Restore | Restore them on the nodes
+    - name: Restore | Restore the archives on the nodes
       monsterstack.swarm.node_archive:
         state: unpacked
         volumes: "{{ archive_plan.volumes[inventory_hostname] | default([]) }}"

@@ -2,7 +2,7 @@
 - name: Configure | Validate the settings
   ansible.builtin.import_tasks: refuse.yml
 
-- name: Configure | Directory of the settings
+- name: Configure | Create /etc/docker
   ansible.builtin.file:
     path: /etc/docker
     state: directory
@@ -25,7 +25,7 @@
       or (docker_engine_host.engine.daemon_json | default({}, true)).proxies is defined }}"
 
 # A run that was interrupted here left settings that nobody has read.
-- name: Configure | Notice an engine that is older than its settings
+- name: Configure | Report settings that the engine has not loaded
   monsterstack.swarm.say:
     lines: "{{ inventory_hostname }}: daemon.json is newer than the engine that runs; it is restarted."
   changed_when: true
@@ -53,13 +53,13 @@
         mode: preserve
       when: __docker_engine_written.backup_file is defined
 
-    - name: Configure | Remove settings where there were none
+    - name: Configure | Remove the new daemon.json
       ansible.builtin.file:
         path: /etc/docker/daemon.json
         state: absent
       when: docker_engine_host.engine.daemon_json is none and __docker_engine_written is changed
 
-    - name: Configure | Start the engine with them
+    - name: Configure | Start the engine with the previous settings
       monsterstack.swarm.engine_start:
       register: __docker_engine_again
 

@@ -1,6 +1,6 @@
 ---
 # First, so that a run that is interrupted leaves a stopped service, which the next run notices. The timeouts stay meanwhile.
-- name: Idle connections | Stop the service
+- name: Idle connections | Stop the idle timeout service
   ansible.builtin.systemd_service:
     name: "{{ __docker_engine_plan.idle.unit | basename }}"
     state: stopped
@@ -10,14 +10,14 @@
 - name: Idle connections | Install the service
   when: __docker_engine_plan.idle.files | length > 0
   block:
-    - name: Idle connections | Write the program and its unit
+    - name: Idle connections | Install the idle timeout service
       ansible.builtin.copy:
         content: "{{ __docker_engine_plan.idle.files[item] }}"
         dest: "{{ item }}"
         mode: "0644"
       loop: "{{ __docker_engine_plan.idle.files | list }}"
 
-    - name: Idle connections | Start it, now and with the machine
+    - name: Idle connections | Start and enable the idle timeout service
       ansible.builtin.systemd_service:
         name: "{{ __docker_engine_plan.idle.unit | basename }}"
         state: started
@@ -36,7 +36,7 @@
       changed_when: true
       when: __docker_engine_plan.idle.program in docker_engine_host.files
 
-    - name: Idle connections | Remove the unit and the program
+    - name: Idle connections | Remove the idle timeout service
       ansible.builtin.file:
         path: "{{ item }}"
         state: absent

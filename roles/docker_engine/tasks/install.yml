@@ -12,7 +12,7 @@
   changed_when: true
   when: ansible_check_mode and __docker_engine_plan.packages | length > 0
 
-- name: Install | Packages
+- name: Install | Install the packages
   when: __docker_engine_plan.packages | length > 0 and not ansible_check_mode
   vars:
     __docker_engine_wanted: "{{ __docker_engine_plan.install }}"
@@ -27,22 +27,22 @@
         __docker_engine_upgrading: false
         __docker_engine_list: "{{ __docker_engine_release.packages if __docker_engine_wanted.engine else __docker_engine_names }}"
 
-- name: Install | Python libraries that the distribution lacks
+- name: Install | Install the Python libraries that the distribution lacks
   when: __docker_engine_plan.install.pip and not ansible_check_mode
   block:
-    - name: Install | Their versions and hashes
+    - name: Install | Copy the Python requirements
       ansible.builtin.copy:
         src: requirements.txt
         dest: /etc/monsterstack-swarm-requirements.txt
         mode: "0644"
 
-    - name: Install | Install them with pip
+    - name: Install | Install the Python libraries with pip
       # The pip module needs the library `packaging` on the node.
       ansible.builtin.command:
         argv: ["{{ docker_engine_host.python_path }}", -m, pip, install, --no-deps, --require-hashes, -r, /etc/monsterstack-swarm-requirements.txt]
       changed_when: true
 
-- name: Install | Start the engine and keep it started
+- name: Install | Start and enable the engine
   ansible.builtin.systemd_service:
     name: docker.service
     state: started

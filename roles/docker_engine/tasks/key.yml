@@ -3,7 +3,7 @@
   ansible.builtin.include_tasks: "{{ __docker_engine_manager }}/tools.yml"
 
 # Beside the trusted file, until its fingerprint is known.
-- name: Key | Download it
+- name: Key | Download the repository's signing key
   ansible.builtin.get_url:
     url: "{{ __docker_engine_repository }}/gpg"
     dest: "{{ __docker_engine_key }}.download"
@@ -11,7 +11,7 @@
     force: true
     timeout: 30
 
-- name: Key | Read its fingerprints
+- name: Key | Read the key's fingerprints
   ansible.builtin.command:
     argv: [gpg, --batch, --no-options, --no-keyring, --trust-model, always, --show-keys, --with-colons, "{{ __docker_engine_key }}.download"]
   register: __docker_engine_keys
@@ -29,7 +29,7 @@
     __docker_engine_found: "{{ __docker_engine_keys.stdout | regex_findall('(?ms)^pub:.*?^fpr:+([0-9A-F]+):') }}"
   when: __docker_engine_found != [__docker_engine_fingerprint | replace(' ', '') | upper]
 
-- name: Key | Trust it
+- name: Key | Install the repository's signing key
   ansible.builtin.copy:
     src: "{{ __docker_engine_key }}.download"
     dest: "{{ __docker_engine_key }}"

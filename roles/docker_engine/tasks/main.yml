@@ -1,5 +1,5 @@
 ---
 # Only where host_info saw something to be wrong is anything entered: a host that is right costs one skipped task.
-- name: Install, configure, set the kernel, guard the host
+- name: Set up Docker Engine and its host
   ansible.builtin.include_tasks: parts.yml
   when: docker_engine_needs.work

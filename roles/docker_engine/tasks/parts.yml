@@ -1,7 +1,7 @@
 ---
 # No loop over the file names: Ansible then runs the files in the order in which the first host to answer names them,
 # so a host that needs more than that one would be configured before it is installed.
-- name: Reject what cannot work
+- name: Validate the settings
   ansible.builtin.import_tasks: refuse.yml
 
 # With pipelining, the first module that needs a temporary file would create this directory and print a warning.
@@ -25,7 +25,7 @@
   ansible.builtin.include_tasks: configure.yml
   when: "'configure' in __docker_engine_plan.parts"
 
-- name: Set the kernel
+- name: Set the kernel parameters
   ansible.builtin.include_tasks: kernel.yml
   when: "'kernel' in __docker_engine_plan.parts"
 
@@ -33,6 +33,6 @@
   ansible.builtin.include_tasks: idle.yml
   when: "'idle' in __docker_engine_plan.parts"
 
-- name: Guard the host
+- name: Configure the firewall
   ansible.builtin.include_tasks: firewall.yml
   when: __docker_engine_guards

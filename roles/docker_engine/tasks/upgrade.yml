@@ -1,6 +1,6 @@
 ---
 # Called by name, on a drained node that upgrades.yml has found.
-- name: Upgrade | The engine's packages
+- name: Upgrade | Upgrade the engine's packages
   ansible.builtin.include_tasks: "{{ __docker_engine_manager }}/install.yml"
   vars:
     __docker_engine_upgrading: true

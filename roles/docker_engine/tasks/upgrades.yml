@@ -4,11 +4,11 @@
 - name: Upgrades | Gather the host's facts where the caller has not
   when: docker_engine_host is not defined
   block:
-    - name: Upgrades | Gather them
+    - name: Upgrades | Gather facts
       monsterstack.swarm.host_info:
       register: __docker_engine_seen
 
-    - name: Upgrades | Keep them for upgrade.yml
+    - name: Upgrades | Store the facts for upgrade.yml
       ansible.builtin.set_fact:
         docker_engine_host: "{{ __docker_engine_seen }}"
 
@@ -46,7 +46,7 @@
     - name: Upgrades | Choose the version
       ansible.builtin.import_tasks: choose.yml
 
-    - name: Upgrades | Compare it with what is installed
+    - name: Upgrades | Compare the version with the installed one
       ansible.builtin.include_tasks: "{{ __docker_engine_manager }}/compare.yml"
       when: not __docker_engine_release.older
 

@@ -81,7 +81,7 @@
           monsterstack.swarm.say:
             lines: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg | default('failed') }}"
 
-    - name: Stop here
+    - name: Fail the maintenance
       monsterstack.swarm.say:
         refuse: true
         lines: >-

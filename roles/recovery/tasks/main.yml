@@ -1,6 +1,6 @@
 ---
-- name: Make one manager the quorum
+- name: Force a new cluster on one manager
   ansible.builtin.import_tasks: quorum.yml
 
-- name: Let the others join again
+- name: Rejoin the other nodes
   ansible.builtin.import_tasks: join.yml

@@ -1,5 +1,5 @@
 ---
-- name: Quorum | Make a cluster of one
+- name: Quorum | Force a new cluster
   ansible.builtin.include_role:
     name: monsterstack.swarm.swarm
     tasks_from: recover.yml
@@ -7,7 +7,7 @@
     swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses([inventory_hostname]) }}"
   when: recovery_force and inventory_hostname == recovery_manager
 
-- name: Quorum | Let the other managers forget the old one
+- name: Quorum | Remove the other managers from the old cluster
   community.docker.docker_swarm:
     state: absent
     force: true
@@ -16,12 +16,12 @@
   any_errors_fatal: false  # a host that cannot leave is left out, and the others join
 
 # A manager that came back may have made this one a member of the old quorum again, until it left.
-- name: Quorum | Check that it is still the only manager
+- name: Quorum | Check that the survivor is the only manager
   monsterstack.swarm.host_info:
   register: __recovery_seen
   when: recovery_leave | length > 0 and inventory_hostname == recovery_manager
 
-- name: Quorum | Make a cluster of one again
+- name: Quorum | Force a new cluster again
   ansible.builtin.include_role:
     name: monsterstack.swarm.swarm
     tasks_from: recover.yml

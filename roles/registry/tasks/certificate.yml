@@ -1,18 +1,18 @@
 ---
-- name: Certificate | A private CA and a certificate of it
+- name: Certificate | Create a private CA and the registry's certificate
   delegate_to: localhost
   become: false
   vars:
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   block:
-    - name: Certificate | Folder
+    - name: Certificate | Create the credentials folder
       ansible.builtin.file:
         path: "{{ registry_credentials_dir }}"
         state: directory
         mode: "0700"
 
-    - name: Certificate | Keys
+    - name: Certificate | Generate the private keys
       community.crypto.openssl_privatekey:
         path: "{{ item }}"
         type: ECC
@@ -21,7 +21,7 @@
       loop: "{{ ([] if registry_ca_certificate else [__registry_ca_key_file]) + ([] if registry_key else [__registry_key_file]) }}"
 
     # A key that is given is in no file: the modules get its text, whichever it is.
-    - name: Certificate | The CA's own
+    - name: Certificate | Create the CA
       when: registry_ca_certificate | length == 0
       block:
         - name: Certificate | Create the CA's signing request
@@ -34,7 +34,7 @@
             key_usage_critical: true
           register: __registry_ca_request
 
-        - name: Certificate | Sign the CA's with its own key
+        - name: Certificate | Create the CA certificate
           community.crypto.x509_certificate:
             path: "{{ __registry_ca_file }}"
             csr_content: "{{ __registry_ca_request.csr }}"
@@ -52,7 +52,7 @@
       register: __registry_request
       when: registry_certificate | length == 0
 
-    - name: Certificate | Sign the registry's
+    - name: Certificate | Issue the registry's certificate
       community.crypto.x509_certificate:
         path: "{{ __registry_certificate_file }}"
         csr_content: "{{ __registry_request.csr }}"

@@ -1,6 +1,6 @@
 ---
 # The stack_secrets module leaves what a service still uses.
-- name: Clean | Secrets of earlier certificates and passwords
+- name: Clean | Remove the registry's unused secrets
   monsterstack.swarm.stack_secrets:
     stack: registry
     state: pruned

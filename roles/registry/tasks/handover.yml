@@ -3,7 +3,7 @@
 - name: Handover | Log in
   ansible.builtin.import_tasks: login.yml
 
-- name: Handover | The services get these logins
+- name: Handover | Update the services' registry logins
   monsterstack.swarm.service_logins:
     registries: "{{ __registry_addresses }}"
   register: __registry_handed

@@ -1,11 +1,11 @@
 ---
-- name: Image | Send the archive
+- name: Image | Upload the registry's image archive
   ansible.builtin.copy:
     src: "{{ registry_image_archive | expanduser | realpath }}"
     dest: "{{ __registry_archive }}"
     mode: "0600"
 
-- name: Image | Into the engine
+- name: Image | Load the registry's image
   community.docker.docker_image_load:
     path: "{{ __registry_archive }}"
   when: not ansible_check_mode

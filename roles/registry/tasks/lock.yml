@@ -1,6 +1,6 @@
 ---
 # Called by name, before the first change, by a playbook that has no lock yet. A run with nothing to do takes none.
-- name: Lock | The cluster, where the registry or what services have of it changes
+- name: Lock | Lock the cluster if the registry or its login changes
   monsterstack.swarm.stack_lock:
     scope: cluster
     state: taken

@@ -1,9 +1,9 @@
 ---
 # As the user that deploys and pushes: `with_registry_auth` reads this user's configuration.
-- name: Login | On the manager that makes releases
+- name: Login | Log in on the deploying manager
   when: inventory_hostname == registry_manager and not ansible_check_mode
   block:
-    - name: Login | Log in as the deploying user
+    - name: Login | Log in to the registry
       community.docker.docker_login:
         registry_url: "{{ 'https://index.docker.io/v1/' if __registry_address == 'docker.io' else __registry_address }}"
         username: "{{ registry_user }}"
@@ -25,10 +25,10 @@
           login of the registry with these values, run site.yml.' }}
 
 # Who is logged in already asks nothing of the registry: it may be down while nothing new is pulled.
-- name: Login | At the registries of others
+- name: Login | Log in to other registries
   when: inventory_hostname == registry_manager and not ansible_check_mode and __registry_others | length > 0
   block:
-    - name: Login | Log in at each registry
+    - name: Login | Log in to each registry
       community.docker.docker_login:
         registry_url: "{{ 'https://index.docker.io/v1/' if item == 'docker.io' else item }}"
         username: "{{ __registry_other.username }}"

@@ -8,6 +8,6 @@
     - not ansible_check_mode
     - __registry_plan.certificate
 
-- name: Do what this host needs for the registry
+- name: Set up the registry on this host
   ansible.builtin.include_tasks: parts.yml
   when: __registry_plan.parts | length > 0

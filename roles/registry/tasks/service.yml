@@ -1,5 +1,5 @@
 ---
-- name: Service | On its manager
+- name: Service | Deploy the registry through its manager
   when: inventory_hostname == registry_manager and not (ansible_check_mode and __registry_plan.certificate)
   block:
     - name: Service | Store certificate, key and login as secrets
@@ -54,7 +54,7 @@
       when: not (ansible_check_mode and __registry_plan.missing | length > 0)
 
 # While it is being updated Swarm may put the old one back, which needs its old secrets.
-- name: Service | Wait for it
+- name: Service | Wait for the registry
   monsterstack.swarm.stack_verdict:
     stack: registry
   when: __registry_made is changed and not ansible_check_mode

@@ -5,7 +5,7 @@
     state: directory
     mode: "0755"
 
-- name: Trust | Install the CA
+- name: Trust | Install the registry's CA certificate
   ansible.builtin.copy:
     content: "{{ __registry_ca_pem }}\n"
     dest: /etc/docker/certs.d/{{ __registry_address }}/ca.crt
@@ -14,7 +14,7 @@
   when: not ansible_check_mode
 
 # The next task would correct our line where it is, also below somebody else's.
-- name: Trust | Remove our line if the name leads elsewhere
+- name: Trust | Remove an outdated entry from /etc/hosts
   ansible.builtin.lineinfile:
     path: "{{ item.key }}"
     regexp: ^\s*[^#\s]+\s+{{ registry_host | regex_escape }}\s*(#|$)
@@ -24,7 +24,7 @@
     label: "{{ item.key }}"
   when: item.value[registry_host] | default(registry_node_address) != registry_node_address
 
-- name: Trust | Point the registry's name at this node
+- name: Trust | Add the registry to /etc/hosts
   ansible.builtin.lineinfile:
     path: "{{ item }}"
     # The resolver takes a name's first line. One that has other names too is somebody else's, and stays.

@@ -7,7 +7,7 @@
     line: "    option max-port 49154"
   register: __shared_storage_ports
 
-- name: GlusterFS | Run the daemon
+- name: GlusterFS | Start the GlusterFS daemon
   ansible.builtin.systemd_service:
     name: glusterd.service
     state: "{{ 'restarted' if __shared_storage_ports is changed else 'started' }}"
@@ -42,7 +42,7 @@
       when: "('Volume Name: ' ~ shared_storage_volume) not in __shared_storage_volumes.stdout_lines"
 
     # Clients wait for a dead server for ping-timeout seconds: 42 by default.
-    - name: GlusterFS | Admit the nodes alone, and shorten the failover
+    - name: GlusterFS | Restrict access to the nodes, and shorten the failover
       ansible.builtin.command:
         argv: [gluster, --mode=script, volume, set, "{{ shared_storage_volume }}", auth.allow, "{{ shared_storage_nodes.values() | join(',') }}",
                network.ping-timeout, "10"]

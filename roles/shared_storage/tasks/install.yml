@@ -14,16 +14,16 @@
       If all nodes mount the same network storage there, take shared_storage_type and shared_storage_servers out: it is used as it is.
   when: __shared_storage_taken.stdout | default('') | length > 0
 
-- name: Install | Note the storage
+- name: Install | Record the storage settings
   ansible.builtin.copy:
     content: "{{ __shared_storage_plan.source }}"
     dest: "{{ __shared_storage_plan.markers.source }}"
     mode: "0644"
 
-- name: Install | Packages
+- name: Install | Install the packages
   ansible.builtin.import_tasks: packages.yml
 
-- name: Install | Mount units and exports
+- name: Install | Write the mount units and exports
   ansible.builtin.copy:
     content: "{{ item.value }}"
     dest: "{{ item.key }}"
@@ -31,11 +31,11 @@
   loop: "{{ __shared_storage_plan.files | dict2items }}"
   loop_control: {label: "{{ item.key }}"}
 
-- name: Install | The servers
+- name: Install | Set up the servers
   ansible.builtin.include_tasks: "{{ shared_storage_type }}.yml"
   when: __shared_storage_plan.serves
 
-- name: Install | Mount it at its first use, also after a boot
+- name: Install | Enable the automount
   ansible.builtin.systemd_service:
     name: mnt-shared.automount
     state: started
@@ -43,7 +43,7 @@
     daemon_reload: true
   when: __shared_storage_plan.mounts
 
-- name: Install | Write to it
+- name: Install | Test a write to the storage
   monsterstack.swarm._volume_probe:
     writes: [{place: shared, path: /mnt/shared, read_only: false}]
   register: __shared_storage_written
@@ -61,7 +61,7 @@
       'journalctl -u mnt-shared.mount' there has the cause. Check the server's exports and firewall (docs/storage.md), then run this again.
   when: __shared_storage_written.writes.shared | default('') | length > 0
 
-- name: Install | Note that it is complete
+- name: Install | Mark the setup as complete
   ansible.builtin.copy:
     content: "{{ __shared_storage_plan.done }}"
     dest: "{{ __shared_storage_plan.markers.done }}"

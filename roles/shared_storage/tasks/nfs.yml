@@ -1,5 +1,5 @@
 ---
-- name: NFS | Run the server
+- name: NFS | Start the NFS server
   ansible.builtin.systemd_service:
     name: nfs-server.service
     state: started

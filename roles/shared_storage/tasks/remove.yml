@@ -7,13 +7,13 @@
     enabled: false
   when: __shared_storage_plan.unmounts
 
-- name: Remove | Delete its files
+- name: Remove | Delete the configuration files
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
   loop: "{{ __shared_storage_plan.obsolete }}"
 
-- name: Remove | End the export
+- name: Remove | Remove the NFS export
   ansible.builtin.command: exportfs -ra  # no module reloads exports
   changed_when: true
   when: __shared_storage_plan.obsolete | select('search', 'exports') | length > 0

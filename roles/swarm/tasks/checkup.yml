@@ -22,7 +22,7 @@
   check_mode: false  # it changes nothing, and nothing can be started in the background otherwise
   changed_when: false
 
-- name: Checkup | Wait for those that work in the background
+- name: Checkup | Wait for the test results
   monsterstack.swarm.node_checkup:
     job: "{{ swarm_checkup.ansible_job_id }}"
   register: swarm_checkup_late

@@ -1,5 +1,5 @@
 ---
-- name: Enter | Print what would be made and joined
+- name: Enter | Print which nodes would create or join the swarm
   monsterstack.swarm.say:
     lines: >-
       {{ 'makes a cluster' if inventory_hostname == swarm_plan.init else
@@ -18,10 +18,10 @@
   run_once: true
   when: __swarm_earlier_managers | length > 0
 
-- name: Enter | Make the cluster
+- name: Enter | Create the swarm
   ansible.builtin.include_tasks: init.yml
   when: swarm_plan.init is not none and not ansible_check_mode
 
-- name: Enter | Join those that are not in it
+- name: Enter | Join the new nodes
   ansible.builtin.include_tasks: join.yml
   when: (swarm_plan.join_managers + swarm_plan.join_workers) | length > 0 and not ansible_check_mode

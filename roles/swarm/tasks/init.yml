@@ -1,9 +1,9 @@
 ---
-- name: Init | Make a cluster of one
+- name: Init | Create the swarm on the first manager
   when: inventory_hostname == swarm_plan.init
   block:
     # Docker's client: docker_swarm takes a data port only with a newer SDK than Debian 12 and Ubuntu 24.04 have.
-    - name: Init | Make a Swarm of one
+    - name: Init | Initialize the swarm
       ansible.builtin.command:
         argv:
           - docker

@@ -8,7 +8,7 @@
   register: __swarm_tokens
   no_log: true  # the answer holds the tokens; docker_swarm hides them itself where it takes one
 
-- name: Join | Note that the paths to the node are unchecked
+- name: Join | Mark the node for a network test
   ansible.builtin.copy:
     content: ""
     dest: "{{ __swarm_unchecked_file }}"
@@ -16,7 +16,7 @@
   when: inventory_hostname in __swarm_joining and swarm_host_info | length > 0
 
 # Docker itself would try for a minute, and then report a timeout without the port.
-- name: Join | Reach the manager
+- name: Join | Test the connection to the manager
   ansible.builtin.wait_for:
     host: "{{ (__swarm_manager | urlsplit).hostname }}"
     port: "{{ (__swarm_manager | urlsplit).port }}"
@@ -28,7 +28,7 @@
     __swarm_manager: tcp://{{ swarm_plan.primary_address }}
   when: inventory_hostname in __swarm_joining
 
-- name: Join | Managers
+- name: Join | Join the managers
   community.docker.docker_swarm:
     state: join
     advertise_addr: "{{ swarm_advertise_address }}"
@@ -37,7 +37,7 @@
   when: inventory_hostname in swarm_plan.join_managers
   throttle: 1  # one manager at a time: each changes the quorum
 
-- name: Join | Workers
+- name: Join | Join the workers
   community.docker.docker_swarm:
     state: join
     advertise_addr: "{{ swarm_advertise_address }}"

@@ -1,19 +1,19 @@
 ---
-- name: Make the cluster, join those that are not in it
+- name: Create the swarm and join the new nodes
   ansible.builtin.include_tasks: enter.yml
   when: swarm_plan.init is not none or (swarm_plan.join_managers + swarm_plan.join_workers + __swarm_earlier_managers) | length > 0
 
-- name: Apply the settings of the swarm itself
+- name: Apply the swarm's settings
   ansible.builtin.include_tasks: settings.yml
   when:
     - swarm_plan.zeros | default([]) | length > 0 or swarm_heartbeat_period | int not in [0, swarm_plan.heartbeat | default(0)]
     - swarm_plan.exists or not ansible_check_mode
 
-- name: Lock the managers, or stop locking them
+- name: Apply the autolock setting
   ansible.builtin.include_tasks: autolock.yml
   when: swarm_plan.exists and swarm_plan.autolock != swarm_autolock | bool
 
-- name: Keep the key of a locked cluster
+- name: Save the unlock key
   ansible.builtin.include_tasks: unlock_key.yml
   when: swarm_autolock | bool and not ansible_check_mode
 
@@ -21,7 +21,7 @@
   ansible.builtin.import_tasks: nodes.yml
 
 # New managers have joined by now, so the swarm never has fewer than before and after.
-- name: Make workers of managers and managers of workers
+- name: Promote and demote nodes
   ansible.builtin.include_tasks: role.yml
   loop: "{{ swarm_plan.promote + swarm_plan.demote }}"
   loop_control:

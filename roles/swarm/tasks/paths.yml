@@ -1,6 +1,6 @@
 ---
 # Nodes join through one TCP port. A release would be the first to notice that the others are closed, and get the blame.
-- name: Paths | Probe them
+- name: Paths | Test the network between the nodes
   # The probes are IPv4 packets.
   when: swarm_node_addresses.values() | select('search', ':') | length == 0
   block:
@@ -17,7 +17,7 @@
         paths: {encrypted: "{{ swarm_needs_esp }}", fail: "{{ not swarm_force }}"}
       run_once: true
 
-- name: Paths | Note that they are checked
+- name: Paths | Mark the network test as done
   ansible.builtin.file:
     path: "{{ __swarm_unchecked_file }}"
     state: absent

@@ -24,7 +24,7 @@
         refuse: true
         lines: "{{ inventory_hostname }} cannot make a cluster of its own: {{ __swarm_recovered.stderr | default(__swarm_recovered.msg, true) }}"
 
-- name: Recover | Wait until it leads
+- name: Recover | Wait until the manager is the leader
   monsterstack.swarm.host_info:
   register: __swarm_leads
   until: __swarm_leads.swarm.nodes | selectattr('leader') | map(attribute='id') | list == [__swarm_leads.swarm.node_id]
@@ -34,13 +34,13 @@
 
 # Seen: after --force-new-cluster in a running engine its gossip (7946) is closed, or is open and lacks
 # this node's own end of the routing mesh: the others drop its packets until the engine starts again.
-- name: Recover | Start the engine again
+- name: Recover | Restart the engine
   ansible.builtin.systemd_service:
     name: docker.service
     state: restarted
   when: not ansible_check_mode
 
-- name: Recover | Wait until it leads again
+- name: Recover | Wait until the manager is the leader again
   monsterstack.swarm.host_info:
   register: __swarm_leads
   until: __swarm_leads.swarm.nodes | default([]) | selectattr('leader') | map(attribute='id') | list == [__swarm_leads.swarm.node_id]
@@ -49,7 +49,7 @@
   when: not ansible_check_mode
 
 # Their owners could renew nothing without a quorum. After a restore that of the backup itself is one of them.
-- name: Recover | Forget the locks of the old quorum
+- name: Recover | Release the old cluster's locks
   monsterstack.swarm.stack_lock:
     state: freed
     force: true

@@ -1,6 +1,6 @@
 ---
 # Called for one manager at a time, after unlock.yml gave it its key.
-- name: Reopen | Start the engine until it has a part in the network
+- name: Reopen | Restart the engine until it opens the gossip port
   monsterstack.swarm.swarm_unlock:
     keys: "{{ __swarm_unlock_keys }}"
     restarts: 8

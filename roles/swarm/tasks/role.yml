@@ -1,7 +1,7 @@
 ---
 # One node at a time. A node of another role may not keep its tasks (node.role == worker): they are
 # moved in good order before Swarm would stop them all at once.
-- name: Role | Change it without work on the node
+- name: Role | Change the role of the drained node
   block:
     - name: Role | Drain {{ __swarm_host }}
       monsterstack.swarm.node_drain:

@@ -1,6 +1,6 @@
 ---
 # Earlier versions, and whoever else posts a part of the settings, leave the rest at 0.
-- name: Settings | Set the heartbeat period, repair settings that are 0
+- name: Settings | Update the swarm's settings
   monsterstack.swarm.swarm_settings:
     repair: true
     heartbeat_period: "{{ swarm_heartbeat_period }}"

@@ -9,7 +9,7 @@
       from a vault. 'docker swarm unlock-key' on a manager that is not locked shows it.
   when: swarm_unlock_key_file is not file and swarm_unlock_key | length == 0
 
-- name: Unlock | Give the key to the engine
+- name: Unlock | Unlock the manager
   monsterstack.swarm.swarm_unlock:
     keys: "{{ __swarm_unlock_keys }}"
   register: __swarm_unlocked
@@ -17,7 +17,7 @@
 # Seen after a quarter to a half of all unlocks: the engine becomes active, lists its nodes, and never
 # opens the swarm's network. No task starts on it, and no port answers. One at a time, because each
 # restart takes a manager away.
-- name: Unlock | Start the engines again that have no part in the network
+- name: Unlock | Restart the engines whose gossip port is closed
   ansible.builtin.include_tasks: reopen.yml
   loop: "{{ ansible_play_hosts }}"
   loop_control:

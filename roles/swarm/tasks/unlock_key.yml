@@ -1,5 +1,5 @@
 ---
-- name: Unlock key | Fetch and keep it
+- name: Unlock key | Read and save the unlock key
   when: inventory_hostname == swarm_plan.primary
   block:
     - name: Unlock key | Read the unlock key
@@ -8,7 +8,7 @@
       register: __swarm_unlock
       no_log: true
 
-    - name: Unlock key | Keep it on the controller
+    - name: Unlock key | Save the key on the controller
       when: swarm_unlock_key_file is file or swarm_unlock_key | trim != __swarm_unlock.swarm_unlock_key
       delegate_to: localhost
       become: false
@@ -17,7 +17,7 @@
         ansible_connection: local
       block:
         # There is none where the inventory gives every value.
-        - name: Unlock key | Folder of the credentials
+        - name: Unlock key | Create the credentials folder
           ansible.builtin.file:
             path: "{{ swarm_unlock_key_file | dirname }}"
             state: directory
@@ -25,7 +25,7 @@
           when: swarm_unlock_key_file | dirname | length > 0 and swarm_unlock_key_file | dirname is not directory
 
         # Docker's own advice: a manager that is off while the key changes needs the earlier one.
-        - name: Unlock key | Keep the earlier ones
+        - name: Unlock key | Save the previous unlock keys
           ansible.builtin.copy:
             content: "{{ __swarm_earlier_keys[:30] | join('\n') }}\n"
             dest: "{{ __swarm_earlier_keys_file }}"
@@ -38,14 +38,14 @@
             __swarm_earlier_keys: "{{ __swarm_unlock_keys | reject('in', [__swarm_newest, swarm_unlock_key | trim]) | unique
               + [swarm_unlock_key | trim] | reject('in', ['', __swarm_newest]) | list }}"
 
-        - name: Unlock key | Write it
+        - name: Unlock key | Save the unlock key
           ansible.builtin.copy:
             content: "{{ __swarm_unlock.swarm_unlock_key }}\n"
             dest: "{{ swarm_unlock_key_file }}"
             mode: "0600"
           no_log: true
 
-    - name: Unlock key | Print that the inventory has another one
+    - name: Unlock key | Report an outdated key in the inventory
       monsterstack.swarm.say:
         lines: >-
           swarm_unlock_key of the inventory is not the cluster's unlock key. The right one is in

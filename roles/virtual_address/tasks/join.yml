@@ -1,5 +1,5 @@
 ---
-- name: Join | keepalived and nftables
+- name: Join | Install keepalived and nftables with apt
   ansible.builtin.apt:
     name: [keepalived, nftables]
     update_cache: true
@@ -7,7 +7,7 @@
     lock_timeout: 600
   when: not ansible_check_mode and virtual_address_host_info.os.package_manager != 'dnf'
 
-- name: Join | keepalived and nftables, with dnf
+- name: Join | Install keepalived and nftables with dnf
   ansible.builtin.dnf:
     name: [keepalived, nftables]
     use_backend: dnf4

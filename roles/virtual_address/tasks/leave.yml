@@ -6,7 +6,7 @@
     enabled: false
   loop: [keepalived.service, edge-health.service]
 
-- name: Leave | Remove its files
+- name: Leave | Remove the virtual IP's files
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

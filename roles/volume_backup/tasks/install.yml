@@ -28,7 +28,7 @@
     mode: "0700"
 
 # ansible-test allows this first line only in modules, so the file lacks it.
-- name: Install | Copy the program
+- name: Install | Install the backup program
   ansible.builtin.copy:
     content: |-
       #!/usr/bin/python3
@@ -50,7 +50,7 @@
     config: "{{ __volume_backup_plan.config }}"
   when: inventory_hostname != __volume_backup_creator
 
-- name: Install | Write the services
+- name: Install | Write the systemd services
   ansible.builtin.template:
     src: "{{ item }}.j2"
     dest: /etc/systemd/system/{{ item }}
@@ -69,7 +69,7 @@
     command: schedule
     jobs: "{{ __volume_backup_plan.jobs }}"
 
-- name: Install | Record that all is installed
+- name: Install | Mark the setup as complete
   ansible.builtin.copy:
     content: "{{ __volume_backup_plan.digest }}"
     dest: "{{ __volume_backup_done }}"

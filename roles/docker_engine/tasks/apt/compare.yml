@@ -1,6 +1,6 @@
 ---
 # The module cannot take exact versions and the newest of others at once, nor only download.
-- name: Apt | See what an upgrade would change
+- name: Apt | Simulate the upgrade
   ansible.builtin.command:
     argv: "{{ ['apt-get', 'install', '--no-install-recommends', '--simulate'] + __docker_engine_list }}"
   register: __docker_engine_apt
@@ -12,7 +12,7 @@
     __docker_engine_newer: "{{ __docker_engine_apt.stdout is search('(?m)^Inst ') }}"
 
 # Before the old packages are removed: a repository that fails must leave no node without an engine.
-- name: Apt | Download them
+- name: Apt | Download the packages
   ansible.builtin.command:
     argv: "{{ ['apt-get', 'install', '--no-install-recommends', '--yes', '--download-only',
       '-o', 'DPkg::Lock::Timeout=' ~ docker_engine_lock_timeout] + __docker_engine_list }}"

@@ -1,5 +1,5 @@
 ---
-- name: Apt | Keep other upgrades to the pinned version
+- name: Apt | Pin the engine's version
   ansible.builtin.copy:
     content: |
       # Written by monsterstack.swarm from docker_engine_version.
@@ -25,7 +25,7 @@
   when: __docker_engine_wanted.remove | default([]) | length > 0
 
 # The module cannot replace what a failed installation of a newer version has left.
-- name: Apt | Install them, once apt is free
+- name: Apt | Install the packages
   ansible.builtin.command:
     argv: "{{ ['apt-get', 'install', '--yes', '-qq', '--no-install-recommends', '-o', 'Dpkg::Options::=--force-confold',
       '-o', 'DPkg::Lock::Timeout=' ~ docker_engine_lock_timeout]
@@ -34,7 +34,7 @@
   changed_when: true  # the plan has found them missing
   when: not __docker_engine_upgrading
 
-- name: Apt | Upgrade the engine, once apt is free
+- name: Apt | Upgrade the engine
   ansible.builtin.apt:
     name: "{{ __docker_engine_list }}"
     install_recommends: false

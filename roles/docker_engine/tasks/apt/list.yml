@@ -13,7 +13,7 @@
   when: __docker_engine_wanted.repository
 
 # The lists say what there is, and are no state of the host's.
-- name: Apt | Update the lists, once apt is free
+- name: Apt | Update the package lists
   ansible.builtin.apt:
     update_cache: true
     lock_timeout: "{{ docker_engine_lock_timeout }}"

@@ -1,5 +1,5 @@
 ---
-- name: Dnf | Install the packages, once dnf is free
+- name: Dnf | Install the packages
   ansible.builtin.dnf:
     name: "{{ __docker_engine_list }}"
     state: "{{ 'latest' if __docker_engine_upgrading else 'present' }}"

@@ -1,4 +1,4 @@
 ---
-- name: Nothing else
+- name: Leave the node unchanged
   monsterstack.swarm.say:
     lines: "{{ inventory_hostname }} has no work now."
