@@ -21,8 +21,9 @@
     - name: Read the swarm from every manager
       monsterstack.swarm.swarm_info:
         drift: true
+        neighbours: true
       register: __swarm_status
-      # Whom host_info found silent would only be waited for again.
+      # An unresponsive engine would only time out again.
       when: inventory_hostname in __managers and survey_host.engine.running
 
     - name: Test the registry logins

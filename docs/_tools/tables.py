@@ -94,7 +94,7 @@ def definition() -> str:
 
 def lint_rules() -> str:
     """The rules of lint.yml."""
-    rows = ((f"`{name}`", rule.level, rule.help) for name, rule in RULES.items())
+    rows = ((f"`{name}`", str(rule.level), rule.help) for name, rule in RULES.items())
     return table(("rule", "severity", "what breaks it"), rows)
 
 

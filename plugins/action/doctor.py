@@ -16,11 +16,12 @@ from ..module_utils.model.findings import Finding
 from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
 from ..module_utils.model.ports import DATA_PORT
 from ..module_utils.watch import diagnosis, status
+from ..module_utils.watch.diagnosis_case import Case, Joined
 from ..plugin_utils import deprecated, printing, reports
 from ..plugin_utils.skip_checks import skip_checks
 
-# What the nodes' tasks have registered: its kind, the variable, and a key that a failed one lacks.
-# What a node saw in the background comes with a task of its own.
+# The results that the nodes register: kind, variable, and a key that a failed result lacks.
+# The variables ending in _late hold the results of background checkups.
 REGISTERED = (
     ("checkup", "__node_checkup", "peers"),
     ("checkup", "__node_checkup_late", "peers"),
@@ -31,7 +32,7 @@ REGISTERED = (
     ("storage", "__shared_writes", "writes"),
 )
 
-# Of a host's own variables nothing else is evaluated: one that is wrong must not hide the findings.
+# Only these host variables are evaluated, so that an error in another cannot hide the findings.
 READ = (HOST_INFO, "ansible_host", "ansible_connection", "swarm_advertise_address")
 
 SPEC: dict[str, Any] = {
@@ -84,22 +85,22 @@ class ActionModule(ActionBase):
                     value = variables.get(variable) or {}
                     if key in value:
                         found[kind][name] = value
-        case = diagnosis.Case(
+        case = Case(
             hosts,
             found["checkup"],
             found["status"],
             time.time(),
             args["data_port"] or DATA_PORT,
-            {name: one["logins"] for name, one in found["logins"].items()},
-            # keepalived adds one of /128 as deprecated, and such are not among a host's addresses.
-            [one.partition("/")[0] for one in args["shared"] if not one.endswith("/128")],
-            storage={name: one["writes"]["shared"] for name, one in found["storage"].items()},
-            preflight=[Finding(**one) for one in args["preflight"]],
+            {name: result["logins"] for name, result in found["logins"].items()},
+            # keepalived marks a /128 address as deprecated, so host_info does not list it.
+            [cidr.partition("/")[0] for cidr in args["shared"] if not cidr.endswith("/128")],
+            storage={name: probe["writes"]["shared"] for name, probe in found["storage"].items()},
+            preflight=[Finding.from_json(data) for data in args["preflight"]],
         )
         paths = args["paths"]
         if paths:
             mtu = swarm_mtu(hostvars, [host.name for host in hosts])
-            case = replace(case, joined=diagnosis.Joined(paths["encrypted"], mtu))
+            case = replace(case, joined=Joined(paths["encrypted"], mtu))
         findings = diagnosis.diagnose(case, skip_checks(self._templar, task_vars))
         report = diagnosis.report(case, findings)
         lines = diagnosis.lines(case, findings)

@@ -23,6 +23,11 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
+  neighbours:
+    description: Whether to check the networks that stacks share, for RV(neighbours).
+    type: bool
+    default: false
+    version_added: 0.2.0
 seealso:
   - module: monsterstack.swarm.status_report
   - module: monsterstack.swarm.doctor
@@ -78,7 +83,7 @@ networks:
   elements: dict
 neighbours:
   description: The doctor's findings about services that meet another stack's in a network.
-  returned: always
+  returned: with O(neighbours=true), if the manager answers
   type: list
   elements: dict
 locks:
@@ -114,7 +119,6 @@ drift:
 import contextlib
 import time
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -126,8 +130,8 @@ from ..module_utils.engine.frames import demultiplex
 from ..module_utils.watch import drift, edge, status
 
 
-def refused(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:
-    """Why names have no new certificate, as far as that is said within three seconds."""
+def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:
+    """Return the ACME service's errors by host name, reading its log for at most three seconds."""
     found = next((one["id"] for one in services if one["full_name"] == edge.ACME), None)
     pieces: list[bytes] = []
     if found:
@@ -137,8 +141,8 @@ def refused(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, 
     return edge.refusals(demultiplex(b"".join(pieces)).splitlines())
 
 
-def look(engine: Engine) -> dict[str, Any]:
-    """The Swarm; raises EngineError."""
+def read_swarm(engine: Engine, with_neighbours: bool = False) -> dict[str, Any]:
+    """Return the swarm's state. Raises EngineError."""
     info = (engine.get("/info").get("Swarm")) or {}
     if not info.get("ControlAvailable"):
         raise EngineError(0, info.get("Error") or status.NO_MANAGER)
@@ -155,21 +159,23 @@ def look(engine: Engine) -> dict[str, Any]:
         "services": status.summarise_services(services, tasks, live),
         "tasks": status.summarise_tasks(tasks, names, live),
         "networks": sorted(map(status.summarise_network, networks), key=lambda one: one["name"]),
-        "neighbours": [asdict(one) for one in neighbours.check_running(services, networks)],
         "locks": [one.describe(time.time()) for one in lock.find_all(engine)],
         "releases": status.summarise_releases(engine.get("/configs")),
     }
+    if with_neighbours:
+        findings = neighbours.check_running(services, networks)
+        found["neighbours"] = [finding.to_json() for finding in findings]
     certificates = edge.look(found)
-    well = not any(one["error"] or edge.is_late(one, time.time()) for one in certificates)
-    reasons = {} if well else refused(engine, found["services"])
+    valid = not any(one["error"] or edge.is_late(one, time.time()) for one in certificates)
+    reasons = {} if valid else read_acme_errors(engine, found["services"])
     found["certificates"] = [
         {**one, "refused": reasons.get(one["host"], "")} for one in certificates
     ]
     return found
 
 
-def compared(module: AnsibleModule) -> dict[str, Any]:
-    """The result `drift`. Without it the rest of the answer is still of use."""
+def read_drift(module: AnsibleModule) -> dict[str, Any]:
+    """Return the result `drift`, or warn if the comparison fails."""
     engine = Engine(module.params["docker_host"], within=60)
     try:
         found = drift.look(engine, module.get_bin_path("docker"))
@@ -181,7 +187,11 @@ def compared(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={"drift": {"type": "bool", "default": False}, **ENGINE_OPTIONS},
+        argument_spec={
+            "drift": {"type": "bool", "default": False},
+            "neighbours": {"type": "bool", "default": False},
+            **ENGINE_OPTIONS,
+        },
         supports_check_mode=True,
     )
     empty = {
@@ -195,10 +205,11 @@ def main() -> None:
         "certificates": [],
     }
     try:
-        # Other managers are asked too, and one of them may be well: nobody waits for this one long.
-        found = look(Engine(module.params["docker_host"], within=12))
+        # The timeout is short, because another manager may respond.
+        engine = Engine(module.params["docker_host"], within=12)
+        found = read_swarm(engine, module.params["neighbours"])
         if module.params["drift"]:
-            found |= compared(module)
+            found |= read_drift(module)
         module.exit_json(changed=False, answers=True, error=None, **found)
     except EngineError as error:
         module.exit_json(changed=False, answers=False, error=str(error), releases={}, **empty)

@@ -16,7 +16,7 @@ docker stop:
 docker image prune:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
-    - plugins/module_utils/watch/diagnosis.py
+    - plugins/module_utils/watch/diagnosis_nodes.py
 docker node update --label-add:
   test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
@@ -34,7 +34,7 @@ docker service rm:
 docker service update --force:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
-    - plugins/module_utils/watch/diagnosis.py
+    - plugins/module_utils/watch/diagnosis_services.py
 docker swarm leave:
   test: "molecule/cluster/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
   where:
@@ -56,7 +56,10 @@ systemctl restart docker:
   test: "molecule/cluster/tests/test_engines.py::test_an_unresponsive_engine_loses_nothing"
   where:
     - plugins/module_utils/engine/host.py
-    - plugins/module_utils/watch/diagnosis.py
+    - plugins/module_utils/watch/diagnosis_credentials.py
+    - plugins/module_utils/watch/diagnosis_network.py
+    - plugins/module_utils/watch/diagnosis_nodes.py
+    - plugins/module_utils/watch/diagnosis_services.py
 -e confirm:
   test: "molecule/release/tests/test_operations.py::test_teardown"
   where:
@@ -82,7 +85,7 @@ systemctl restart docker:
     - plugins/module_utils/cluster/backup.py
     - plugins/module_utils/cluster/pins.py
     - plugins/module_utils/cluster/plan.py
-    - plugins/module_utils/watch/diagnosis.py
+    - plugins/module_utils/watch/diagnosis_nodes.py
 # In adoption.py it takes nothing away: tests/unit/test_adoption.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/plugins/test_node_modules.py.
 # In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.

@@ -11,8 +11,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis import Case
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+    diagnosis,
+    diagnosis_network,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis_case import Case
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
 
 NOW = 1795560000.0  # 2026-11-24T22:40:00Z
@@ -633,7 +636,7 @@ ISLANDS: dict[str, tuple[list[tuple[str, str]], list[set[str]]]] = {
 
 @pytest.mark.parametrize(("joined", "expected"), ISLANDS.values(), ids=ISLANDS)
 def test_islands(joined: list[tuple[str, str]], expected: list[set[str]]) -> None:
-    assert diagnosis.islands("abcd", joined) == expected
+    assert diagnosis_network.partitions("abcd", joined) == expected
 
 
 WORDS: dict[str, tuple[set[tuple[str, str]], list[tuple[str, str]]]] = {
@@ -653,7 +656,7 @@ WORDS: dict[str, tuple[set[tuple[str, str]], list[tuple[str, str]]]] = {
 
 @pytest.mark.parametrize(("pairs", "expected"), WORDS.values(), ids=WORDS)
 def test_pairs_in_words(pairs: set[tuple[str, str]], expected: list[tuple[str, str]]) -> None:
-    assert diagnosis.in_words(pairs) == expected
+    assert diagnosis_network.describe_pairs(pairs) == expected
 
 
 def test_the_report_is_json_and_counts() -> None:

@@ -23,7 +23,7 @@ def look(state: str, desired: str, counted: int) -> dict[str, Any]:
         "/nodes": [{"ID": "n", **node, "Status": {"State": state, "Addr": "192.0.2.1"}}],
         "/tasks": [{"ID": "t", **task, "Status": {"State": "running"}}],
     }
-    return swarm_info.look(Mock(get=lambda path, **_query: answers.get(path, [])))
+    return swarm_info.read_swarm(Mock(get=lambda path, **_query: answers.get(path, [])))
 
 
 @pytest.mark.parametrize(
@@ -47,3 +47,10 @@ def test_a_task_runs_only_on_a_live_node(
     case = diagnosis.Case([], {}, {"m1": {**found, "answers": True}}, 0)
     findings = diagnosis.check_services(case, diagnosis.Explained())
     assert [one.where for one in findings] == ([] if running else ["service shop_db"])
+
+
+@pytest.mark.parametrize("wanted", [False, True])
+def test_shared_networks_are_checked_only_on_request(wanted: bool) -> None:
+    answers = {"/info": {"Swarm": {"ControlAvailable": True}}}
+    engine = Mock(get=lambda path, **_query: answers.get(path, []))
+    assert ("neighbours" in swarm_info.read_swarm(engine, wanted)) is wanted

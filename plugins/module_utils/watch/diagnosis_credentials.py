@@ -1,0 +1,156 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The doctor's checks of certificates and registry logins."""
+
+from __future__ import annotations
+
+from ..engine.client import epoch
+from ..model.findings import Finding, error, warning
+from . import edge
+from .diagnosis_case import Case, Explained
+
+DAY = 86400
+
+
+def check_certificates(case: Case, explained: Explained) -> list[Finding]:
+    """Report expiring or invalid certificates of nodes, the swarm's CA and registries."""
+    findings: list[Finding] = []
+    lifetime = case.status.get("certificate_seconds") or 90 * DAY
+    roots: dict[str, list[str]] = {}
+    registries: dict[tuple[str, str, str], list[str]] = {}
+    for host in case.hosts:
+        if not host.info or host.name not in case.checkups:
+            continue
+        own = host.info["swarm"].get("certificate_not_after")
+        left = epoch(own) - case.now if own else lifetime
+        if left < 0:
+            text = f"its certificate in the Swarm expired {_duration(-left)} ago"
+            remedy = "Take it out and let it join again: node_remove.yml, then site.yml."
+            findings.append(error(host.name, text, remedy))
+        elif left < 0.15 * lifetime:  # swarmkit renews between half and four fifths of the time
+            text = f"its certificate in the Swarm expires in {_duration(left)} and was not renewed"
+            remedy = "On it: systemctl restart docker; it must reach 2377/tcp of a manager."
+            findings.append(warning(host.name, text, remedy))
+        root = case.checkups[host.name]["root_certificate_not_after"]
+        if root:
+            roots.setdefault(root, []).append(host.name)
+        outside = host.info["swarm"].get("state", "inactive") == "inactive"
+        if outside or explained.covers_node(host.name):
+            continue  # The registry is reached through the routing mesh.
+        for name, found in case.checkups[host.name]["registries"].items():
+            key = (name, found["not_after"] or "", found["error"] or "")
+            registries.setdefault(key, []).append(host.name)
+    for root in roots:
+        left = epoch(root) - case.now
+        if left < 90 * DAY:
+            text = (
+                (f"the Swarm's own CA expires in {_duration(left)}")
+                if left > 0
+                else "the CA has expired"
+            )
+            findings.append(warning("swarm", text, "Run rotate_ca.yml: it makes a new one."))
+    if len(roots) > 1:
+        listing = "; ".join(
+            f"{', '.join(names)} until {root}" for root, names in sorted(roots.items())
+        )
+        text = f"the nodes trust different CAs of the Swarm ({listing})"
+        findings.append(error("swarm", text, "A rotation is under way, or they are in two Swarms."))
+    stranded = case.stranded_services(explained)
+    stranded_ports = {
+        str(port["published"])
+        for service in case.status.get("services") or []
+        for port in service["ports"]
+        if service["full_name"] in stranded
+    }
+    for (name, not_after, problem), nodes in registries.items():
+        if (problem and name.rpartition(":")[2] in stranded_ports) or not _is_used(case, name):
+            continue
+        where = f"registry {name}"
+        if problem:
+            text = f"{', '.join(nodes)} cannot talk to it: {problem}"
+            remedy = (
+                "If it is the cluster's own: docker service ps registry on a manager; site.yml "
+                "hands out its CA again."
+            )
+            findings.append(error(where, text, remedy))
+        elif not_after and (left := epoch(not_after) - case.now) < 20 * DAY:
+            text = f"its certificate expires in {_duration(left)}"
+            findings.append(warning(where, text, "Run site.yml: it makes a new one in time."))
+    return findings
+
+
+def _is_used(case: Case, registry: str) -> bool:
+    """Return whether a registry is the cluster's own, or holds a service's image."""
+    return not case.status or any(
+        service["image"].partition("/")[0].removesuffix(":443") == registry.removesuffix(":443")
+        or (
+            service["full_name"] == "registry"
+            and any(registry.endswith(f":{port['published']}") for port in service["ports"])
+        )
+        for service in case.status["services"]
+    )
+
+
+def check_edge(case: Case, explained: Explained) -> list[Finding]:
+    """Report expiring or invalid certificates that the edge serves."""
+    findings: list[Finding] = []
+    by_acme = any(
+        service["full_name"] == edge.ACME for service in case.status.get("services") or []
+    )
+    without_rules = {
+        host.info["hostname"]
+        for host in case.hosts
+        if host.info and host.name in explained.without_rules
+    }
+    served = [
+        certificate
+        for certificate in case.status.get("certificates") or []
+        if certificate["node"] not in without_rules
+    ]
+    for certificate in edge.judge(served, case.now):
+        if not certificate["problem"]:
+            continue
+        ending = (
+            f" (it expires in {_duration(certificate['left'])})" if certificate["left"] > 0 else ""
+        )
+        text = f"its certificate on {', '.join(certificate['nodes'])}: "
+        text += edge.in_words(certificate, ending)
+        remedy = (
+            "playbooks/logs.yml -e stack=edge -e service=acme has all that the authority said."
+            if by_acme
+            else "Run site.yml: it renews what the private CA signed. Your own certificates are in "
+            "edge_certificates."
+        )
+        level = warning if certificate["left"] > 0 and certificate["late"] else error
+        findings.append(level(f"https://{certificate['host']}", text, remedy))
+    return findings
+
+
+def check_logins(case: Case) -> list[Finding]:
+    """Report registry logins that failed on a manager, or that expire soon."""
+    failures: dict[tuple[str, str, str, str], list[str]] = {}
+    findings: list[Finding] = []
+    for name, logins in case.logins.items():
+        for login in logins:
+            where = f"registry {login['address']}"
+            if login["error"]:
+                key = (where, login["username"], login["error"], login["message"])
+                failures.setdefault(key, []).append(name)
+            elif login["ending"]:
+                remedy = "Put a new registry password into the inventory, then run site.yml."
+                findings.append(warning(where, login["ending"], remedy))
+    for (where, username, kind, message), names in failures.items():
+        if kind == "unauthorized":
+            text = f"it rejects the login of {username} that the inventory has ({message})"
+            remedy = "Correct it there, then run site.yml: the services get it too."
+            findings.append(error(where, text, remedy))
+        else:
+            text = f"{', '.join(names)} cannot reach it ({message})"
+            findings.append(error(where, text, "Check its name, its certificate and the network."))
+    return findings
+
+
+def _duration(seconds: float) -> str:
+    if seconds < 2 * 3600:
+        return f"{seconds / 60:.0f} minutes"
+    return f"{seconds / 3600:.0f} hours" if seconds < 2 * DAY else f"{seconds / DAY:.0f} days"
