@@ -1,0 +1,196 @@
+"""Whole releases through the playbooks, compared with recordings of what they planned and did.
+
+After an intended change, run these tests with RECORD_RELEASES=1 and review the difference.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from tests.unit.stand_ins import OURS, PROJECT, Stage
+from tests.unit.test_release_role import GOOD, LAST, PACED, PLAN
+
+RECORDINGS = Path(__file__).with_name("recorded_releases")
+PHASES = ("inspect", "prepare", "deploy", "verify", "finish")
+OLD, NEW = (f"sha256:{digit * 64}" for digit in "12")
+RUNNING = {
+    "current": {"number": 1, "tag": "1", "images": {"web": f"web:1@{OLD}"}},
+    "secrets": [],
+    "versions": {"web": 7},
+    "running": {"web": {"replicas": 2}},
+}
+WEB = {"verdict": "converged", "running": 2, "desired": 2, "image": "web:2", "seconds": 4.0}
+WEB |= {"message": "all tasks run", "last_error": None, "nodes": ["m1", "m1"]}
+CONVERGED = {**GOOD, "seconds": 4.5, "services": {"web": WEB}}
+CRASHED = {**WEB, "verdict": "rolled_back", "last_error": "exit 1"}
+ROLLED_BACK = {**CONVERGED, "verdict": "rolled_back", "services": {"web": CRASHED}}
+UNCHANGED = {"deploy_needed": False, "plan": {"web": {"action": "unchanged"}}, "settled": CONVERGED}
+DEFINITION = {
+    "probe": {"path": "/"},
+    "smoke": [{"name": "page", "path": "/"}],
+}
+PLAIN = {
+    "stack.yml": """
+services:
+  web: {image: "web:${TAG}", ports: ["80:80"], configs: [page], deploy: {replicas: 2}}
+configs:
+  page: {file: page.html}
+""",
+    ".env": "TAG=1",
+    "page.html": "Hello {{ you }}",
+    "definition.yml": json.dumps({"stack_definition": DEFINITION}),
+}
+AS_SITE = [
+    {"import_playbook": "survey.yml", "vars": {"survey_credentials": True, "survey_release": True}},
+    {"import_playbook": "release.yml", "vars": {"release_judges_first": True}},
+]
+
+
+def release(tmp_path, playbook, *options, files=PLAIN, compared=(), verdicts=(), **inventory):
+    shop = tmp_path / "stacks/shop"
+    shop.mkdir(parents=True)
+    for name, text in files.items():
+        (shop / name).write_text(text)
+    facts = info("m1", exposed=[], files={}, releases={"shop": RUNNING}, locks=[])
+    image = {"name": "web", "tag": "2", "exists": True, "digest": NEW, "ref": f"web:2@{NEW}"}
+    report = {"requests": 90, "failed": 0, "longest_gap": 0.1, "duration": 4.5}
+    answers = {
+        f"{OURS}.host_info": [({}, facts)],
+        f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}.stack_lock": [({}, RUNNING)],
+        f"{OURS}.image_info": [({}, {"images": [image]})],
+        f"{OURS}.stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
+        f"{OURS}.stack_verdict": [({}, verdict) for verdict in (*verdicts, CONVERGED)],
+        f"{OURS}.stack_release": [
+            ({"state": "recorded"}, {"number": 2, "retired": []}),
+            ({"release": 1}, LAST),
+            ({}, {**PLAN, "registries": ["docker.io"], **dict(compared)}),
+        ],
+        f"{OURS}.availability_probe": [
+            ({"state": "started"}, {"pid": 0}),
+            ({"state": "watched"}, {"verdict": "good", "why": "seen"}),
+            ({"state": "stopped"}, {"report": report}),
+        ],
+        **{f"{OURS}.{name}": [({}, {})] for name in ("stack_secrets", "http_smoke")},
+        **{f"community.docker.docker_{n}": [({}, {})] for n in ("login", "stack", "swarm_service")},
+    }
+    host = {"ansible_host": "127.0.0.1", "secret_key": "k" * 64, "stack_who": "ann", **inventory}
+    host["stack_dir"] = str(tmp_path / "manager")
+    options = ("-e", f"stacks_dir={shop.parent} stack=shop", *options)
+    return Stage(tmp_path / "stage", answers).play(playbook, *options, hosts={"m1": host})
+
+
+def assert_as_recorded(name, found, tmp_path):
+    text = json.dumps(found, sort_keys=True).replace(str(tmp_path), "TMP")
+    found, file = json.loads(text.replace(str(PROJECT), "PROJECT")), RECORDINGS / f"{name}.json"
+    if os.environ.get("RECORD_RELEASES"):
+        file.write_text(json.dumps(found, indent=1) + "\n")
+        pytest.skip("the recording was written")
+    assert found == json.loads(file.read_text())
+
+
+def printed_plan(output):
+    """Return the fields of the ReleasePlan that -v has printed, without their phases."""
+    plan = yaml.safe_load(re.search(r"^    work:\n((?: {5,}.*\n)+)", output, re.MULTILINE)[1])
+    for phase in PHASES:
+        plan |= plan.pop(phase, {})
+    return plan
+
+
+UPDATE = ("rolling_update.yml", "-e", "tag=2")
+CANARY = {"pace": {"services": {"web": {}}}, "handed_over": PACED, "lasting": PLAN["text"]}
+RELEASES = {
+    "good": (UPDATE, {}),
+    "no-op": ((AS_SITE,), {"compared": UNCHANGED}),
+    "dry": ((*UPDATE, "--check"), {}),
+    "canary": ((*UPDATE, "-e", "canary=true"), {"compared": CANARY}),
+    "rolled-back": (UPDATE, {"verdicts": [ROLLED_BACK]}),
+}
+
+
+@pytest.mark.parametrize("name", RELEASES)
+def test_a_release_is_as_recorded(tmp_path, name):
+    command, cluster = RELEASES[name]
+    done = release(tmp_path, *command, "-v", **cluster)
+    assert done.code == (2 if name == "rolled-back" else 0), done.output
+    (file,) = tmp_path.glob("stage/artifacts/*/result.json")
+    result = {**json.loads(file.read_text()), "started": None, "seconds": None}
+    preflight = ("host_info", "cluster_plan", "credentials_plan")
+    calls = [
+        {call["module"]: call["args"], **call["seen"]}
+        for call in done.calls
+        if not call["module"].endswith(preflight)
+    ]
+    found = {"plan": printed_plan(done.output), "result": result, "calls": calls}
+    assert_as_recorded(name, found, tmp_path)
+
+
+INPUTS = [
+    "name",
+    "template",
+    "document",
+    "configs",
+    "settings",
+    "images",
+    "release_tag",
+    "recorded",
+    "cluster",
+    "secrets",
+    "secrets_kept",
+    "secret_key",
+    "running",
+    "volumes",
+    "before",
+    "hooks",
+    "scale",
+    "tag_from",
+    "canary",
+    "serial",
+    "pipeline",
+    "keep_images",
+    "defer",
+    "recreate",
+    "force",
+    "lint_remarks",
+    "image_info",
+    "lint_rules",
+    "registries",
+    "smoke",
+    "nodes",
+    "host_info.hostname",
+]
+ALL_INPUTS = "{{ {" + ", ".join(f"'{n}': stack_{n} | default(0)" for n in INPUTS) + "} | to_json }}"
+
+
+def test_hooks_and_templates_see_the_inputs_of_the_role(tmp_path):
+    """Extra variables and those of an import win over the playbook; the inventory does not."""
+    hooks = {"before": "hook.yml", "after": "hook.yml"}
+    definition = {**DEFINITION, "hooks": hooks, "images": {"web": "web:2"}}
+    definition |= {"settings": {"port": 80}, "secrets": {"token": "sesame"}}
+    copy = {"content": ALL_INPUTS, "dest": f"{tmp_path}/{{{{ hook.verdict or 'before' }}}}"}
+    files = {
+        "compose.yml.j2": f"# {ALL_INPUTS}\nservices: {{web: {{image: '{{{{ image.web }}}}'}}}}\n",
+        "definition.yml": json.dumps({"stack_definition": definition}),
+        "hook.yml": json.dumps([{"ansible.builtin.copy": copy}]),
+    }
+    playbook = [{"import_playbook": "rolling_update.yml", "vars": {"stack_recreate": ["web"]}}]
+    extra = json.dumps({"stack_serial": 3, "stack_release_tag": "mine", "stack_timeout": "77"})
+    inventory = {"stack_before": ["web"], "stack_who": "ann for {{ stack_images | first }}"}
+    done = release(tmp_path, playbook, "-e", extra, files=files, **inventory)
+    assert done.code == 0, done.output
+    compared, recorded = (call["args"] for call in done.of("stack_release"))
+    assert (compared["serial"], compared["recreate"], compared["jobs"]) == (3, ["web"], [])
+    assert (recorded["tag"], recorded["who"]) == ("mine", "ann for web")
+    assert done.of("stack_verdict")[0]["args"]["timeout"] == 77
+    seen = json.loads(compared["compose_text"].splitlines()[0].removeprefix("# "))
+    for hook in ("before", "converged"):
+        assert json.loads((tmp_path / hook).read_text()) == seen
+    assert_as_recorded("inputs", seen, tmp_path)
