@@ -4,6 +4,8 @@ The nodes are containers on your Docker (docs/lab.md), and the stack needs no ro
 Markdown table with a column for each number of nodes. Ends with 1 unless
 * each further node costs a no-op site.yml at most 1.5 times what it costs Ansible's `ping`, and
 * the controller's memory grows no faster than the number of nodes.
+It also prints how much longer the first site.yml and doctor.yml take than on the fewest nodes, and
+writes their output and the time of each task to artifacts/scale/.
 Times are wall seconds; the nodes share the controller's processors. 30 nodes need about 5 GB.
 """
 
@@ -27,10 +29,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from benchmarks.site import processor_seconds, timed
 from lab import drivers
-from tests.machines.cluster import PROJECT
+from tests.machines.cluster import PROJECT, Run
 
 NET = "198.18.52"
 FURTHER = 1.5  # times what a further node costs `ping`
+RATIO_AIMS = {"site.yml": 5, "doctor.yml": 4}  # for 30 nodes against 3
+PROFILES = PROJECT / "artifacts/scale"
 SEVERAL = 10  # from so many nodes on, three are managers
 # One task on every node, reached at that node's own port.
 STACK = {
@@ -66,6 +70,7 @@ class Measured(NamedTuple):
     no_op: float
     ping: float
     memory: float
+    seconds: dict[str, float]  # of each playbook's first run
 
 
 def write_project(folder: Path, count: int) -> Path:
@@ -115,6 +120,17 @@ def peak_memory(command: list[str]) -> float:
     return peak
 
 
+def profiled(command: list[str], count: int, code: int | None = 0) -> tuple[float, Run]:
+    """Time the playbook that ends the command, and save its output and its tasks' times."""
+    PROFILES.mkdir(parents=True, exist_ok=True)
+    profile = PROFILES / f"{Path(command[-1]).stem}-{count}.tsv"
+    callbacks = Path(__file__).resolve().with_name("callback_plugins")
+    env = {"ANSIBLE_CALLBACK_PLUGINS": str(callbacks), "TASK_TIMES": str(profile)}
+    seconds, run = timed(command, code=code, env=env)
+    profile.with_suffix(".log").write_text(run.output)
+    return seconds, run
+
+
 def measure(count: int, repeats: int) -> Measured:
     rows: dict[str, str] = {}
     with tempfile.TemporaryDirectory(prefix="scale-") as scratch:
@@ -125,7 +141,8 @@ def measure(count: int, repeats: int) -> Measured:
         ping = ["ansible", *inventory, "all", "--become", "-m", "ansible.builtin.ping"]
         try:
             rows["`bin/lab up`"] = f"{timed([*lab, 'up'])[0]:.0f} s"
-            rows["`site.yml`, first run"] = f"{timed(site)[0]:.0f} s"
+            first = {"site.yml": profiled(site, count)[0]}
+            rows["`site.yml`, first run"] = f"{first['site.yml']:.0f} s"
             memory = peak_memory(site)  # it also opens the SSH connections for those below
             no_ops, pings, used = [], [], []
             for _ in range(repeats):
@@ -143,14 +160,14 @@ def measure(count: int, repeats: int) -> Measured:
                 rows[name] = ", ".join(f"{one:.1f}" for one in times) + " s"
             rows["the controller's memory in a no-op, at most"] = f"{memory:.0f} MB"
             for name in ("status.yml", "doctor.yml"):
-                seconds, run = timed([*play, f"playbooks/{name}"], code=None)
-                rows[f"`{name}`"] = f"{seconds:.1f} s" + (", with errors" if run.code else "")
+                first[name], run = profiled([*play, f"playbooks/{name}"], count, code=None)
+                rows[f"`{name}`"] = f"{first[name]:.1f} s" + (", with errors" if run.code else "")
                 if run.code:
                     print(run.output, file=sys.stderr)
         finally:
             print(json.dumps(rows, indent=2), file=sys.stderr)  # more nodes may fail
             subprocess.run([*lab, "down"], check=True)
-    return Measured(rows, statistics.median(no_ops), statistics.median(pings), memory)
+    return Measured(rows, statistics.median(no_ops), statistics.median(pings), memory, first)
 
 
 def main() -> None:
@@ -178,6 +195,10 @@ def main() -> None:
             f"{ping:.2f} s (aim: at most {FURTHER} times). {count / few:.1f} times the nodes take "
             f"{growth:.1f} times the memory."
         )
+        for name, aim in RATIO_AIMS.items():
+            ratio = large.seconds[name] / small.seconds[name]
+            beside = f" (aim: at most {aim})" if (few, count) == (3, 30) else ""
+            print(f"The first {name} takes {ratio:.1f} times as long as on {few} nodes{beside}.")
         missed += [f"time with {count} nodes"] if no_op > FURTHER * ping else []
         missed += [f"memory with {count} nodes"] if growth > count / few else []
     if missed:

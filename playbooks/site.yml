@@ -48,7 +48,7 @@
       when: survey_host.left_out is defined
       tags: [always]
 
-    # Before the next one is made: whoever is interrupted then has credentials of a cluster that is gone.
+    # First, so that an interrupted run leaves no credentials that name a cluster that is gone.
     - name: Remove the previous cluster's ID from the credentials folder
       ansible.builtin.file:
         path: "{{ credentials_folder }}/cluster_id"
@@ -58,6 +58,21 @@
       run_once: true
       when: not survey_plan.exists and not ansible_check_mode
       tags: [swarm]
+
+    # This reads every host's facts, so evaluating it on each host would take quadratic time.
+    - name: Collect the nodes' addresses
+      ansible.builtin.set_fact:
+        __node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
+      run_once: true
+      tags: [always]
+
+    # The callback `concise` prints a heading at the first task with each of these tags.
+    - name: List the phases of a first run
+      ansible.builtin.set_fact:
+        __phases: "{{ (['docker_engine', 'swarm', 'registry', 'stack'] + survey_work.work | default({}) | list) | difference(ansible_skip_tags) }}"
+      run_once: true
+      when: not survey_plan.exists and not ansible_check_mode and 'all' in ansible_run_tags
+      tags: [always]
   roles:
     - role: monsterstack.swarm.docker_engine
       tags: [docker_engine]
@@ -72,7 +87,7 @@
       tags: [swarm]
       swarm_credentials_dir: "{{ credentials_folder }}"
       swarm_plan: "{{ survey_plan }}"
-      swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
+      swarm_node_addresses: "{{ __node_addresses }}"
       swarm_listed: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | default([]) }}"
       swarm_nodes: "{{ __cluster.specs }}"
       swarm_host_info: "{{ survey_host }}"
@@ -178,17 +193,22 @@
       run_once: true
       tags: [stack, volume_backup]
 
-- name: Summarize the stacks
+# Every other stack has printed its own summary.
+- name: Report the stacks that were not released
   hosts: "{{ 'swarm_primary' if 'several_stacks' in groups else 'all:!all' }}"
   gather_facts: false
+  vars_files: [vars/common.yml]
   tasks:
-    - name: One line for each
+    - name: Print one line for each unreleased stack
       monsterstack.swarm.say:
-        lines: |-
-          {% for one in groups['several_stacks'] | map('extract', hostvars) %}
-          {{ (one.release_summary | default({})).lines[0] | default('stack ' ~ one.stack ~ ': ' ~ __unreleased) }}
-          {% endfor %}
+        lines: "{{ __lines or [] }}"
       vars:
+        __lines: |-
+          {% for host in groups['several_stacks'] | map('extract', hostvars) %}
+          {% if host.release_summary.lines[0] is undefined and host.stack not in __cluster.stopped %}
+          stack {{ host.stack }}: {{ __unreleased }}
+          {% endif %}
+          {% endfor %}
         __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not survey_plan.exists
           else 'failed' }}"
       tags: [stack]

@@ -11,6 +11,7 @@ version_added: 0.1.0
 description:
   - Prints one line for each task that changes something, with its hosts. Plans, events, reports,
     warnings, diffs and the messages of M(ansible.builtin.debug) are printed as they come.
+  - The run that creates a cluster lists its phases, and prints a heading when each begins.
   - A run ends with Ansible's recap, the total time and, if it failed, the cause.
   - With C(-v) it prints what P(ansible.builtin.default#callback) prints. The options apply to
     that output.
@@ -23,6 +24,7 @@ requirements:
 """
 
 import atexit
+import re
 import time
 from typing import Any
 
@@ -31,9 +33,11 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 
 from ..module_utils.model.text import as_lines
-from ..plugin_utils import _compat, failures, heartbeat, left_out, printing, progress
+from ..plugin_utils import _compat, failures, heartbeat, left_out, phases, printing, progress
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
+# The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
+FILE_PREFIX = re.compile(r"^(\w+: )[\w ]+ \| ")
 
 
 class Concise(heartbeat.CallbackModule):
@@ -45,6 +49,7 @@ class Concise(heartbeat.CallbackModule):
         self._changed: dict[str, list[str]] = {}
         self._failures = failures.Failures()
         self._left_out: set[str] = set()
+        self._phases = phases.Phases()
         # An interrupted run has no recap.
         atexit.register(lambda: self._print(self._failures.take()))
 
@@ -55,6 +60,9 @@ class Concise(heartbeat.CallbackModule):
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         super().v2_playbook_on_task_start(task, is_conditional)
         self._print_changes()
+        if heading := self._phases.enter(task.tags):
+            self._display.display("")
+            self._print([progress.stamped(heading)], constants.COLOR_HIGHLIGHT)
         if task.args.get("_raw_params") == "clear_host_errors":  # the run continues
             self._print(self._failures.take())
 
@@ -67,13 +75,17 @@ class Concise(heartbeat.CallbackModule):
             self._left_out.update(left_out.of_result(answer))
         if action == "say":
             self._failures.said(answer.get("lines") or [])
+        elif action == "set_fact" and phases.FACT in answer.get("ansible_facts", ()):
+            self._phases = phases.Phases(answer["ansible_facts"][phases.FACT])
+            self._print([self._phases.overview()])
         elif action == "debug" and "censored" not in answer:
-            for one in failures.parts(answer)[1:] or [answer]:
-                text = one.get("msg") or one.get(str(result.task.args.get("var")))
-                self._print([] if one.get("skipped") else as_lines(f"{host}: {text}"))
+            for part in failures.parts(answer)[1:] or [answer]:
+                text = part.get("msg") or part.get(str(result.task.args.get("var")))
+                self._print([] if part.get("skipped") else as_lines(f"{host}: {text}"))
         elif answer.get("changed"):
             verb = "would change" if result.task.check_mode else "changed"
-            self._changed.setdefault(f"{heartbeat.title(result.task)}: {verb}", []).append(host)
+            title = FILE_PREFIX.sub(r"\1", heartbeat.title(result.task))
+            self._changed.setdefault(f"{title}: {verb}", []).append(host)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         super().v2_runner_on_failed(result, ignore_errors)
@@ -94,8 +106,8 @@ class Concise(heartbeat.CallbackModule):
             self._failures.unreachable(result.host.get_name(), task, result.result)
 
     def v2_on_file_diff(self, result: Any) -> None:
-        for one in failures.parts(result.result):
-            if one.get("changed") and one.get("diff") and (diff := self._get_diff(one["diff"])):
+        for part in failures.parts(result.result):
+            if part.get("changed") and part.get("diff") and (diff := self._get_diff(part["diff"])):
                 where = heartbeat.on_hosts([result.host.get_name()])
                 self._print([progress.stamped(f"{heartbeat.title(result.task)}{where}:")])
                 self._display.display(diff)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_checkup
-short_description: What a node of a Swarm can reach, by real packets, and how it is
+short_description: Test a node's network paths, services, certificates and disks
 version_added: 0.1.0
 description:
   - Runs on all nodes at the same time. Each sends to all others and listens to all others for a few
@@ -53,7 +53,7 @@ options:
   job:
     description:
       - The C(ansible_job_id) of a checkup that works in the background (C(async) with C(poll=0)).
-      - Waits for its result and removes Ansible's note of it from the node.
+      - Waits for its result and removes its results file from the node.
     type: str
 notes:
   - Needs root, for raw sockets and network namespaces. Nodes with IPv6 addresses are not probed.
@@ -146,7 +146,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import host
+from ..module_utils.engine import async_job, host
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.system import read
 from ..module_utils.model.networks import parse_services
@@ -157,10 +157,11 @@ from ..module_utils.watch.secure import PARTIAL_CHAIN
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 TASK_LABEL = "com.docker.swarm.task.id"
+JOB_TIMEOUT = 900  # seconds; longer than any checkup
 
 
 class Background(threading.Thread):
-    """Work beside the exchange of packets; `result()` waits for it and raises what it raised."""
+    """Runs a function during the packet exchange. `result()` returns its value or raises."""
 
     def __init__(self, work: Callable[[], Any]) -> None:
         super().__init__(daemon=True)
@@ -182,7 +183,7 @@ class Background(threading.Thread):
 
 
 def interface_mtu(address: str) -> int | None:
-    """The MTU of the interface that has an address (SIOCGIFADDR, SIOCGIFMTU; netdevice(7))."""
+    """Return the MTU of the interface with an address (SIOCGIFADDR, SIOCGIFMTU; netdevice(7))."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
         for _index, name in socket.if_nameindex():
             request = struct.pack("256s", name.encode())
@@ -196,29 +197,29 @@ def interface_mtu(address: str) -> int | None:
 
 
 def ports_of(peers: dict[str, str], managers: list[str]) -> dict[str, dict[str, str]]:
-    """Which of Swarm's TCP ports each peer has open for this node."""
+    """Return the state of each peer's Swarm TCP ports."""
     wanted = [f"{name} {GOSSIP_PORT}" for name in peers]
     wanted += [f"{name} {CLUSTER_PORT}" for name in managers if name in peers]
 
-    def look(item: str) -> str:
+    def connect(item: str) -> str:
         name, port = item.split()
         return inside.knock(peers[name], int(port), timeout=3)
 
     found: dict[str, dict[str, str]] = {name: {} for name in peers}
-    for item, answer in inside.each_inside(None, look, wanted).items():
+    for item, answer in inside.each_inside(None, connect, wanted).items():
         name, port = item.split()
         found[name][port] = answer
     return found
 
 
 def first_process(engine: Engine, container: str) -> int:
-    """Its process ID; 0 where the container has ended or is gone."""
+    """Return the container's process ID, or 0 if it has ended."""
     found = engine.find(f"/containers/{container}/json")
     return int(found["State"]["Pid"]) if found else 0
 
 
 def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | None:
-    """services, names and reached of a network; None where the container ends meanwhile."""
+    """Probe a network from inside a container. Return None if the container ends meanwhile."""
     # A worker has a network only as long as one of its tasks is in it.
     found = engine.find(f"/networks/{network}", verbose="true")
     pid = first_process(engine, container)
@@ -239,7 +240,7 @@ def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | 
 
 
 def look_inside(engine: Engine) -> dict[str, Any]:
-    """The networks of this node's tasks, seen from inside one task each."""
+    """Return the networks of this node's tasks, seen from inside one task each."""
     networks: dict[str, Any] = {}
     listed = engine.get("/networks", filters={"driver": ["overlay"]})
     overlays = {network["Id"]: network["Name"] for network in listed}
@@ -255,13 +256,13 @@ def look_inside(engine: Engine) -> dict[str, Any]:
 
 
 def running_tasks(engine: Engine) -> list[str]:
-    """IDs of the tasks whose containers run on this node."""
+    """Return the IDs of the tasks whose containers run on this node."""
     listed = engine.get("/containers/json", filters={"label": [TASK_LABEL]})
     return sorted(container["Labels"][TASK_LABEL] for container in listed)
 
 
 def listening(engine: Engine) -> dict[str, list[int]]:
-    """TCP ports that others can reach in this node's tasks, by service."""
+    """Return the TCP ports that others can reach in this node's tasks, by service."""
     found: dict[str, set[int]] = {}
     for container in engine.get("/containers/json", filters={"label": [SERVICE_LABEL]}):
         pid = first_process(engine, container["Id"])
@@ -276,8 +277,8 @@ def listening(engine: Engine) -> dict[str, list[int]]:
     return {service: sorted(ports) for service, ports in found.items()}
 
 
-def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
-    """What the published ports that this node knows of answer through its own part of the mesh."""
+def probe_published_ports(engine: Engine, address: str) -> dict[str, str]:
+    """Return the state of each published port in this node's routing mesh."""
     ingress = engine.get("/networks", filters={"name": ["ingress"], "driver": ["overlay"]})
     if not ingress:
         return {}
@@ -287,13 +288,13 @@ def look_at_ingress(engine: Engine, address: str) -> dict[str, str]:
     return inside.each_inside(None, lambda port: inside.knock(address, int(port), tries=3), ports)
 
 
-def look_at_engine(docker_host: str, address: str) -> dict[str, Any]:
-    """The engine's part of the result; empty where it is silent, which host_info says."""
+def inspect_engine(docker_host: str, address: str) -> dict[str, Any]:
+    """Return the engine's part of the result, which is empty if the engine does not respond."""
     engine = Engine(docker_host, timeout=20)
     try:
         return {
             "networks": look_inside(engine),
-            "published": look_at_ingress(engine, address),
+            "published": probe_published_ports(engine, address),
             "listening": listening(engine),
             "tasks": running_tasks(engine),
             "error": None,
@@ -302,8 +303,8 @@ def look_at_engine(docker_host: str, address: str) -> dict[str, Any]:
         return {"networks": {}, "published": {}, "listening": {}, "tasks": [], "error": str(error)}
 
 
-def look_at_registries() -> dict[str, dict[str, str | None]]:
-    """Each registry of /etc/docker/certs.d with a CA: until when its certificate is good."""
+def read_registry_certificates() -> dict[str, dict[str, str | None]]:
+    """Return the certificate expiry of each registry with a CA in /etc/docker/certs.d."""
     found: dict[str, dict[str, str | None]] = {}
     for path in glob.glob("/etc/docker/certs.d/*/ca.crt"):
         name = Path(path).parent.name
@@ -312,7 +313,7 @@ def look_at_registries() -> dict[str, dict[str, str | None]]:
             context = ssl.create_default_context(cafile=path)
             # Docker takes a CA too whose constraints are not marked as critical.
             context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-            context.verify_flags |= PARTIAL_CHAIN  # and one that another one signed
+            context.verify_flags |= PARTIAL_CHAIN  # It also accepts an intermediate CA.
             with (
                 socket.create_connection((registry, int(port or 443)), timeout=5) as plain,
                 context.wrap_socket(plain, server_hostname=registry) as secure,
@@ -326,7 +327,7 @@ def look_at_registries() -> dict[str, dict[str, str | None]]:
 
 
 def disks(*roots: str) -> list[dict[str, Any]]:
-    """The file systems of the engine's data, of / and of the logs, each once."""
+    """Return the file systems of the engine's data, of / and of the logs, each once."""
     found: dict[int, dict[str, Any]] = {}
     for path in (*roots, "/", "/var/log"):
         try:
@@ -345,7 +346,7 @@ def disks(*roots: str) -> list[dict[str, Any]]:
 
 
 def memory() -> dict[str, int]:
-    """Bytes in all and those that programs can still get (proc_meminfo(5))."""
+    """Return the total and available memory in bytes (proc_meminfo(5))."""
     lines = Path("/proc/meminfo").read_text(encoding="ascii").splitlines()
     values = {line.split(":")[0]: int(line.split()[1]) * 1024 for line in lines}
     return {"total": values.get("MemTotal", 0), "available": values.get("MemAvailable", 0)}
@@ -361,7 +362,7 @@ def main() -> None:
             "seconds": {"type": "int", "default": 12},
             "data_root": {"type": "str", "default": "/var/lib/docker"},
             "containerd_root": {"type": "str", "default": "/var/lib/containerd"},
-            "job": {"type": "str"},  # its action waits for one
+            "job": {"type": "str"},  # The action turns the ID into a path.
             **ENGINE_OPTIONS,
         },
         required_one_of=[("address", "job")],
@@ -369,6 +370,8 @@ def main() -> None:
         supports_check_mode=True,
     )
     params = module.params
+    if params["job"]:
+        module.exit_json(**async_job.collect(Path(params["job"]).expanduser(), JOB_TIMEOUT))
     address, peers = params["address"], params["peers"]
     try:
         for one in (address, *peers.values()):
@@ -380,16 +383,16 @@ def main() -> None:
         )
     mtu = interface_mtu(address)
     tcp = Background(lambda: ports_of(peers, params["managers"]))
-    engine = Background(lambda: look_at_engine(params["docker_host"], address))
-    registries = Background(look_at_registries)
+    engine = Background(lambda: inspect_engine(params["docker_host"], address))
+    registries = Background(read_registry_certificates)
     exchange = Exchange(address, peers.values(), params["data_port"], mtu or 1500)
     began = time.monotonic()
     try:
-        heard = exchange.go(params["seconds"]) if peers else {}
+        heard = exchange.run(params["seconds"]) if peers else {}
     except PermissionError as error:
         module.fail_json(msg=f"raw sockets need root: add become: true ({error}).")
     seconds = round(time.monotonic() - began, 1)
-    looked = engine.result()
+    engine_facts = engine.result()
     certificate = Path(params["data_root"], "swarm/certificates/swarm-root-ca.crt")
     pem = certificate.read_text(encoding="ascii") if certificate.exists() else ""
     module.exit_json(
@@ -403,7 +406,7 @@ def main() -> None:
             }
             for name, peer in peers.items()
         },
-        **looked,
+        **engine_facts,
         root_certificate_not_after=host.parse_certificate(pem)["not_after"],
         registries=registries.result(),
         disks=disks(params["data_root"], params["containerd_root"]),

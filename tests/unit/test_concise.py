@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 import re
 
+import yaml
+
 from tests.unit.playing import CONCISE
-from tests.unit.stand_ins import OURS, Stage
+from tests.unit.stand_ins import OURS, PROJECT, Stage
 
 HOSTS = {"m1": {}, "w1": {}}
 # It ends only when the controller has shown its status, so its event cannot have come at its end.
@@ -77,6 +79,34 @@ def test_a_failed_run_ends_with_its_causes(tmp_path):
     assert "hunter2" not in done.output
     result = json.loads((tmp_path / "artifacts/staged/result.json").read_text())
     assert "The remedy." in json.dumps(result)
+
+
+def test_each_phase_gets_one_heading(tmp_path):
+    tags = ["swarm", "swarm", "registry", "stack", "swarm"]
+    tasks = [{"set_fact": {"__phases": ["stack", "swarm"]}}]
+    tasks += [{f"{OURS}.say": {"lines": tag}, "tags": [tag]} for tag in tags]
+    _done, lines = play(tmp_path, tasks, "--limit=m1")
+    assert lines[:8] == [
+        "Creating a new cluster. Phases: 1 swarm, 2 images and stacks.",
+        "Phase 1 of 2: swarm",
+        *tags[:3],
+        "Phase 2 of 2: images and stacks",
+        *tags[3:],
+    ]
+
+
+def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
+    last = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[-1]
+    hosts = {"m1": {"stack": "good", "release_summary": {"lines": ["stack good: converged"]}}}
+    hosts |= {"w1": {"stack": "bad"}, "w2": {"stack": "off"}}
+    tasks = [{"group_by": {"key": "several_stacks"}}]
+    plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}, {**last, "hosts": "m1"}]
+    for stopped, expected in ((["off"], ["bad"]), (["off", "bad"], [])):
+        facts = json.dumps({"__cluster": {"stopped": stopped}})
+        done = Stage(tmp_path / stopped[-1], {}).play(plays, "-e", facts, hosts=hosts)
+        assert done.code == 0, done.output
+        assert re.findall(r"^stack (\w+)", done.output, re.M) == expected
+        assert "None" not in done.output
 
 
 def test_verbose_output_is_ansibles(tmp_path):

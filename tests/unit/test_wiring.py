@@ -106,8 +106,12 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine import async_job
+
 NAMES = ("address", "peers", "managers", "data_port", "data_root", "containerd_root", "seconds")
-module = AnsibleModule({name: {"type": "raw"} for name in NAMES}, supports_check_mode=True)
+module = AnsibleModule({name: {"type": "raw"} for name in (*NAMES, "job")})
+if module.params["job"]:
+    module.exit_json(**async_job.collect(Path(module.params["job"]), 60))
 folder, peers = Path(os.environ["STAND_INS"]), module.params["peers"]
 (folder / module.params["address"]).touch()
 end = time.monotonic() + float(module.params["seconds"])
@@ -145,6 +149,7 @@ def test_nodes_hear_each_other_with_one_fork(tmp_path: Path) -> None:
     assert done.code == 0, done.output
     for said in ("m1 heard w1+w2.", "w1 heard m1+w2.", "w2 heard m1+w1."):
         assert said in done.output, done.output
+    assert not list((tmp_path / "async").iterdir())
 
 
 # Docker's client, which notes what it is to build from.

@@ -19,7 +19,7 @@ import socket
 import struct
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model.ports import GOSSIP_PORT
@@ -27,7 +27,7 @@ from ..model.ports import GOSSIP_PORT
 MAGIC = 0x6D737731
 SOURCE_PORT = 47891
 ESP = 50
-LONG_EVERY = 4  # long packets in every fourth burst: they are to be seen, not to fill the line
+LONG_EVERY = 4  # Only every fourth burst has long packets, to keep the traffic low.
 IP_HEADER, UDP_HEADER, VXLAN_HEADER, ESP_HEADER = 20, 8, 8, 8
 # Where tunnels usually end: PPPoE 1492, GRE 1476, cloud networks 1450 and 1460, WireGuard 1420 …
 USUAL_MTUS = (
@@ -48,32 +48,37 @@ USUAL_MTUS = (
     576,
 )
 
-_BODY = struct.Struct("!I4sHB")  # magic, sender, burst, done
+_BODY = struct.Struct("!I4sH??")  # magic, sender, burst, done, acknowledged
 
 
 @dataclass(frozen=True)
 class Probe:
-    """What one packet says: the address that its sender goes by, the how manieth burst, and whether
-    the sender has heard everything that it waits for."""
+    """The content of a test packet.
+
+    `done` means that the sender has heard everything from all nodes. `acknowledged` means that it
+    has every kind of test packet from the receiver, including one of full size.
+    """
 
     sender: str
     burst: int
     done: bool
+    acknowledged: bool = False
 
     def body(self) -> bytes:
-        return _BODY.pack(MAGIC, socket.inet_aton(self.sender), self.burst % 65536, self.done)
+        sender = socket.inet_aton(self.sender)
+        return _BODY.pack(MAGIC, sender, self.burst % 65536, self.done, self.acknowledged)
 
 
 def read_body(data: bytes) -> Probe | None:
-    """The probe in a packet's body, or None when it is something else."""
+    """Return the probe in a packet's body, or None when it is something else."""
     if len(data) < _BODY.size:
         return None
-    magic, sender, burst, done = _BODY.unpack_from(data)
-    return Probe(socket.inet_ntoa(sender), burst, bool(done)) if magic == MAGIC else None
+    magic, sender, burst, done, acknowledged = _BODY.unpack_from(data)
+    return Probe(socket.inet_ntoa(sender), burst, done, acknowledged) if magic == MAGIC else None
 
 
 def vxlan_packet(probe: Probe, port: int, size: int = 0) -> bytes:
-    """UDP header, VXLAN header and body; filled up to `size` bytes with the IP header."""
+    """Return UDP header, VXLAN header and body, padded to `size` bytes with the IP header."""
     payload = struct.pack("!II", 0, 0) + probe.body()
     payload += bytes(max(0, size - IP_HEADER - UDP_HEADER - len(payload)))
     # Checksum 0 means none, as VXLAN itself has it.
@@ -81,7 +86,7 @@ def vxlan_packet(probe: Probe, port: int, size: int = 0) -> bytes:
 
 
 def esp_packet(probe: Probe) -> bytes:
-    """An ESP header whose SPI is the magic number, and the body."""
+    """Return an ESP header whose SPI is the magic number, and the body."""
     return struct.pack("!II", MAGIC, probe.burst) + probe.body()
 
 
@@ -96,7 +101,7 @@ class Seen:
 
 
 def read_packet(packet: bytes, data_port: int) -> Seen | None:
-    """A packet from a raw socket, IP header included; None when it is none of those looked for."""
+    """Parse an IP packet. Return None unless it is gossip or a test packet."""
     if len(packet) < IP_HEADER:
         return None
     start = (packet[0] & 15) * 4
@@ -114,7 +119,7 @@ def read_packet(packet: bytes, data_port: int) -> Seen | None:
 
 
 def sizes_for(mtu: int) -> list[int]:
-    """The packet lengths to try on a link with this MTU, largest first."""
+    """Return the packet lengths to try on a link with this MTU, largest first."""
     return [mtu, *(size for size in USUAL_MTUS if size < mtu)]
 
 
@@ -134,6 +139,7 @@ class Peer:
     source: str | None = None
     refused: dict[str, str] = field(default_factory=dict)
     _last_burst: int = field(default=-1, repr=False)
+    _acknowledged: bool = field(default=False, repr=False)
 
     def note(self, seen: Seen) -> None:
         """Count one packet."""
@@ -142,6 +148,7 @@ class Peer:
             return
         self.source = seen.source
         self.done = self.done or seen.probe.done
+        self._acknowledged |= seen.probe.acknowledged
         if seen.kind == "vxlan":
             self.largest = max(self.largest, seen.length)
         if seen.probe.burst != self._last_burst:
@@ -149,17 +156,35 @@ class Peer:
             self.bursts += 1
 
     def send(self, sock: socket.socket, address: str, kind: str, packet: bytes) -> None:
-        """Send one packet; a refusal of the own host is remembered."""
+        """Send one packet, and record the error if this host rejects it."""
         try:
             sock.sendto(packet, (address, 0))
         except OSError as error:
-            # Too long for the own link is what the sizes are there to find.
+            # An oversized packet is expected to fail, and a full buffer is temporary.
             if error.errno not in (errno.EMSGSIZE, errno.EAGAIN, errno.ENOBUFS):
                 self.refused[kind] = error.strerror or str(error)
 
     def complete(self) -> bool:
-        """Whether all came that can: of five bursts one held the long packets."""
-        return bool(self.gossip and self.vxlan and self.esp) and self.bursts > LONG_EVERY
+        """Return whether the peer's gossip and test packets have arrived."""
+        return bool(self.gossip) and self.has_probes()
+
+    def has_probes(self) -> bool:
+        """Return whether enough bursts have arrived that one of them held the long packets."""
+        return bool(self.vxlan and self.esp) and self.bursts > LONG_EVERY
+
+    def due(self, probe: Probe, port: int, sizes: Sequence[int]) -> list[tuple[str, bytes]]:
+        """Return the (kind, packet) pairs that this burst sends to the peer.
+
+        A large cluster waits long for its gossip. Meanwhile a peer that has acknowledged the test
+        packets only needs this node's flags.
+        """
+        probe = replace(probe, acknowledged=self.has_probes() and self.largest >= sizes[0])
+        is_long = probe.burst % LONG_EVERY == 0
+        packets = [("vxlan", vxlan_packet(probe, port))]
+        if self._acknowledged:
+            return packets if is_long or probe.done else []
+        packets.append(("esp", esp_packet(probe)))
+        return packets + [("long", vxlan_packet(probe, port, size)) for size in sizes if is_long]
 
 
 def note(peers: Mapping[str, Peer], seen: Seen) -> None:
@@ -250,8 +275,8 @@ class Exchange:
         self.own, self.data_port, self.sizes = own, data_port, sizes_for(mtu)
         self.peers = {address: Peer() for address in addresses}
 
-    def go(self, seconds: float) -> dict[str, Peer]:
-        """Send and listen; what was heard from each. Raises OSError without root."""
+    def run(self, seconds: float) -> dict[str, Peer]:
+        """Send and listen, and return what each peer sent. Raises OSError without root."""
         udp = _raw(socket.IPPROTO_UDP, udp_filter(self.data_port))
         esp = _raw(ESP, ESP_FILTER)
         with udp, esp, selectors.DefaultSelector() as selector:
@@ -272,10 +297,8 @@ class Exchange:
 
     def _send(self, udp: socket.socket, esp: socket.socket, probe: Probe) -> None:
         for address, peer in self.peers.items():
-            peer.send(udp, address, "vxlan", vxlan_packet(probe, self.data_port))
-            peer.send(esp, address, "esp", esp_packet(probe))
-            for size in self.sizes if probe.burst % LONG_EVERY == 0 else ():
-                peer.send(udp, address, "long", vxlan_packet(probe, self.data_port, size))
+            for kind, packet in peer.due(probe, self.data_port, self.sizes):
+                peer.send(esp if kind == "esp" else udp, address, kind, packet)
 
     def _receive(self, sock: Any) -> None:
         for _packet in range(500):  # then it is time to send again

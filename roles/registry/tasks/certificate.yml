@@ -33,6 +33,7 @@
             key_usage: [keyCertSign, cRLSign]
             key_usage_critical: true
           register: __registry_ca_request
+          changed_when: false  # the request is not stored
 
         - name: Certificate | Create the CA certificate
           community.crypto.x509_certificate:
@@ -50,6 +51,7 @@
         subject_alt_name: ["DNS:{{ registry_host }}"]
         extended_key_usage: [serverAuth]
       register: __registry_request
+      changed_when: false  # the request is not stored
       when: registry_certificate | length == 0
 
     - name: Certificate | Issue the registry's certificate

@@ -1,16 +1,23 @@
 ---
 # Also called by name, on all nodes at once. The module `doctor` reads the results.
+# Addresses and port come from every host's facts, so evaluating them on each host would take quadratic time.
+- name: Checkup | Collect the nodes' addresses
+  ansible.builtin.set_fact:
+    __swarm_peers: "{{ swarm_node_addresses }}"
+    __swarm_peer_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(swarm_node_addresses | list) }}"
+  run_once: true
+
 - name: Checkup | Test network paths, services, disks and certificates
   vars:
-    __swarm_count: "{{ swarm_node_addresses | length }}"
+    __swarm_count: "{{ __swarm_peers | length }}"
     __swarm_rounds: "{{ (__swarm_count | int / ansible_forks | int) | round(0, 'ceil') | int }}"
-    # The last node of many begins seconds after the first.
-    __swarm_seconds: "{{ __swarm_patience | default(10) + __swarm_count | int + (0 if __swarm_rounds | int == 1 else 4 * __swarm_rounds | int) }}"
+    # An idle engine pings one peer per second, in a new order each round. So a peer may wait two rounds for gossip.
+    __swarm_seconds: "{{ __swarm_patience | default(10) + 2 * __swarm_count | int + (0 if __swarm_rounds | int == 1 else 4 * __swarm_rounds | int) }}"
   monsterstack.swarm.node_checkup:
-    address: "{{ swarm_node_addresses[inventory_hostname] }}"
-    peers: "{{ swarm_node_addresses | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
+    address: "{{ __swarm_peers[inventory_hostname] }}"
+    peers: "{{ __swarm_peers | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
     managers: "{{ swarm_managers }}"
-    data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(swarm_node_addresses | list) }}"
+    data_port: "{{ __swarm_peer_port }}"
     data_root: "{{ swarm_host_info.engine.data_root }}"
     containerd_root: "{{ swarm_host_info.engine.containerd_root }}"
     seconds: "{{ __swarm_seconds }}"

@@ -9,10 +9,8 @@
   no_log: true  # the answer holds the tokens; docker_swarm hides them itself where it takes one
 
 - name: Join | Mark the node for a network test
-  ansible.builtin.copy:
-    content: ""
-    dest: "{{ __swarm_unchecked_file }}"
-    mode: "0644"
+  monsterstack.swarm._text_files:
+    files: "{{ {__swarm_unchecked_file: ''} }}"
   when: inventory_hostname in __swarm_joining and swarm_host_info | length > 0
 
 # Docker itself would try for a minute, and then report a timeout without the port.

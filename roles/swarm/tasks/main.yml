@@ -4,7 +4,7 @@
   when: swarm_plan.init is not none or (swarm_plan.join_managers + swarm_plan.join_workers + __swarm_earlier_managers) | length > 0
 
 - name: Apply the swarm's settings
-  ansible.builtin.include_tasks: settings.yml
+  ansible.builtin.import_tasks: settings.yml
   when:
     - swarm_plan.zeros | default([]) | length > 0 or swarm_heartbeat_period | int not in [0, swarm_plan.heartbeat | default(0)]
     - swarm_plan.exists or not ansible_check_mode
@@ -37,9 +37,12 @@
   run_once: true
   when: swarm_plan.replace | length > 0
 
+- name: Find the nodes whose network test is still due
+  ansible.builtin.set_fact:
+    __swarm_untested: "{{ __swarm_joining | length > 0
+      or ansible_play_hosts | map('extract', hostvars, ['survey_host', 'files', __swarm_unchecked_file]) | select('defined') | length > 0 }}"
+  run_once: true  # it reads every host's facts
+
 - name: Check the paths between the nodes after a join
   ansible.builtin.include_tasks: paths.yml
-  when:
-    - swarm_host_info | length > 0 and not ansible_check_mode
-    - __swarm_joining | length > 0 or ansible_play_hosts | map('extract', hostvars, ['survey_host', 'files', __swarm_unchecked_file])
-      | select('defined') | length > 0
+  when: swarm_host_info | length > 0 and not ansible_check_mode and __swarm_untested

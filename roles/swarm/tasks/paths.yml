@@ -13,7 +13,7 @@
       monsterstack.swarm.doctor:
         managers: "{{ swarm_node_addresses | select('in', swarm_managers) }}"
         workers: "{{ swarm_node_addresses | reject('in', swarm_managers) }}"
-        data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(swarm_node_addresses | list) }}"
+        data_port: "{{ __swarm_peer_port }}"
         paths: {encrypted: "{{ swarm_needs_esp }}", fail: "{{ not swarm_force }}"}
       run_once: true
 

@@ -126,6 +126,30 @@ def test_what_is_remembered_of_a_peer() -> None:
     assert (peers["a"].largest, peers["a"].source, peers["a"].done) == (1400, "10.0.0.9", True)
 
 
+LINKS = {
+    "healthy": (1500, "", 0, False),
+    "the receiver starts late": (1500, "", 9, False),
+    "a small MTU": (1400, "", 0, True),
+    "ESP is blocked": (1500, "esp", 0, True),
+}
+
+
+@pytest.mark.parametrize(("mtu", "blocked", "start", "retries"), LINKS.values(), ids=LINKS)
+def test_a_sender_stops_only_when_all_its_packets_have_arrived(mtu, blocked, start, retries):
+    """Only the direction from a to b is impaired."""
+    at_a, at_b = Peer(), Peer()
+    for burst in range(start, 21):
+        probe = Probe(PROBE.sender, burst, False)
+        sent = at_a.due(probe, PORT, sizes_for(1500))
+        passing = [(kind, data) for kind, data in sent if kind != blocked and len(data) + 20 <= mtu]
+        for peer, packets in ((at_b, passing), (at_a, at_b.due(probe, PORT, sizes_for(1500)))):
+            for kind, data in packets:
+                peer.note(read_packet(ip(50 if kind == "esp" else 17, data), PORT))
+    assert (at_b.largest, at_b.has_probes()) == (mtu, not blocked)
+    assert (at_a.largest, at_a.has_probes()) == (1500, True)
+    assert {kind for kind, _data in sent} == ({"vxlan", "esp", "long"} if retries else {"vxlan"})
+
+
 def run_filter(code: list[tuple[int, int, int, int]], packet: bytes) -> bool:
     """A machine for the few instructions of the kernel's filter (bpf(4)) that are used here."""
     a = x = at = 0
