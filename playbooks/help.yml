@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/help.yml [-e playbook=maintenance]: the playbooks, and the words that each takes.
+# ansible-playbook playbooks/help.yml [-e playbook=maintenance]: lists the playbooks and their extra variables.
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
   vars:

@@ -1,54 +1,54 @@
 ---
-# What can be typed after ansible-playbook: `playbooks` with one line each, and `words`, the one list of the
-# words of the command line (-e). The checks, playbooks/help.yml and docs/command-line.md read it.
+# The command line: `playbooks` describes each playbook in one line, and `words` lists all
+# extra variables (-e). The checks, playbooks/help.yml and docs/command-line.md read it.
 #
-# kind       text, phrase (may have spaces and braces; read by the lookup typed_phrase), name, names (parted by
+# kind       text, phrase (may have spaces and braces; read by the lookup typed_phrase), name, names (separated by
 #            commas), path, file, bool, number or whole (a number without fraction)
-# least      the smallest number, most the largest, and one_of the texts that are right
-# also       texts that are right besides a number
-# default    what counts where the word is not typed, if that is always the same
-# help       what the word does
-# playbooks  the playbooks that read the word; others refuse it, and it counts only where it is typed
+# least      the smallest number, most the largest, and one_of the valid texts
+# also       valid texts besides a number
+# default    the default value, if it is always the same
+# help       what the variable does
+# playbooks  the playbooks that read the variable, from -e only; other playbooks reject it
 # inventory  true instead of playbooks: a setting that an inventory may have too, so every playbook takes it
 #
 # No templates here: this is read before anything is evaluated.
 playbooks:
-  site.yml: applies the inventory, from the engines to the stack
-  rolling_update.yml: releases a new version, without a tag what registries have newer
-  rollback.yml: returns to an earlier release
-  releases.yml: lists the releases that the cluster remembers
-  scale.yml: sets the replicas of services, typed by their names (-e frontend=6)
+  site.yml: sets up the engines, the swarm and the registry, and releases the stacks
+  rolling_update.yml: releases a new version; without a tag, pulls newer images for the current tags
+  rollback.yml: rolls back to an earlier release
+  releases.yml: lists the recorded releases
+  scale.yml: sets the number of replicas per service (-e frontend=6)
   restart.yml: replaces the tasks of services with new ones of the same release
   stop.yml: stops all services of a stack and keeps their scale
   start.yml: starts a stopped stack again
-  maintenance_page.yml: shows a page of the edge to the visitors of a stack
-  adopt.yml: takes over a stack that runs already, without a restart
+  maintenance_page.yml: turns a stack's maintenance page on or off
+  adopt.yml: takes over a running stack without a restart
   rotate_secrets.yml: replaces passwords while the services run
-  lint.yml: lists what in the stack will cause trouble on this cluster
-  probe.yml: requests the page through every node and counts what is lost
+  lint.yml: checks the stack file for problems on this cluster
+  probe.yml: sends requests through every node and counts the failures
   volume_move.yml: moves a volume and its services to another node or to the shared storage
   teardown.yml: removes the stack
-  maintenance.yml: drains one node after the other and works on it
-  rebalance.yml: spreads tasks over nodes that are new or were away
+  maintenance.yml: drains one node at a time to reboot, upgrade or reconfigure it
+  rebalance.yml: spreads tasks over new or recovered nodes
   node_remove.yml: removes a node
-  node_replace.yml: gives a reinstalled machine its old place
+  node_replace.yml: rejoins a reinstalled machine in place of its old node
   locks.yml: shows the locks of the cluster and its stacks
   status.yml: shows nodes, services, tasks and releases
   stats.yml: shows CPU, memory and I/O of every task on all nodes, against its limits
-  logs.yml: shows what the tasks of a stack wrote, on all nodes, merged by time
-  exec.yml: runs a command in a running task of a service, wherever that is
-  doctor.yml: says what is wrong, where, and what to do
-  audit.yml: checks the running nodes by the CIS Docker Benchmark
+  logs.yml: shows a stack's logs from all nodes, in time order
+  exec.yml: runs a command in a running task of a service, on any node
+  doctor.yml: diagnoses the cluster and suggests a remedy for each problem
+  audit.yml: checks the nodes against the CIS Docker Benchmark
   volume_backup.yml: runs the scheduled backup or a restore drill now, or lists the snapshots
   volume_restore.yml: restores a volume or a stack's volumes into the running cluster
   registry_prune.yml: removes images that no recorded release names from the registry
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
-  restore.yml: makes the cluster of a backup on empty machines
-  recover_quorum.yml: makes one manager the quorum after the majority was lost
+  restore.yml: restores a cluster from a backup onto empty machines
+  recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost
   rotate_ca.yml: replaces the swarm's own CA
   export_credentials.yml: writes the cluster's credentials to an ansible-vault file in the inventory
   init.yml: creates a project with an inventory, a stack and a CI/CD pipeline
-  help.yml: prints the playbooks and their words
+  help.yml: lists the playbooks and their extra variables
 
 # Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
 # playbook wants -e stack=NAME.
@@ -76,19 +76,19 @@ words:
   stack:
     kind: name
     default: monsterstack
-    help: the stack that the run is about; the inventory's list `stacks` comes before the default
+    help: the stack to work on; the inventory's list `stacks` overrides the default
     inventory: true
   stacks_dir:
     kind: path
-    help: the folder that has the stack's folder; without it the one of this collection
+    help: the folder that contains the stacks; by default the bundled ones
     inventory: true
   credentials_dir:
     kind: path
-    help: the folder of the passwords and keys; without it credentials/ beside the inventory
+    help: the folder for passwords and keys; by default credentials/ beside the inventory
     inventory: true
   tag:
     kind: text
-    help: the version to release; without it the running one stays
+    help: the version to release; by default the running one
     playbooks: [adopt.yml, lint.yml, node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
   build:
     kind: bool
@@ -101,13 +101,13 @@ words:
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
   services:
     kind: names
-    help: the services that the run is about; without it all
+    help: the services to work on; by default all
     playbooks:
       [lint.yml, maintenance.yml, node_replace.yml, rebalance.yml, restore.yml, rolling_update.yml, scale.yml,
        site.yml]
   service:
     kind: name
-    help: the service that the run is about; without it all, where that makes sense
+    help: the service to work on; by default all, if the playbook allows that
     playbooks: [exec.yml, logs.yml, restart.yml, scale.yml, stats.yml]
   replicas:
     kind: whole
@@ -121,11 +121,11 @@ words:
     playbooks: [exec.yml]
   state:
     kind: bool
-    help: whether visitors see the maintenance page
+    help: turns the maintenance page on or off
     playbooks: [maintenance_page.yml]
   message:
     kind: phrase
-    help: what the maintenance page says; without it the text of the edge
+    help: the text of the maintenance page; by default a standard text
     playbooks: [maintenance_page.yml]
   allow:
     kind: text
@@ -133,24 +133,24 @@ words:
     playbooks: [maintenance_page.yml]
   since:
     kind: text
-    help: how far back the logs are read, such as 90s, 10m or 2h; without it as far as they are kept
+    help: how far back to read the logs, such as 90s, 10m or 2h; by default all
     playbooks: [logs.yml]
   grep:
     kind: phrase
-    help: the text that a line must have in it; upper and lower case differ
+    help: shows only lines that contain this text; case-sensitive
     playbooks: [logs.yml]
   lines:
     kind: whole
     least: 1
     most: 100000
     default: 200
-    help: the newest lines that are shown
+    help: the number of most recent lines to show
     playbooks: [logs.yml]
   serial:
     kind: whole
     least: 1
     most: 1000
-    help: tasks of a service that are updated at once, in this run only
+    help: the number of a service's tasks to update at once, in this run only
     playbooks:
       [node_replace.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml,
        site.yml]
@@ -169,7 +169,7 @@ words:
   force:
     kind: bool
     default: false
-    help: turns refusals of hosts, places and lint into warnings; takes a lock that is in use
+    help: turns errors of host, placement and lint checks into warnings; takes over a held lock
     playbooks:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
@@ -186,7 +186,7 @@ words:
   new_credentials:
     kind: bool
     default: false
-    help: makes new passwords for a cluster whose passwords the controller does not have
+    help: generates new passwords if the controller lacks the cluster's
     playbooks:
       [adopt.yml, backup.yml, lint.yml, node_replace.yml, restore.yml, rollback.yml, rolling_update.yml,
        rotate_secrets.yml, scale.yml, site.yml]
@@ -198,7 +198,7 @@ words:
     playbooks: [rollback.yml]
   probe:
     kind: bool
-    help: requests the page during the work and counts what is lost; on where tasks move, if the stack has a probe
+    help: sends requests during the run and counts the failures; on by default when tasks move and the stack has a probe
     playbooks:
       [maintenance.yml, node_remove.yml, node_replace.yml, rebalance.yml, restart.yml, restore.yml,
        rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml]
@@ -207,11 +207,11 @@ words:
     least: 0.1
     most: 200
     default: 20
-    help: requests of the probe in a second
+    help: the probe's requests per second
     inventory: true
   probe_dir:
     kind: path
-    help: the folder of the probe's samples; without it artifacts/probe/STACK
+    help: the folder for the probe's samples; by default artifacts/probe/STACK
     inventory: true
   probe_from:
     kind: text
@@ -231,13 +231,13 @@ words:
     least: 1
     most: 86400
     default: 60
-    help: seconds for which the page is requested
+    help: how long the probe runs, in seconds
     playbooks: [probe.yml]
   stack_timeout:
     kind: whole
     least: 1
     most: 86400
-    help: seconds after which a service that is not ready is called pending; without it as long as its plan needs
+    help: seconds until an unready service gets the verdict pending; by default computed from its update settings
     inventory: true
   stack_patience:
     kind: whole
@@ -266,7 +266,7 @@ words:
   swarm:
     kind: bool
     default: false
-    help: ends the swarm too
+    help: also makes every node leave the swarm
     playbooks: [teardown.yml]
   node:
     kind: names
@@ -274,7 +274,7 @@ words:
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
   do:
     kind: text
-    help: the work on each node, which is reboot, restart, upgrade, engine, nothing, or a file of tasks; for volume_backup.yml backup, list, drill or prune
+    help: the operation on each node, one of reboot, restart, upgrade, engine, nothing, or a task file; for volume_backup.yml backup, list, drill or prune
     playbooks: [maintenance.yml, volume_backup.yml]
   dead:
     kind: bool
@@ -284,29 +284,29 @@ words:
   data:
     kind: text
     one_of: [lost]
-    help: gives up data that only a removed or reinstalled machine had
+    help: accepts the loss of data that only a removed or reinstalled machine had
     playbooks: [node_remove.yml, node_replace.yml, site.yml]
   aside:
     kind: bool
     default: false
-    help: moves data that are in the way to a volume beside
+    help: moves existing data to a separate volume before the restore
     playbooks: [restore.yml]
   without:
     kind: names
-    help: stacks that may begin empty, because no archive has them
+    help: stacks that are in no archive and may start with empty volumes
     playbooks: [restore.yml]
   rebalance:
     kind: bool
     default: true
-    help: spreads the tasks again after the last node
+    help: rebalances the tasks after the last node
     playbooks: [maintenance.yml]
   survivor:
     kind: name
-    help: the manager whose copy of the cluster's state counts
+    help: the manager from whose state the cluster is rebuilt
     playbooks: [recover_quorum.yml]
   archive:
     kind: path
-    help: the archives to restore, parted by commas
+    help: the archives to restore, separated by commas
     playbooks: [restore.yml, volume_restore.yml]
   snapshot:
     kind: text
@@ -316,7 +316,7 @@ words:
   again:
     kind: bool
     default: false
-    help: restores a volume also if its last restore was from the same backup
+    help: restores a volume even if its last restore used the same backup
     playbooks: [volume_restore.yml]
   only:
     kind: text
@@ -330,49 +330,49 @@ words:
     playbooks: [backup.yml]
   backup_dir:
     kind: path
-    help: the folder of the backups; without it backups/ beside the inventory
+    help: the folder for backups; by default backups/ beside the inventory
     inventory: true
   backup_identity_file:
     kind: path
-    help: the file with the key that opens backups; without it the one of the credentials folder
+    help: the key file that decrypts backups; by default the one in the credentials folder
     inventory: true
   backup_key_file:
     kind: path
-    help: the same for archives of earlier versions
+    help: the key file that decrypts archives of earlier versions
     inventory: true
   backup_keep:
     kind: whole
     least: 0
     most: 10000
     default: 7
-    help: backups that stay; 0 keeps all
+    help: the number of backups to keep; 0 keeps all
     inventory: true
   page:
     kind: file
     default: artifacts/status.html
-    help: the file for the page
+    help: where to write the HTML status page
     playbooks: [status.yml]
   newer:
     kind: bool
     default: false
-    help: checks the registries for newer images for the tags that run
+    help: checks the registries for newer images of the deployed tags
     playbooks: [status.yml]
   report:
     kind: file
-    help: the file for the JSON report; without it artifacts/doctor.json, lint.json or stats.json
+    help: where to write the JSON report; by default artifacts/doctor.json, lint.json or stats.json
     playbooks: [doctor.yml, lint.yml, stats.yml]
   render:
     kind: file
-    help: the file for the stack file that would be deployed, without the contents of secrets
+    help: where to write the rendered stack file, without secret values
     playbooks: [lint.yml]
   offline:
     kind: bool
-    help: contacts no host and compares with the inventory alone; on where the controller has no cluster's credentials
+    help: contacts no host and checks against the inventory only; on by default if the controller has no cluster credentials
     playbooks: [lint.yml]
   table:
     kind: file
     default: artifacts/cis.md
-    help: the file for the table
+    help: where to write the audit's Markdown table
     playbooks: [audit.yml]
   lock_wait:
     kind: whole
@@ -387,7 +387,7 @@ words:
        registry_prune.yml, volume_restore.yml]
   release_lock:
     kind: name
-    help: the lock to free
+    help: the lock to release
     playbooks: [locks.yml]
   pipeline_number:
     kind: whole
@@ -396,7 +396,7 @@ words:
     playbooks: [rollback.yml, rolling_update.yml]
   export_file:
     kind: file
-    help: the vault file to write; without it group_vars/all/00-credentials.yml in the inventory
+    help: the vault file to write; by default group_vars/all/00-credentials.yml in the inventory
     playbooks: [export_credentials.yml]
   dir:
     kind: path
@@ -408,5 +408,5 @@ words:
     playbooks: [init.yml]
   playbook:
     kind: name
-    help: the playbook to explain; without it all
+    help: the playbook to explain; by default all
     playbooks: [help.yml]

@@ -78,7 +78,7 @@ def test_for_screen_readers(chrome: Chrome, tmp_path: Path) -> None:
         ("heading", "Zone a"),
         ("heading", "Stack shop"),
         ("heading", "Releases and failures"),
-        ("list", "What is not well"),
+        ("list", "Problems"),
         ("region", "Services"),
         ("main", ""),
     ):

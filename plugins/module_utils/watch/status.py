@@ -11,13 +11,12 @@ from typing import Any
 from ..engine.client import epoch, short_name
 from ..engine.host import STACK_LABEL
 from ..model import routes
+from ..model.api import Api
 from ..model.networks import MTU_OPTION
 from ..model.references import parse_reference
 from ..model.stopped import is_stopped
 from ..release import deferred, history, restarts
 from ..release.verdict import WORK_SECONDS
-
-Api = Mapping[str, Any]
 
 # The variable in which the playbooks register each manager's swarm_info.
 REGISTERED = "__swarm_status"

@@ -1,21 +1,21 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cluster for people: a view as plain data, a table for the terminal, one page for a browser.
+"""Presents the cluster's status as plain data, as a table for the terminal, and as an HTML page.
 
 Everything here is a pure function of what swarm_info returned, of a template and of the time.
 """
 
 from __future__ import annotations
 
-import calendar
-import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..engine.client import epoch
 from ..engine.lock import held_by
 from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
+from ..model.text import table_lines
 from . import edge
 from .status import NO_PLACE, has_no_place, nodes_by_zone
 
@@ -36,21 +36,12 @@ QUIET_UPDATES = ("", "completed")
 HUES = (212, 152, 28, 282, 190, 338, 92, 250, 52, 312)  # far apart, for chips beside each other
 
 
-def seconds_of(text: str) -> float | None:
-    """The engine's time, such as 2026-11-24T21:26:27.123456789Z, as seconds since 1970; None for
-    the year 1, by which Go says "never"."""
-    match = re.match(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)", text or "")
-    if not match or text.startswith("0001"):
-        return None
-    return float(calendar.timegm(time.strptime(match[1], "%Y-%m-%dT%H:%M:%S")))
-
-
 def age(text: str, now: float) -> str:
-    """How long ago a time was: 40 s, 3 min, 5 h, 2 d."""
-    then = seconds_of(text)
-    if then is None:
+    """Return how long ago a time was: 40 s, 3 min, 5 h, 2 d."""
+    then = epoch(text)
+    if not then:
         return ""
-    seconds = max(0, int(now - then))
+    seconds = max(0, int(now - int(then)))
     for unit, length in (("d", 86400), ("h", 3600), ("min", 60)):
         if seconds >= length * (2 if unit != "min" else 1):
             return f"{seconds // length} {unit}"
@@ -58,7 +49,7 @@ def age(text: str, now: float) -> str:
 
 
 def gigabytes(number: int) -> str:
-    """Bytes as people name a machine's memory: 0.8 GB, 16 GB."""
+    """Format a memory size: 0.8 GB, 16 GB."""
     size = number / 2**30
     return f"{size:.1f} GB" if size < 9.5 and round(size, 1) != round(size) else f"{size:.0f} GB"
 
@@ -70,9 +61,9 @@ def make_view(
     newest: Iterable[Mapping[str, Any]] = (),
     backups: Sequence[Mapping[str, str]] = (),
 ) -> Data:
-    """All that the table and the page show, as plain data without anything to compute.
+    """Return the data that the table and the page show.
 
-    `newest` is what image_info says of the tags that run, as far as it was asked. `backups` are the
+    `newest` is image_info's result for the deployed tags, if it was requested. `backups` are the
     rows of `backups.ages`.
     """
     nodes, tasks = status["nodes"], status["tasks"]
@@ -211,10 +202,10 @@ def _service(
 
 
 def _newer(service: Mapping[str, Any], answers: Mapping[tuple[str, str], str | None]) -> str:
-    """Whether a registry has another image for the tag that runs, as far as one was asked."""
+    """Return a note if the registry has another image for the deployed tag, or gave no digest."""
     digest = answers.get((service["image"], service["tag"]), service["digest"])
     if digest is None:
-        return "newer: no answer"
+        return "registry check failed"
     return "newer available" if digest != service["digest"] else ""
 
 
@@ -236,7 +227,7 @@ def _problems(
     locks: Sequence[Mapping[str, Any]],
 ) -> list[Data]:
     found: list[Data] = []
-    workers = "; ".join(held_by(one) for one in locks if one["scope"] == "cluster")
+    lock_holders = "; ".join(held_by(one) for one in locks if one["scope"] == "cluster")
     for node in nodes:
         if node["status"] != "ready":
             found.append({"level": "bad", "text": f"{node['hostname']} is {node['status']}"})
@@ -247,8 +238,8 @@ def _problems(
             text = f"{node['hostname']} takes no new tasks ({node['availability']})"
             if MAINTENANCE in node["labels"]:
                 text += ": it is in maintenance, " + (
-                    workers
-                    or "and that run did not end: ansible-playbook playbooks/maintenance.yml "
+                    lock_holders
+                    or "and that run was interrupted: ansible-playbook playbooks/maintenance.yml "
                     f"-e node={node['hostname']} -e do=nothing reactivates it"
                 )
             found.append({"level": "warn", "text": text})
@@ -268,7 +259,7 @@ def _tiles(nodes: Sequence[Mapping[str, Any]], services: Sequence[Data]) -> list
     managers = [node for node in nodes if node["role"] == "manager"]
     up = [node for node in managers if node["reachability"] == "reachable"]
     ready = sum(node["status"] == "ready" for node in nodes)
-    well = sum(
+    healthy = sum(
         service["running"] >= service["desired"] and not has_no_place(service)
         for service in services
     )
@@ -277,10 +268,8 @@ def _tiles(nodes: Sequence[Mapping[str, Any]], services: Sequence[Data]) -> list
     spare = max(0, len(up) - (len(managers) // 2 + 1))
     return [
         _tile("nodes ready", ready, len(nodes), ""),
-        _tile(
-            "managers", len(up), len(managers), f"{spare} may fail" if spare else "none may fail"
-        ),
-        _tile("services whole", well, len(services), ""),
+        _tile("managers reachable", len(up), len(managers), f"fault tolerance {spare}"),
+        _tile("services healthy", healthy, len(services), ""),
         _tile("tasks running", running, desired, ""),
     ]
 
@@ -290,8 +279,10 @@ def _tile(label: str, value: int, of: int, note: str) -> Data:
     return {"label": label, "value": value, "of": of, "note": note, "level": level}
 
 
-def _now(stack: str, record: Mapping[str, Any], services: Sequence[Mapping[str, Any]]) -> str:
-    """What there is now of the newest good release."""
+def _release_state(
+    stack: str, record: Mapping[str, Any], services: Sequence[Mapping[str, Any]]
+) -> str:
+    """Describe whether the newest good release is still running."""
     there = {one["name"]: one for one in services if one["stack"] == stack}
     if not there:
         return "its services are gone"
@@ -304,13 +295,13 @@ def _now(stack: str, record: Mapping[str, Any], services: Sequence[Mapping[str, 
 
 
 def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> list[Data]:
-    """Releases, failed tasks and updates that did not just complete, newest first."""
+    """Return releases, failed tasks and unfinished updates, newest first."""
     found: list[Data] = []
     for stack, releases in status["releases"].items():
         current = next((one for one in releases if one["verdict"] == "converged"), None)
         for record in releases:
             newest = current is not None and record is current
-            mark = f" · {_now(stack, record, status['services'])}" if newest else ""
+            mark = f" · {_release_state(stack, record, status['services'])}" if newest else ""
             found.append(
                 {
                     "when": record["when"],
@@ -340,7 +331,7 @@ def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> 
             found.append(
                 {
                     "when": update["completed"]
-                    if seconds_of(update["completed"])
+                    if epoch(update["completed"])
                     else update["started"],
                     "level": UPDATE_LEVELS.get(update["state"], "warn"),
                     "title": service["full_name"],
@@ -348,7 +339,7 @@ def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> 
                     "text": update["message"],
                 }
             )
-    found.sort(key=lambda event: seconds_of(event["when"]) or 0, reverse=True)
+    found.sort(key=lambda event: epoch(event["when"]), reverse=True)
     for event in found:
         event["age"] = age(event["when"], now)
         event["clock"] = str(event["when"])[:16].replace("T", " ")
@@ -359,7 +350,7 @@ def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> 
 
 
 def table(view: Data) -> str:
-    """The view as aligned text."""
+    """Return the view as aligned text."""
     nodes = [
         [
             node["name"],
@@ -405,11 +396,11 @@ def table(view: Data) -> str:
         [f"{view['when']}, as {view['seen_by']} sees it: "
          f"{'healthy' if view['level'] == 'good' else 'unhealthy'}",
          *problems],
-        _columns(["NODE", "ZONE", "ROLE", "STATE", "WORK", "ENGINE", "TASKS"], nodes),
-        _columns(["SERVICE", "TASKS", "RELEASE", "IMAGE", "PORTS", "UPDATE"], services),
-        _columns(["HTTPS", "CERTIFICATE UNTIL", "SHOWN BY"], certificates) if certificates else [],
-        _columns(["VOLUME", "LAST BACKUP"], backups) if backups else [],
-        _columns(["WHEN", "WHAT", "BECAME", ""], events) if events else [],
+        _section(["NODE", "ZONE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "TASKS"], nodes),
+        _section(["SERVICE", "TASKS", "RELEASE", "IMAGE", "PORTS", "UPDATE"], services),
+        _section(["HTTPS", "EXPIRES", "SERVED BY"], certificates),
+        _section(["VOLUME", "LAST BACKUP"], backups),
+        _section(["WHEN", "SUBJECT", "RESULT", "DETAILS"], events),
     ]  # fmt: skip
     return "\n\n".join("\n".join(lines) for lines in parts if lines)
 
@@ -418,20 +409,16 @@ def _mark(text: str, task: Mapping[str, Any]) -> str:
     return text if task["state"] == "running" else f"{text}({task['state']})"
 
 
-def _columns(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
-    table_rows = [head, *rows]
-    widths = [max(len(row[column]) for row in table_rows) for column in range(len(head))]
-    return [
-        "  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip()
-        for row in table_rows
-    ]
+def _section(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return a table's lines, or no lines if it has no rows."""
+    return table_lines([head, *rows]) if rows else []
 
 
 # For a browser
 
 
 def render(view: Data, template: str) -> str:
-    """The page: what the template shows is escaped, what it names must be there."""
+    """Return the HTML page. Values are escaped, and an undefined name raises an error."""
     import jinja2  # on the controller only, where Ansible brings it along
 
     environment = jinja2.Environment(

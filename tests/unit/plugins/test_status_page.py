@@ -79,8 +79,8 @@ def test_a_cluster_that_is_well() -> None:
     tiles = {tile["label"]: (tile["value"], tile["of"], tile["note"]) for tile in seen["tiles"]}
     assert tiles == {
         "nodes ready": (7, 7, ""),
-        "managers": (3, 3, "1 may fail"),
-        "services whole": (4, 4, ""),
+        "managers reachable": (3, 3, "fault tolerance 1"),
+        "services healthy": (4, 4, ""),
         "tasks running": (7, 7, ""),
     }
     zones = {zone["name"]: [node["name"] for node in zone["nodes"]] for zone in seen["zones"]}
@@ -133,7 +133,7 @@ def test_who_works_on_a_node_is_told() -> None:
     beginning = "w4 takes no new tasks (pause): it is in maintenance, "
     (problem,) = view(status)["problems"]
     ended = (
-        "and that run did not end: ansible-playbook playbooks/maintenance.yml -e node=w4 "
+        "and that run was interrupted: ansible-playbook playbooks/maintenance.yml -e node=w4 "
         "-e do=nothing reactivates it"
     )
     assert problem["text"] == f"{beginning}{ended}"
@@ -146,7 +146,10 @@ def test_who_works_on_a_node_is_told() -> None:
 NEWER: dict[str, tuple[dict[str, Any], str]] = {
     "the same": ({}, "-"),
     "another": ({"digest": "sha256:" + "ab" * 32}, "newer available"),
-    "a registry that is silent": ({"digest": None, "error": "unreachable"}, "newer: no answer"),
+    "a registry that is silent": (
+        {"digest": None, "error": "unreachable"},
+        "registry check failed",
+    ),
     "another tag": ({"tag": "2.2", "digest": "sha256:" + "ab" * 32}, "-"),
 }
 
