@@ -21,7 +21,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe, probe_samples
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from benchmarks.services.harness import Process, wait_until
 from tests.edge.loopback import HOST, SECURE, written
@@ -67,7 +67,7 @@ def measure(limit: str | None, stall: float) -> str:
         probe.run(
             probe.schedule(RATE, WHOLE, [edge]), visitors.shoot, samples.append, lambda: False
         )
-    report = probe.summarise(samples)
+    report = probe_samples.summarise(samples)
     cells = (report["requests"], report["failed"], report["longest_gap"], len(asked))
     return f"| {stall:g} | {limit or 'none'} | {' | '.join(map(str, cells))} |"
 

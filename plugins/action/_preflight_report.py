@@ -11,7 +11,8 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.cluster.plan import Wishes, inventory_hosts, make_plan
+from ..module_utils.cluster.plan import make_plan
+from ..module_utils.cluster.plan_types import Wishes, inventory_hosts
 from ..module_utils.model.check_names import named
 from ..module_utils.model.findings import Finding, error, warning
 from ..module_utils.model.registries import check_own_registry

@@ -13,7 +13,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.engine.daemon import detach
-from ..module_utils.watch import filtered, probe
+from ..module_utils.watch import filtered, probe, probe_samples
 from ..module_utils.watch.probe_files import (
     CONTROLLER,
     HOST,
@@ -137,7 +137,7 @@ class ActionModule(ActionBase):
         while True:
             _head, samples = folder.read()
             recent = [sample for sample in samples if sample.at >= since]
-            word, why = probe.verdict(
+            word, why = probe_samples.verdict(
                 recent, args["version"], args["seconds"], args["max_failures"]
             )
             why += _advice(head, samples)
@@ -163,7 +163,10 @@ class ActionModule(ActionBase):
         problem = folder.wait(asked["duration"] + spare) if wait else folder.stop(spare)
         progress.count_requests(None)
         report = folder.report(asked["title"])
-        lines = [*probe.lines(report), f"  report: {folder.report_file}, {folder.picture_file}"]
+        lines = [
+            *probe_samples.lines(report),
+            f"  report: {folder.report_file}, {folder.picture_file}",
+        ]
         if _on_host(head):
             lines.append(f"  asked from {report['asked_from']}")
         _head, samples = folder.read()
@@ -197,7 +200,7 @@ def _on_host(head: Mapping[str, Any]) -> bool:
 
 def _advice(head: Mapping[str, Any], samples: list[probe.Sample]) -> str:
     """What to do where this computer got not one answer."""
-    if not _on_host(head) and probe.is_unheard(samples):
+    if not _on_host(head) and probe_samples.is_unheard(samples):
         return (
             ". The controller got no response. Either no node serves the endpoint: run "
             "playbooks/doctor.yml to find the cause. Or the controller reaches the nodes only "

@@ -12,14 +12,9 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.cluster.archive import KEYS, ArchiveError, Keys
-from ..module_utils.cluster.backup import (
-    Archive,
-    BackupPlan,
-    RestorePlan,
-    plan_backup,
-    plan_restore,
-)
-from ..module_utils.cluster.plan import Host, inventory_hosts
+from ..module_utils.cluster.backup import BackupPlan, plan_backup
+from ..module_utils.cluster.plan_types import Host, inventory_hosts
+from ..module_utils.cluster.restore_plan import Archive, RestorePlan, plan_restore
 from ..plugin_utils import deprecated, printing
 
 SPEC: dict[str, Any] = {

@@ -9,7 +9,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.watch import cis
+from ..module_utils.watch import audit
 from ..plugin_utils import printing, reports
 
 # The variable in which the nodes' tasks have registered cis_checks.
@@ -37,7 +37,7 @@ class ActionModule(ActionBase):
             name: (hostvars[name].get(REGISTERED) or {}).get("checks") for name in args["nodes"]
         }
         try:
-            table = cis.table(found, args["exceptions"])
+            table = audit.table(found, args["exceptions"])
         except ValueError as error:
             raise AnsibleActionFail(f"audit_exceptions: {error}") from error
         if not table["nodes"]:

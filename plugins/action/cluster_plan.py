@@ -10,7 +10,8 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.cluster.plan import Plan, Wishes, inventory_hosts, make_plan
+from ..module_utils.cluster.plan import make_plan
+from ..module_utils.cluster.plan_types import Plan, Wishes, inventory_hosts
 from ..module_utils.cluster.recovery import Recovery, plan_recovery
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils import deprecated, printing

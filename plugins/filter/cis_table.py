@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A deprecated filter: thin over module_utils/watch/cis.py."""
+"""A deprecated filter: thin over module_utils/watch/audit.py."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.watch import cis
+from ..module_utils.watch import audit
 from ..plugin_utils import deprecated
 
 
@@ -69,7 +69,7 @@ def cis_table(
     """See DOCUMENTATION."""
     found = {name: (hostvars[name].get(variable) or {}).get("checks") for name in nodes}
     try:
-        return cis.table(found, exceptions)
+        return audit.table(found, exceptions)
     except ValueError as error:
         raise AnsibleFilterError(f"audit_exceptions: {error}") from error
 

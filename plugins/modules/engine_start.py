@@ -57,7 +57,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import commands, host
+from ..module_utils.engine import commands, dockerd, host
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
@@ -88,11 +88,11 @@ def run(module: AnsibleModule) -> dict[str, Any]:
 
     def unit() -> dict[str, str]:
         wanted = "--property=ActiveState,SubState,UnitFileState"
-        return host.parse_unit(commands.run([systemctl, "show", "docker.service", wanted])[1])
+        return dockerd.parse_unit(commands.run([systemctl, "show", "docker.service", wanted])[1])
 
     swarm = node_of(docker_host)
     before = unit()
-    state = host.engine_state(True, swarm is not None, before)
+    state = dockerd.engine_state(True, swarm is not None, before)
     if state in ("running", "hung"):
         return {"changed": False, "running": swarm is not None, "state": _state(swarm)}
     if module.check_mode:
@@ -106,7 +106,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     swarm = None
     while time.monotonic() < end:
         time.sleep(0.5)
-        state = host.engine_state(True, False, unit())
+        state = dockerd.engine_state(True, False, unit())
         if state == "failed":
             break
         # Before it is active its socket takes requests and keeps them waiting.

@@ -341,39 +341,37 @@ import hashlib
 import importlib.util
 import os
 import platform
-import shutil
 import sys
 import time
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.cluster.engine_facts import read_engine, wait_for_membership
 from ..module_utils.engine import (
     backups,
     commands,
     docker_rules,
     host,
+    host_parsers,
     idle,
     peer_rules,
     sysctl,
     system,
 )
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.client import ENGINE_OPTIONS
 from ..module_utils.engine.firewall import TABLE
-from ..module_utils.engine.system import read
-from ..module_utils.model import references
+from ..module_utils.engine.system import free_bytes, read
+from ..module_utils.engine.waiting import wait_until
 
-DAEMON_JSON = Path("/etc/docker/daemon.json")
 # By package manager: cloud-init ships the templates of all families, and uses one.
 HOSTS_TEMPLATES = {
     "apt": "/etc/cloud/templates/hosts.debian.tmpl",
     "dnf": "/etc/cloud/templates/hosts.redhat.tmpl",
 }
 FIREWALL_UNIT = Path("/etc/systemd/system/monsterstack-swarm-firewall.service")
-PID_FILE = Path("/run/docker.pid")  # written when the engine starts
-# Whatever the roles write on a host for good, daemon.json aside.
+# The files that the roles keep on a host, apart from daemon.json.
 WRITTEN_BY_ROLES = (
     "/etc/docker/certs.d/*/ca.crt",
     "/etc/exports.d/monsterstack-swarm.exports",
@@ -395,12 +393,12 @@ WRITTEN_BY_ROLES = (
 )
 
 
-# Of these, what can hold values of somebody's environment.
+# These files can hold the values of environment variables.
 PRIVATE = WRITTEN_BY_ROLES[-1]
 
 
 def file_hashes() -> dict[str, str]:
-    """SHA-256 in hex of what the roles wrote, by path; a file that cannot be read is left out."""
+    """Return the SHA-256 of each readable file that the roles wrote, by path."""
     hashes: dict[str, str] = {}
     for pattern in WRITTEN_BY_ROLES:
         for path in glob.glob(pattern):
@@ -412,7 +410,7 @@ def file_hashes() -> dict[str, str]:
 
 
 def exposed(pattern: str = PRIVATE) -> list[str]:
-    """The files of a pattern that others than their owner can read."""
+    """Return the files matching a pattern that are not private to their owner."""
     return sorted(
         path
         for path in glob.glob(pattern)
@@ -421,7 +419,7 @@ def exposed(pattern: str = PRIVATE) -> list[str]:
 
 
 def processes_by_socket() -> dict[str, str]:
-    """Which process holds a socket: {inode: name}; only those this user may look into."""
+    """Return {socket inode: process name} for the processes that this user may inspect."""
     owners: dict[str, str] = {}
     for entry in os.scandir("/proc"):
         if not entry.name.isdigit():
@@ -438,11 +436,11 @@ def processes_by_socket() -> dict[str, str]:
 
 
 def listening(protocol: str, owners: dict[str, str]) -> list[dict[str, Any]]:
-    """Listening sockets of tcp or udp, over IPv4 and IPv6, by port."""
+    """Return the listening tcp or udp sockets of IPv4 and IPv6, sorted by port."""
     found = [
         {"port": port, "address": address, "process": owners.get(inode)}
         for suffix in ("", "6")
-        for port, address, inode in host.parse_sockets(
+        for port, address, inode in host_parsers.parse_sockets(
             read(f"/proc/net/{protocol}{suffix}") or "", protocol
         )
     ]
@@ -450,11 +448,10 @@ def listening(protocol: str, owners: dict[str, str]) -> list[dict[str, Any]]:
 
 
 def ssh_connection() -> dict[str, Any] | None:
-    """The SSH connection that this process runs in: sudo takes it out of the environment, so the
-    nearest parent that still has it tells."""
+    """Return this process's SSH connection. sudo hides it, so parent processes are searched too."""
     pid = os.getpid()
     while pid > 1:
-        if found := host.parse_ssh_connection(read(f"/proc/{pid}/environ") or ""):
+        if found := host_parsers.parse_ssh_connection(read(f"/proc/{pid}/environ") or ""):
             return found
         # proc_pid_stat(5): pid, (comm), state, ppid; the name may have blanks and brackets.
         fields = (read(f"/proc/{pid}/stat") or "").rpartition(")")[2].split()
@@ -462,199 +459,14 @@ def ssh_connection() -> dict[str, Any] | None:
     return None
 
 
-def look_at_firewall(module: AnsibleModule) -> dict[str, bool]:
-    """Whether our table is in force, and at the next boot; asked only where its unit is."""
+def firewall_state(module: AnsibleModule) -> dict[str, bool]:
+    """Return whether the collection's nftables table is loaded, and enabled at boot."""
     nft = module.get_bin_path("nft", opt_dirs=["/usr/sbin"])
     if not FIREWALL_UNIT.exists() or not nft:
         return {"loaded": False, "enabled": False}
     loaded = commands.run([nft, "list", "table", *TABLE.split()])[0] == 0
     wants = Path("/etc/systemd/system/multi-user.target.wants", FIREWALL_UNIT.name)
     return {"loaded": loaded, "enabled": wants.exists()}
-
-
-def newer(path: Path, than: Path) -> bool:
-    """Whether both files are there and the first was changed after the second."""
-    try:
-        return path.stat().st_mtime > than.stat().st_mtime
-    except OSError:
-        return False
-
-
-def free_bytes(path: str) -> int:
-    """Free space at a path, or at its nearest parent that exists."""
-    place = Path(path)
-    while not place.exists() and place != place.parent:
-        place = place.parent
-    return shutil.disk_usage(place).free
-
-
-def unit_of_engine(module: AnsibleModule) -> dict[str, str]:
-    """What systemd says of docker.service; empty where there is no systemd."""
-    systemctl = module.get_bin_path("systemctl")
-    if not systemctl:
-        return {}
-    wanted = "ActiveState,SubState,Result,UnitFileState,FragmentPath,DropInPaths"
-    command = [systemctl, "show", "docker.service", f"--property={wanted}"]
-    return host.parse_unit(commands.run(command)[1])
-
-
-def journal_of_engine(module: AnsibleModule) -> list[str]:
-    """What dockerd itself said last; systemd's own lines about it are left out."""
-    journalctl = module.get_bin_path("journalctl")
-    if not journalctl:
-        return []
-    command = [journalctl, "_SYSTEMD_UNIT=docker.service", "--boot", "--no-pager", "--output=cat"]
-    return host.journal_lines(commands.run([*command, "--lines=12"])[1])
-
-
-def volumes_of_engine(data_root: str) -> list[str] | None:
-    """Names of the volumes on the disk, also while no engine answers; None if nobody may look."""
-    try:
-        return host.named_volumes(os.listdir(f"{data_root}/volumes"))
-    except FileNotFoundError:
-        return []
-    except OSError:
-        return None
-
-
-def look_at_services(
-    client: Engine, stacks: list[str], nodes: list[dict[str, Any]]
-) -> dict[str, Any]:
-    """What a manager knows, by the keys of the result; `releases` of these stacks.
-
-    All tasks at once: asked for by a service that has just gone, the engine gives none at all.
-    Raises EngineError.
-    """
-    from ..module_utils.engine import lock
-    from ..module_utils.release.ports import published
-
-    services, tasks = client.get("/services"), client.get("/tasks")
-    secrets = client.get("/secrets")
-    by_stack: dict[str, list[dict[str, Any]]] = {}
-    for one in services:
-        stack = (one["Spec"].get("Labels") or {}).get(host.STACK_LABEL, "")
-        by_stack.setdefault(stack, []).append(one)
-    return {
-        "stacks": host.summarise_services(services),
-        "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
-        "reserved": host.summarise_reserved(tasks, services),
-        "bound_labels": host.bound_labels(services, tasks),
-        "locks": [one.name for one in lock.find_all(client)],
-        "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
-        "releases": look_at_stacks(client, stacks, secrets) if stacks else {},
-    }
-
-
-def look_at_stacks(
-    client: Engine, stacks: list[str], secrets: list[dict[str, Any]]
-) -> dict[str, Any]:
-    """What stack_release reads, by stack; `secrets` are all of the swarm. Raises EngineError."""
-    # On a manager alone: a module is compiled anew on each host, with whatever it imports.
-    from ..module_utils.release import history, services
-    from ..module_utils.release.records import look_at_releases
-
-    names = [secret["Spec"]["Name"] for secret in secrets]
-    looked = {stack: look_at_releases(client, stack) for stack in stacks}
-    return {
-        stack: {
-            **history.summary(records, running, secrets),
-            "standing": services.standing(client, stack, records, running, names),
-        }
-        for stack, (records, _ids, running) in looked.items()
-    }
-
-
-def look_at_engine(module: AnsibleModule) -> dict[str, Any]:
-    """All that the result says of the engine, its data, its swarm and what runs there."""
-    written = read(DAEMON_JSON)
-    installed = module.get_bin_path("dockerd", opt_dirs=["/usr/sbin"]) is not None
-    result: dict[str, Any] = {"stacks": {}, "reserved": {}, "secrets": [], "bound_labels": {}}
-    result["locks"], result["images"], result["tags"], result["releases"] = [], [], [], {}
-    result["sources"], result["container_ports"] = {}, []
-    # A manager whose leader has just gone answers /info when its own questions to that leader have
-    # run out: seen after more than 20 s. One that hangs is found out by its first request.
-    client = Engine(module.params["docker_host"], timeout=45)
-    info: dict[str, Any] | None = None
-    problem: str | None = None
-    unit: dict[str, str] = {}
-    journal: list[str] = []
-    roots = host.data_roots(written, [])
-    try:
-        info = client.get("/info")
-    except EngineError as error:
-        problem = str(error)
-        unit = unit_of_engine(module) if installed else {}
-        places = [unit.get("FragmentPath", ""), *unit.get("DropInPaths", "").split()]
-        roots = host.data_roots(written, [read(place) or "" for place in places if place])
-        # What a stopped engine said last is how it stopped.
-        if host.engine_state(installed, False, unit) in ("failed", "starting"):
-            journal = journal_of_engine(module)
-    known = [root for root in roots if os.path.exists(f"{root}/swarm/certificates/swarm-node.crt")]
-    engine = host.summarise_engine(
-        info,
-        installed=installed,
-        unit=unit,
-        journal=journal,
-        daemon_json=written,
-        data_root=os.path.realpath([*known, *roots][0]),  # as the engine itself says it
-        error=problem,
-        api_version=client.api_version,
-        min_api_version=client.min_api_version or None,
-        containerd=read("/etc/containerd/config.toml"),
-        settings_unread=newer(DAEMON_JSON, PID_FILE),
-        command_line=read(f"/proc/{(read(PID_FILE) or '').strip()}/cmdline") or "",
-    )
-    result["engine"] = engine
-    root = engine["data_root"]
-    result["volumes"] = volumes_of_engine(root)
-    result["unmounted"] = host.missing_mounts(
-        read("/etc/fstab") or "", read("/proc/self/mounts") or "", root
-    )
-    certificate = host.parse_certificate(read(f"{root}/swarm/certificates/swarm-node.crt") or "")
-    key = read(f"{root}/swarm/certificates/swarm-node.key") or ""
-    swarm = host.summarise_swarm(info, certificate, key)
-    result["swarm"] = swarm
-    left = os.path.realpath(host.DATA_ROOT) != root and swarm["state"] == "inactive"
-    left = left and os.path.exists(f"{host.DATA_ROOT}/swarm/certificates/swarm-node.crt")
-    result["left_root"] = host.DATA_ROOT if left else None
-    if info and module.params["services"]:
-        with suppress(EngineError):  # one that is busy pulling: its images can go another time
-            images = client.get("/images/json")
-            result["images"] = sorted(host.put_there(images))
-            result["sources"] = references.sources_of(images)
-            result["tags"] = sorted({tag for one in images for tag in one.get("RepoTags") or []})
-        with suppress(EngineError):  # the listening sockets still show that a port is in use
-            result["container_ports"] = host.container_ports(client.get("/containers/json"))
-    if not swarm["control_available"]:
-        return result
-    try:
-        nodes = client.get("/nodes")
-        if module.params["services"]:
-            result.update(look_at_services(client, module.params["releases"], nodes))
-        # Last: a manager that answers only a part of this does not pass for one that was asked.
-        swarm["nodes"] = [host.summarise_node(node) for node in nodes]
-    except EngineError as error:
-        # A manager without quorum says so here: that is a finding, not a failure of this module.
-        swarm["error"] = str(error)  # newer than what /info has said of the same
-    return result
-
-
-def is_alone_in_mesh(module: AnsibleModule, swarm: dict[str, Any]) -> bool:
-    """Whether an active node with other nodes around it has none of them as a peer yet.
-
-    Swarm calls a restarted node ready before it is back in the gossip, which can take a minute.
-    Until then its published ports lead nowhere.
-    """
-    if not host.expects_peers(swarm):
-        return False
-    client = Engine(module.params["docker_host"])
-    try:
-        listed = client.get("/networks", filters={"driver": ["overlay"]})
-        meshes = [client.get(f"/networks/{one['Id']}") for one in listed if one.get("Ingress")]
-    except EngineError:
-        return False  # the next task names an engine that has gone silent
-    # A worker lists the network only once it has set it up, which the caller's smoke test awaits.
-    return any(len(mesh.get("Peers") or []) < 2 for mesh in meshes)
 
 
 def main() -> None:
@@ -668,26 +480,14 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    deadline = time.monotonic() + module.params["cloud_init_within"]
-    while system.cloud_init_runs() and time.monotonic() < deadline:
-        time.sleep(2)
+    wait_until(lambda: not system.cloud_init_runs(), module.params["cloud_init_within"], 2)
     wait = module.params["member_within"]
-    deadline = time.monotonic() + wait
-    engine = look_at_engine(module)
-    while wait and not (
-        engine["engine"]["running"] and engine["swarm"]["state"] in ("active", "locked")
-    ):
-        if time.monotonic() > deadline:
-            module.fail_json(msg=f"after {wait} s it is not a node of a swarm.")
-        time.sleep(2)
-        engine = look_at_engine(module)
-    while wait and time.monotonic() < deadline and is_alone_in_mesh(module, engine["swarm"]):
-        time.sleep(2)
+    engine = wait_for_membership(module, wait) if wait else read_engine(module)
     owners = processes_by_socket()
     ip = module.get_bin_path("ip", opt_dirs=["/usr/sbin", "/sbin"])
     rc, addresses, _err = commands.run([ip, "-j", "addr"]) if ip else (1, "", "")
     routes_rc, routes, _err = commands.run([ip, "-j", "route"]) if ip else (1, "", "")
-    os_facts = host.parse_os_release(read("/etc/os-release") or "")
+    os_facts = host_parsers.parse_os_release(read("/etc/os-release") or "")
     listening_tcp, connection = listening("tcp", owners), ssh_connection()
     manager = system.package_manager()
     settings = read(host.SYSCTL_FILE) or ""
@@ -706,16 +506,16 @@ def main() -> None:
         python=platform.python_version(),
         python_path=sys.executable,
         hostname=platform.node(),
-        memory_bytes=host.parse_memory(read("/proc/meminfo") or ""),
+        memory_bytes=host_parsers.parse_memory(read("/proc/meminfo") or ""),
         cpus=os.cpu_count() or 1,
         disk_free_bytes=free_bytes(engine["engine"]["data_root"]),
         containerd_free_bytes=free_bytes(engine["engine"]["containerd_root"]),
-        routes=host.parse_routes(routes if routes_rc == 0 else ""),
-        addresses=host.parse_addresses(addresses if rc == 0 else ""),
+        routes=host_parsers.parse_routes(routes if routes_rc == 0 else ""),
+        addresses=host_parsers.parse_addresses(addresses if rc == 0 else ""),
         listening_tcp=listening_tcp,
         listening_udp=listening("udp", owners),
-        ssh={"ports": host.ssh_ports(listening_tcp, connection), "connection": connection},
-        firewall=look_at_firewall(module),
+        ssh={"ports": host_parsers.ssh_ports(listening_tcp, connection), "connection": connection},
+        firewall=firewall_state(module),
         idle_timeout=idle.look(),
         python_libraries={
             name: importlib.util.find_spec(name) is not None
@@ -730,8 +530,10 @@ def main() -> None:
         backups=backups.look(),
         files=file_hashes(),
         exposed=exposed(),
-        hosts=host.parse_hosts(read("/etc/hosts") or ""),
-        hosts_templates={template: host.parse_hosts(text)} if (text := read(template)) else {},
+        hosts=host_parsers.parse_hosts(read("/etc/hosts") or ""),
+        hosts_templates={template: host_parsers.parse_hosts(text)}
+        if (text := read(template))
+        else {},
         time_epoch=time.time(),
         **engine,
     )

@@ -81,7 +81,7 @@ def main() -> None:
     left: list[str] = []
     try:
         engine = Engine(module.params["docker_host"])
-        there = host.put_there(engine.get("/images/json"))
+        there = host.managed_images(engine.get("/images/json"))
         for image in module.params["images"]:
             if image in there:
                 why = "" if module.check_mode else remove(engine, there[image])

@@ -157,297 +157,58 @@ free_bytes:
 """
 
 import contextlib
-import hashlib
 import os
 import platform
-import re
 import shutil
-import signal
 import tarfile
-import time
-from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, Any, NoReturn
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import commands, progress
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.downtime import (
+    becomes_ready,
+    engine_stopped,
+    wait_for_plain_key,
+    wait_for_quorum,
+)
 from ..module_utils.engine.host import summarise_node
-from ..module_utils.engine.private_files import private
-from ..module_utils.model import mounts, quorum
+from ..module_utils.engine.system import free_bytes
+from ..module_utils.engine.tar_files import ArchiveError, pack, size_of, unpack
+from ..module_utils.engine.volume_users import (
+    SERVICE_LABEL,
+    as_mounted,
+    stateful_services,
+    users_now,
+    users_of,
+    written_mounts,
+)
+from ..module_utils.engine.waiting import attempts
+from ..module_utils.model import quorum
 
-UNITS = ["docker.socket", "docker.service"]
-SERVICE_LABEL = "com.docker.swarm.service.name"
-# A folder inside the volume: what it holds is not whole yet.
+# This folder inside a volume marks a restore that has not finished.
 UNFINISHED = ".monsterstack-swarm-unpacking"
 SWARM_FILE = "swarm.tar"
-# In a manager's private key, while autolock is on.
-LOCKED = b"-----BEGIN ENCRYPTED"
 # Label of a restored volume: which archive it is from.
 RESTORED = "monsterstack.swarm.restored"
 
 
-class ArchiveError(Exception):
-    """Something that the user has to know, in his words."""
-
-
-class Hashing:
-    """A file to write to that knows the SHA-256 of what was written."""
-
-    def __init__(self, path: Path) -> None:
-        self._file: IO[bytes] = open(path, "wb", opener=private)  # noqa: SIM115 - close() is ours
-        self._hash = hashlib.sha256()
-        self.size = 0
-
-    def write(self, data: bytes) -> int:
-        self._hash.update(data)
-        self.size += len(data)
-        return self._file.write(data)
-
-    def close(self) -> str:
-        self._file.flush()
-        os.fsync(self._file.fileno())
-        self._file.close()
-        return self._hash.hexdigest()
-
-
-class Filled:
-    """A file as long as it was when it was looked at: what was cut off since then is zero bytes."""
-
-    def __init__(self, file: IO[bytes]) -> None:
-        self._file = file
-
-    def read(self, size: int) -> bytes:
-        return self._file.read(size).ljust(size, b"\0")
-
-
-def add(tar: tarfile.TarFile, path: Path, name: str) -> None:
-    """Add one file, folder or link to an archive. Raises FileNotFoundError."""
-    info = tar.gettarinfo(path, name)
-    if info is not None and info.isreg():
-        with path.open("rb") as file:
-            tar.addfile(info, Filled(file))  # type: ignore[arg-type]
-    elif info is not None:  # None: a socket
-        tar.addfile(info)
-
-
-def pack(source: Path, target: Path) -> dict[str, Any]:
-    """A tar file of everything below a folder, owned by the user who logged in.
-
-    A file that grows or shrinks meanwhile is copied as long as it was, one that vanishes left out.
-    """
-    output = Hashing(target)
-    with tarfile.open(fileobj=output, mode="w|", format=tarfile.PAX_FORMAT) as tar:  # type: ignore[call-overload]
-        for path in [source, *sorted(source.rglob("*"))]:
-            with contextlib.suppress(FileNotFoundError):
-                add(tar, path, str(path.relative_to(source)))
-    digest = output.close()
-    # sudo names who logged in: that user fetches the file, and nobody else may read it.
-    os.chown(target, int(os.environ.get("SUDO_UID", os.getuid())), -1)
-    return {"file": target.name, "sha256": digest, "bytes": output.size}
-
-
-def unpack(source: Path, target: Path) -> None:
-    """The opposite, with owners and modes as they were."""
-    with tarfile.open(source) as tar:
-        # The archive's seal proved that it is our own.
-        safe = {"filter": "fully_trusted"} if hasattr(tarfile, "data_filter") else {}
-        tar.extractall(target, numeric_owner=True, **safe)  # type: ignore[arg-type]
-
-
-def size_of(folder: Path) -> int:
-    """Bytes of all files below a folder."""
-    total = 0
-    for path in folder.rglob("*"):
-        with contextlib.suppress(FileNotFoundError):
-            total += path.lstat().st_size if path.is_file() and not path.is_symlink() else 0
-    return total
-
-
-def free_bytes(path: Path) -> int:
-    """Free bytes at a path or its nearest parent that exists."""
-    while not path.exists() and path != path.parent:
-        path = path.parent
-    return shutil.disk_usage(path).free
-
-
-def systemctl(*words: str) -> None:
-    """Start or stop the engine."""
-    code, _out, problem = commands.run(["systemctl", *words])
-    if code:
-        raise ArchiveError(f"systemctl {' '.join(words)} failed: {problem.strip()}")
-
-
-def wait_for_engine(engine: Engine, seconds: float = 120) -> None:
-    """Until the engine answers."""
-    end = time.monotonic() + seconds
-    while True:
-        try:
-            engine.get("/info")
-            return
-        except EngineError:
-            if time.monotonic() >= end:
-                raise
-            time.sleep(0.5)
-
-
-def wait_for_plain_key(swarm: Path, seconds: float = 60) -> None:
-    """Until autolock, which was switched off, is off on this node too.
-
-    Of a locked state Docker makes no cluster of one (moby/moby#36852), so nobody could restore it.
-    """
-    key, end = swarm / "certificates/swarm-node.key", time.monotonic() + seconds
-    while key.exists() and LOCKED in key.read_bytes():
-        if time.monotonic() > end:
-            raise ArchiveError(
-                f"{platform.node()} still has the key of a locked manager after {seconds:.0f} s, "
-                "and a copy of it could not be restored: the engine is not stopped for it"
-            )
-        time.sleep(1)
-
-
-def wait_for_quorum(engine: Engine, seconds: float = 120) -> None:
-    """Until this node is one of the managers again, and they have a leader."""
-    end = time.monotonic() + seconds
-    while True:
-        try:
-            own = (engine.get("/info").get("Swarm") or {}).get("NodeID")
-            nodes = [summarise_node(node) for node in engine.get("/nodes")]
-        except EngineError:  # without a leader nobody lists nodes
-            nodes = []
-        if any(node["leader"] for node in nodes) and any(
-            node["id"] == own and quorum.answers(node) for node in nodes
-        ):
-            return
-        if time.monotonic() > end:
-            raise ArchiveError(
-                f"{platform.node()} is copied, but not one of the managers again after "
-                f"{seconds:.0f} s: 'journalctl -u docker' there says why"
-            )
-        time.sleep(1)
-
-
-def becomes_ready(engine: Engine, seconds: float = 60) -> bool:
-    """Whether the swarm lists this node as ready within that time.
-
-    Two looks in a row have to agree: right after a start the list may be that from before the stop.
-    """
-    end, before = time.monotonic() + seconds, False
-    while True:
-        try:
-            own = engine.get("/info").get("Swarm") or {}
-            node = summarise_node(engine.get(f"/nodes/{own.get('NodeID')}"))
-            ready = own.get("LocalNodeState") == "active" and node["status"] == "ready"
-        except EngineError:  # without a leader nobody lists nodes
-            ready = False
-        if ready and before:
-            return True
-        if not ready and time.monotonic() > end:
-            return False
-        before = ready
-        time.sleep(1)
-
-
-def end_tidily(number: int, _frame: Any) -> NoReturn:
-    """A signal becomes an exception, so that the engine is started again."""
-    raise ArchiveError(f"it was ended by signal {number}")
-
-
-@contextlib.contextmanager
-def engine_stopped(engine: Engine) -> Iterator[dict[str, float]]:
-    """The engine stands still inside, and runs afterwards whatever happened there."""
-    for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
-        signal.signal(number, end_tidily)
-    took: dict[str, float] = {}
-    began = time.monotonic()
-    progress.event("stopping the Docker Engine")
-    try:
-        systemctl("stop", *UNITS)
-        yield took
-    finally:
-        systemctl("start", *UNITS)
-        wait_for_engine(engine)
-        took["stopped_seconds"] = round(time.monotonic() - began, 1)
-        progress.event(f"the Docker Engine runs again, after {took['stopped_seconds']:.0f} s")
-
-
-def in_docker(engine: Engine, volume: dict[str, Any]) -> dict[str, Any]:
-    """The volume as its service mounts it here: on shared storage it has another name."""
-    shared = {**volume, "name": volume["name"] + mounts.SHARED}
-    return shared if not users_of(engine, volume) and users_of(engine, shared) else volume
-
-
-def stateful(containers: list[dict[str, Any]]) -> list[str]:
-    """The services of these containers that have local data. The registry can stop unnoticed."""
-    return sorted(
-        {
-            one["Labels"][SERVICE_LABEL]
-            for one in containers
-            for mount in one.get("Mounts") or ()
-            for name in [mount.get("Name") or mount.get("Source", "")]
-            if mount.get("RW") and mount.get("Type") in ("volume", "bind")
-            if mounts.Mount(mount["Type"], name, "").is_data
-            if not re.fullmatch(f"[0-9a-f]{{64}}|registry_data|.*{mounts.SHARED}", name)
-        }
-    )
-
-
-def written(containers: list[dict[str, Any]]) -> list[dict[str, str]]:
-    """What the containers of stacks write to: volumes, host paths, and anonymous volumes as
-    SERVICE:PATH."""
-    found = set()
-    for one in containers:
-        labels = one["Labels"]
-        for mount in one.get("Mounts") or ():
-            name = mounts.normal(mount.get("Name") or mount.get("Source", ""))
-            if not (name and mount.get("RW")) or mounts.SYSTEM.fullmatch(name):
-                continue
-            if re.fullmatch("[0-9a-f]{64}", name):
-                name = f"{labels[SERVICE_LABEL]}:{mount['Destination']}"
-            found.add((labels.get("com.docker.stack.namespace", ""), name))
-    return [{"stack": stack, "name": name} for stack, name in sorted(found) if stack]
-
-
-def users_of(engine: Engine, volume: dict[str, Any]) -> list[str]:
-    """Ids of the running containers of the volume's service that use it here."""
-    label = f"{SERVICE_LABEL}={volume['service']}"
-    found = engine.get("/containers/json", filters={"label": [label], "status": ["running"]})
-    return [
-        container["Id"]
-        for container in found
-        if volume["name"] in [mount.get("Name") for mount in container.get("Mounts") or []]
-    ]
-
-
-def users_now(engine: Engine, name: str) -> tuple[list[str], list[str]]:
-    """The services that use a volume here at this moment, and the containers of none that belong
-    to it: those hold it also when they do not run."""
-    found = engine.get("/containers/json", all="true", filters={"volume": [name]})
-    services, containers = set(), set()
-    for one in found:
-        service = (one.get("Labels") or {}).get(SERVICE_LABEL)
-        if not service:
-            containers.add(one["Names"][0].lstrip("/"))
-        elif one["State"] == "running":
-            services.add(service)
-    return sorted(services), sorted(containers)
-
-
 def execute(engine: Engine, container: str, command: list[str], why: str) -> None:
-    """Run a command in a container; it must end with 0."""
+    """Run a command in a container. Raises ArchiveError unless it exits with 0."""
     body = {"Cmd": command, "AttachStdout": True, "AttachStderr": True}
     made = engine.post(f"/containers/{container}/exec", body)
-    said = engine.raw("POST", f"/exec/{made['Id']}/start", body={"Detach": False}, timeout=600)
+    output = engine.raw("POST", f"/exec/{made['Id']}/start", body={"Detach": False}, timeout=600)
     code = engine.get(f"/exec/{made['Id']}/json")["ExitCode"]
     if code:
         # Frames of the engine's stream: eight bytes before each piece of text.
-        text = "".join(c if c.isprintable() else " " for c in said.decode("utf-8", "replace"))
+        text = "".join(c if c.isprintable() else " " for c in output.decode("utf-8", "replace"))
         raise ArchiveError(f"{why} ended with {code}: {' '.join(text.split())[-300:]}")
 
 
-class Node:
-    """What this module does on one host."""
+class Archiver:
+    """Inspects, packs and unpacks the volumes and the swarm state of one host."""
 
     def __init__(self, module: AnsibleModule) -> None:
         self.module = module
@@ -456,17 +217,17 @@ class Node:
         self.volumes: list[dict[str, Any]] = module.params["volumes"]
 
     def root(self) -> Path:
-        """Where the engine keeps everything."""
+        """Return the engine's data folder."""
         return Path(self.engine.get("/info")["DockerRootDir"])
 
     def looked(self) -> dict[str, Any]:
-        """What is here to be copied."""
+        """Return the result of state=looked: the data that a backup would copy."""
         found = []
         for volume in self.volumes:
-            if users_of(self.engine, mounted := in_docker(self.engine, volume)):
-                there = self.engine.get(f"/volumes/{mounted['name']}")
-                size = size_of(Path(there["Mountpoint"]))
-                labels = there.get("Labels") or {}
+            if users_of(self.engine, mounted := as_mounted(self.engine, volume)):
+                inspected = self.engine.get(f"/volumes/{mounted['name']}")
+                size = size_of(Path(inspected["Mountpoint"]))
+                labels = inspected.get("Labels") or {}
                 found.append({"name": volume["name"], "labels": labels, "bytes": size})
         running = {"label": [SERVICE_LABEL], "status": ["running"]}
         containers = self.engine.get("/containers/json", filters=running)
@@ -475,25 +236,25 @@ class Node:
             "volumes": found,
             "swarm": {"bytes": size_of(swarm)} if (swarm / "raft").exists() else None,
             "tasks": len(containers),
-            "stateful": stateful(containers),
-            "written": written(containers),
+            "stateful": stateful_services(containers),
+            "written": written_mounts(containers),
             "free_bytes": free_bytes(self.folder),
         }
 
     def found(self) -> dict[str, Any]:
-        """What a restore would meet here."""
+        """Return the result of state=found: the volumes that exist before a restore."""
         found = []
         for volume in self.volumes:
-            there = self.engine.find(f"/volumes/{volume['name']}")
-            if there is None:
+            existing = self.engine.find(f"/volumes/{volume['name']}")
+            if existing is None:
                 continue
-            target = Path(there["Mountpoint"])
+            target = Path(existing["Mountpoint"])
             services, containers = users_now(self.engine, volume["name"])
             found.append(
                 {
                     "name": volume["name"],
                     "data": any(target.iterdir()) and not (target / UNFINISHED).exists(),
-                    "archive": (there.get("Labels") or {}).get(RESTORED, ""),
+                    "archive": (existing.get("Labels") or {}).get(RESTORED, ""),
                     "users": services,
                     "containers": containers,
                 }
@@ -501,59 +262,60 @@ class Node:
         return {"volumes": found, "swarm": None}
 
     def packed(self) -> dict[str, Any]:
-        """Copies in `folder`; the action plugin fetches and then removes them."""
+        """Write the copies to `folder`; the action fetches and then removes them."""
         self.folder.mkdir(parents=True, exist_ok=True)
         self.remove_copies()  # of a run that was interrupted
-        # Others may pass through, and read nothing: the files are the user's who logged in.
+        # The login user must reach its files here, but nobody may list the folder.
         self.folder.chmod(0o711)
         try:
-            return self.copied()
+            return self.pack_all()
         except (ArchiveError, EngineError, OSError):
             self.remove_copies()  # nobody fetches them
             raise
 
     def remove_copies(self) -> None:
-        """What lies in `folder`."""
         for left in self.folder.glob("*.tar"):
             left.unlink()
 
-    def copied(self) -> dict[str, Any]:
-        """The volumes first: nothing stands still for them."""
+    def pack_all(self) -> dict[str, Any]:
+        """Pack the volumes while the engine runs, then stop it to pack the swarm state."""
         result: dict[str, Any] = {"volumes": [], "swarm": None}
         for volume in self.volumes:
-            users = users_of(self.engine, in_docker(self.engine, volume))
+            users = users_of(self.engine, as_mounted(self.engine, volume))
             if users:
                 result["volumes"].append(self.pack_volume(volume, users[0]))
         if self.module.params["swarm"]:
             source = self.root() / "swarm"
             wait_for_plain_key(source)
-            if refusal := self.must_stay():
+            if refusal := self.quorum_error():
                 raise ArchiveError(f"the engine is not stopped for the copy: {refusal}")
             with engine_stopped(self.engine) as took:
                 packed = pack(source, self.folder / SWARM_FILE)
             wait_for_quorum(self.engine)
-            self.ready_again()
+            self.wait_until_ready()
             result["swarm"] = {**packed, **took}
         return result
 
-    def must_stay(self) -> str | None:
-        """Why the engine must not be stopped now, if that is so: since the plan was made the
-        volumes were copied, and another manager may have gone."""
+    def quorum_error(self) -> str | None:
+        """Return an error if stopping the engine would lose the quorum.
+
+        Another manager may have failed since the plan was made.
+        """
         if self.module.params["without_quorum"]:
             return None
         own = (self.engine.get("/info").get("Swarm") or {}).get("NodeID")
         nodes = [summarise_node(node) for node in self.engine.get("/nodes")]
         return quorum.refuse_away(nodes, next(node for node in nodes if node["id"] == own))
 
-    def ready_again(self) -> None:
-        """Waits until the node can take tasks again. One that stays down spoils no copy: a warning.
+    def wait_until_ready(self) -> None:
+        """Wait until the node is ready, restarting its engine once if needed; otherwise warn.
 
-        Seen once: after the copy a manager had its vote and stayed down for 40 minutes. Only a new
-        session of its engine makes a node ready (swarmkit's dispatcher, `register`).
+        A manager can regain its vote and still stay down. Only a new session of its engine makes it
+        ready (swarmkit's dispatcher, `register`).
         """
         if becomes_ready(self.engine):
             return
-        if not self.must_stay():
+        if not self.quorum_error():
             with engine_stopped(self.engine):
                 pass
             wait_for_quorum(self.engine)
@@ -565,24 +327,24 @@ class Node:
         )
 
     def pack_volume(self, volume: dict[str, Any], container: str) -> dict[str, Any]:
-        """One volume, between its two commands."""
+        """Pack one volume, between its commands `before` and `after`."""
         name = volume["name"]
         progress.event(f"copying the volume {name}")
-        there = self.engine.get(f"/volumes/{in_docker(self.engine, volume)['name']}")
+        inspected = self.engine.get(f"/volumes/{as_mounted(self.engine, volume)['name']}")
         try:
             if volume["before"]:
                 why = f"the command before the copy of {name}"
                 execute(self.engine, container, volume["before"], why)
-            packed = pack(Path(there["Mountpoint"]), self.folder / f"{name}.tar")
+            packed = pack(Path(inspected["Mountpoint"]), self.folder / f"{name}.tar")
         finally:
             if volume["after"]:
                 why = f"the command after the copy of {name}"
                 execute(self.engine, container, volume["after"], why)
-        labels = there.get("Labels") or {}
+        labels = inspected.get("Labels") or {}
         return {"name": name, "labels": labels, "hostname": platform.node(), **packed}
 
     def unpacked(self) -> dict[str, Any]:
-        """Everything back in its place; what is there as a whole already stays."""
+        """Restore the volumes and the swarm state. Completely restored volumes are skipped."""
         files: dict[str, str] = self.module.params["files"]
         result: dict[str, Any] = {"volumes": [], "swarm": None}
         for volume in self.volumes:
@@ -591,7 +353,7 @@ class Node:
         if self.module.params["swarm"]:
             root = self.root()
             target, fresh = root / "swarm", root / "swarm.unpacking"
-            # A manager that wakes up locked says no id, and its state may be newer than this one.
+            # A locked manager reports no node id, and its state may be newer than the archive.
             swarm = self.engine.get("/info").get("Swarm") or {}
             state = swarm.get("LocalNodeState") or "inactive"
             if state != "inactive" or swarm.get("NodeID"):
@@ -612,7 +374,7 @@ class Node:
         return result
 
     def move_aside(self, volume: dict[str, Any], source: Path) -> None:
-        """What a volume holds goes to another one, by renaming; an interrupted run goes on."""
+        """Move a volume's files to the volume `aside`. A later run resumes an interrupted move."""
         name, aside = volume["name"], volume["aside"]
         place = Path(self.engine.post("/volumes/create", {"Name": aside})["Mountpoint"])
         for path in source.iterdir():
@@ -626,47 +388,50 @@ class Node:
         os.chown(place, kept.st_uid, kept.st_gid)
         place.chmod(kept.st_mode & 0o7777)
 
-    def let_go(self, name: str, seconds: float = 60) -> None:
-        """Before anything is moved: the container of a task that has ended holds its volume too,
-        and the engine removes none that is held. Swarm keeps the last tasks of each place, also of
-        a service at 0. Raises ArchiveError when one stays."""
-        end = time.monotonic() + seconds
-        while found := self.engine.get("/containers/json", all="true", filters={"volume": [name]}):
-            if time.monotonic() > end:
-                names = ", ".join(sorted(one["Names"][0].lstrip("/") for one in found))
+    def remove_ended_tasks(self, name: str, seconds: float = 60) -> None:
+        """Remove the containers of ended tasks, which keep a volume from being deleted.
+
+        Swarm keeps each slot's last tasks, even at 0 replicas. Raises ArchiveError if a container
+        stays.
+        """
+        for last in attempts(seconds, 1):
+            found = self.engine.get("/containers/json", all="true", filters={"volume": [name]})
+            if not found:
+                return
+            if last:
+                names = ", ".join(sorted(container["Names"][0].lstrip("/") for container in found))
                 raise ArchiveError(
                     f"the volume {name} belongs to {names} still, and nothing was moved. Scale "
                     "their service to 0 if it is not, and run this again"
                 )
-            for one in found:
-                if SERVICE_LABEL in (one.get("Labels") or {}):
-                    # Without force none that runs is removed, and another one may be going.
+            for container in found:
+                if SERVICE_LABEL in (container.get("Labels") or {}):
+                    # This fails for a container that runs or is already being removed.
                     with contextlib.suppress(EngineError):
-                        self.engine.delete(f"/containers/{one['Id']}")
-            time.sleep(1)
+                        self.engine.delete(f"/containers/{container['Id']}")
 
-    def made_anew(self, body: dict[str, Any], seconds: float = 60) -> None:
-        """An empty volume with its labels, which cannot be changed: a later run knows by them what
-        was put back. A container of a task may have ended this moment and hold it still."""
-        end = time.monotonic() + seconds
-        while True:
+    def recreate_volume(self, body: dict[str, Any], seconds: float = 60) -> None:
+        """Recreate a volume, because its labels must name the archive and cannot be changed.
+
+        The container of a task that just ended may hold the volume for a moment.
+        """
+        for last in attempts(seconds, 1):
             try:
                 self.engine.delete(f"/volumes/{body['Name']}")
             except EngineError as error:
-                if error.status != 409 or time.monotonic() > end:
+                if error.status != 409 or last:
                     raise
-                time.sleep(1)
             else:
                 self.engine.post("/volumes/create", body)
                 return
 
     def unpack_volume(self, volume: dict[str, Any], source: Path) -> bool:
-        """One volume; False when an earlier run did it. What else it holds is moved aside."""
+        """Restore one volume, moving other data aside. Return False if an earlier run did so."""
         body = {"Name": volume["name"], "Labels": volume["labels"]}
-        there = self.engine.post("/volumes/create", body)
-        target = Path(there["Mountpoint"])
+        existing = self.engine.post("/volumes/create", body)
+        target = Path(existing["Mountpoint"])
         fresh = target / UNFINISHED
-        same = (there.get("Labels") or {}).get(RESTORED) == volume["labels"].get(RESTORED, "")
+        same = (existing.get("Labels") or {}).get(RESTORED) == volume["labels"].get(RESTORED, "")
         if any(target.iterdir()) and not fresh.exists():
             if same:
                 return False
@@ -675,24 +440,24 @@ class Node:
                     f"the volume {volume['name']} holds data here, which is not overwritten. With "
                     "-e aside=true the data are moved to another volume of this node first"
                 )
-        # Since somebody looked a task may have come: no file is changed below it.
+        # A task may have started since the plan was made, and its files must not change.
         services, containers = users_now(self.engine, volume["name"])
         if users := containers + services:
             raise ArchiveError(
                 f"the volume {volume['name']} belongs to {', '.join(users)}: run this again, "
                 "which says what to do"
             )
-        anew = not same and not there.get("Options")
-        if anew:
-            self.let_go(volume["name"])
+        recreates = not same and not existing.get("Options")
+        if recreates:
+            self.remove_ended_tasks(volume["name"])
         if not fresh.exists() and any(target.iterdir()):
             self.move_aside(volume, target)
-        # What an interrupted run wrote, of this archive or of another one. The mark goes last: what
-        # is left of an interrupted removal is nobody's data either.
+        # Remove the files of an interrupted restore. The marker goes last, so that the rest of an
+        # interrupted removal is not mistaken for user data.
         for old in sorted(target.iterdir(), key=lambda path: path == fresh):
             shutil.rmtree(old) if old.is_dir() and not old.is_symlink() else old.unlink()
-        if anew:
-            self.made_anew(body)
+        if recreates:
+            self.recreate_volume(body)
         fresh.mkdir(mode=0o700)
         progress.event(f"restoring the volume {volume['name']}")
         unpack(source, fresh)
@@ -740,7 +505,7 @@ def main() -> None:
     )
     state = module.params["state"]
     try:
-        node = Node(module)
+        node = Archiver(module)
         if module.params["done"]:
             for path in module.params["done"]:
                 Path(path).unlink(missing_ok=True)

@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe, probe_samples
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from lab import machines, plan
 from tests.machines.cluster import Node, cluster, until
@@ -79,7 +79,7 @@ class Visitors:
         self._over.set()
         for thread in self._threads:
             thread.join()
-        self.report = probe.summarise(self._samples, self._started)
+        self.report = probe_samples.summarise(self._samples, self._started)
         # pytest shows this of a failed test; an assertion's list it cuts after a few entries.
         for one in self.report["failures"]:
             clock = time.strftime("%T", time.gmtime(self._started + one["at"]))

@@ -8,11 +8,11 @@
 docker rm:
   test: "tests/unit/plugins/test_node_archive.py::test_a_container_that_has_stopped_holds_its_volume"
   where:
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
 docker stop:
   test: "tests/unit/plugins/test_backup.py::test_no_data_are_overwritten"
   where:
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
 docker image prune:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
@@ -39,23 +39,23 @@ docker swarm leave:
   test: "molecule/cluster/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
   where:
     - plugins/module_utils/checks/hosts.py
-# In backup.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
+# In restore_plan.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
 docker swarm leave --force:
   test: "tests/unit/plugins/test_cluster.py::test_who_may_have_the_last_copy_is_not_told_to_leave"
   where:
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
     - plugins/module_utils/cluster/plan.py
     - plugins/module_utils/cluster/recovery.py
 cp -a:
   test: "tests/unit/plugins/test_backup.py::test_a_restore_tells_nobody_to_give_up_state"
   where:
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
 systemctl stop docker:
   test: "molecule/cluster/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
 systemctl restart docker:
   test: "molecule/cluster/tests/test_engines.py::test_an_unresponsive_engine_loses_nothing"
   where:
-    - plugins/module_utils/engine/host.py
+    - plugins/module_utils/engine/dockerd.py
     - plugins/module_utils/watch/diagnosis_credentials.py
     - plugins/module_utils/watch/diagnosis_network.py
     - plugins/module_utils/watch/diagnosis_nodes.py
@@ -71,20 +71,20 @@ systemctl restart docker:
 -e aside:
   test: "tests/unit/plugins/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
   where:
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
     - plugins/modules/node_archive.py
 -e data=lost:
   test: "tests/unit/plugins/test_pins.py::test_data_are_given_up_only_where_the_machine_has_none"
   where:
     - plugins/module_utils/cluster/pins.py
-    - plugins/module_utils/cluster/plan.py
+    - plugins/module_utils/cluster/removals.py
 -e dead:
   test: "tests/unit/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"
   where:
     - plugins/module_utils/checks/refusals.py
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
     - plugins/module_utils/cluster/pins.py
-    - plugins/module_utils/cluster/plan.py
+    - plugins/module_utils/cluster/removals.py
     - plugins/module_utils/watch/diagnosis_nodes.py
 # In adoption.py it takes nothing away: tests/unit/test_adoption.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/plugins/test_node_modules.py.
@@ -100,7 +100,7 @@ systemctl restart docker:
 -e without:
   test: "tests/unit/test_restore.py::test_a_stack_begins_empty_by_its_own_word"
   where:
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/cluster/restore_plan.py
 -e new_credentials:
   test: "tests/unit/test_credentials.py::test_new_credentials_leave_what_must_never_change"
   where:

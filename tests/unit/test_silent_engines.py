@@ -9,7 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import client, host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    client,
+    dockerd,
+    host,
+    host_parsers,
+    node_certificate,
+)
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import RECORDED, machine
 
 pytestmark = pytest.mark.fault("A1")
@@ -25,18 +31,18 @@ STATES = {
 
 @pytest.mark.parametrize(("recorded", "state"), STATES.items(), ids=STATES)
 def test_the_state_of_a_silent_engine(recorded: str, state: str) -> None:
-    unit = host.parse_unit(RECORDED["unit"][recorded])
-    assert host.engine_state(True, False, unit) == state
-    assert host.engine_state(True, True, unit) == "running"
-    problem, remedy = host.engine_problem(state, [])
+    unit = dockerd.parse_unit(RECORDED["unit"][recorded])
+    assert dockerd.engine_state(True, False, unit) == state
+    assert dockerd.engine_state(True, True, unit) == "running"
+    problem, remedy = dockerd.engine_problem(state, [])
     assert problem
     assert remedy
 
 
 def test_without_systemd_nothing_is_claimed() -> None:
-    assert host.engine_state(True, False, host.parse_unit("")) == "silent"
-    assert host.engine_state(False, False, {}) == "absent"
-    assert host.engine_problem("running", []) == (None, None)
+    assert dockerd.engine_state(True, False, dockerd.parse_unit("")) == "silent"
+    assert dockerd.engine_state(False, False, {}) == "absent"
+    assert dockerd.engine_problem("running", []) == (None, None)
 
 
 @pytest.mark.parametrize("state", ["stopped", "hung", "failed", "crash-looping"])
@@ -52,17 +58,17 @@ def test_a_silent_engine_keeps_its_name(state: str) -> None:
 
 def test_an_engine_that_says_it_is_in_no_swarm_is_believed() -> None:
     info = {"Swarm": {"LocalNodeState": "inactive"}}
-    certificate = host.parse_certificate(RECORDED["certificate"])
+    certificate = node_certificate.parse_certificate(RECORDED["certificate"])
     swarm = host.summarise_swarm(info, certificate, "")
     assert (swarm["state"], swarm["node_id"], swarm["cluster_id"]) == ("inactive", None, None)
 
 
 def test_the_journal_says_why_and_says_it_once() -> None:
-    said = host.journal_lines(RECORDED["journal"]["failed"])
+    said = dockerd.journal_lines(RECORDED["journal"]["failed"])
     assert len(said) == 1
     assert said[0].startswith("unable to configure the Docker daemon with file")
     healthy = 'time="2026-11-26T21:39:58Z" level=warning msg="Health check failed"\n'
-    assert host.journal_lines(healthy + RECORDED["journal"]["failed"]) == said
+    assert dockerd.journal_lines(healthy + RECORDED["journal"]["failed"]) == said
 
 
 ROOTS: dict[str, tuple[str | None, list[str], list[str]]] = {
@@ -85,7 +91,7 @@ ROOTS: dict[str, tuple[str | None, list[str], list[str]]] = {
 def test_where_a_silent_engine_keeps_its_data(
     text: str | None, units: list[str], expected: list[str]
 ) -> None:
-    assert host.data_roots(text, units) == expected
+    assert dockerd.data_roots(text, units) == expected
 
 
 FSTAB = """\
@@ -99,10 +105,10 @@ MOUNTED = "/dev/vda1 / ext4 rw 0 0\n"
 
 
 def test_a_disk_that_did_not_come_back_is_missed() -> None:
-    assert host.missing_mounts(FSTAB, MOUNTED, "/var/lib/docker") == ["/var/lib/docker"]
-    assert host.missing_mounts(FSTAB, MOUNTED, "/srv/docker") == ["/srv"]
+    assert host_parsers.missing_mounts(FSTAB, MOUNTED, "/var/lib/docker") == ["/var/lib/docker"]
+    assert host_parsers.missing_mounts(FSTAB, MOUNTED, "/srv/docker") == ["/srv"]
     there = f"{MOUNTED}/dev/vdb /var/lib/docker ext4 rw 0 0\n"
-    assert host.missing_mounts(FSTAB, there, "/var/lib/docker") == []
+    assert host_parsers.missing_mounts(FSTAB, there, "/var/lib/docker") == []
 
 
 def test_volumes_that_people_named() -> None:

@@ -217,14 +217,14 @@ def test_images_that_no_release_names_leave_the_node(place: real_registry.Place)
         assert retired == {0: [], 1: [], 2: [images[0]], 3: [images[1], images[0]]}
 
         client.images.get(images[1]).tag("mine", "1")  # now it is somebody's own
-        there = host.put_there(engine.get("/images/json"))
+        there = host.managed_images(engine.get("/images/json"))
         assert images[0] in there
         assert images[1] not in there
         holds = client.containers.create(images[0], "/none")
         assert "conflict" in images_absent.remove(engine, there[images[0]])
         holds.remove()
         assert images_absent.remove(engine, there[images[0]]) == ""
-        left = host.put_there(engine.get("/images/json"))
+        left = host.managed_images(engine.get("/images/json"))
         assert set(there) - set(left) == {images[0]}
     finally:
         client.swarm.leave(force=True)

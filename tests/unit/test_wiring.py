@@ -12,7 +12,9 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import parse_hosts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host_parsers import (
+    parse_hosts,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage, role
 

@@ -8,7 +8,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .plan import Host, second_leader
+from .plan import second_leader
+from .plan_types import Host
 
 
 @dataclass

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..model.networks import DEFAULT_MTU, MTU_OPTION, engine_mtu
 from . import versions
-from .host import DATA_ROOT
+from .dockerd import DATA_ROOT
 
 # With user namespaces an engine keeps its data in a folder of its own below the usual one.
 _NAMESPACE = re.compile(r"/\d+\.\d+$")

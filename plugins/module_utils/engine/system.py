@@ -7,6 +7,7 @@ from __future__ import annotations
 import glob
 import os
 import re
+import shutil
 from pathlib import Path
 from typing import Any
 
@@ -137,3 +138,11 @@ def kernel_features() -> dict[str, Any]:
         esp = esp_answer(code, error)
     xtables = has("xt_addrtype", "/sys/module/xt_addrtype")
     return {"ipvs": has("ip_vs", "/proc/net/ip_vs"), "esp": esp, "xtables": xtables}
+
+
+def free_bytes(path: Path | str) -> int:
+    """Return the free space at a path, or at its nearest existing parent."""
+    existing = Path(path)
+    while not existing.exists() and existing != existing.parent:
+        existing = existing.parent
+    return shutil.disk_usage(existing).free

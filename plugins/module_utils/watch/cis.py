@@ -1,11 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checks of the CIS Docker Benchmark 1.6 that a machine can answer, over facts of one node.
+"""The checks of the CIS Docker Benchmark 1.6 that can be automated, over one node's facts.
 
-Each check returns its problems, none when it passes, and None where it does not apply. What fails
-on purpose has its reason in EXCEPTIONS, in the inventory or in a label of its service; any other
-problem fails. Numbers are the benchmark's. Left out are those that only people can answer (2.17,
-6.1 …) and the audit rules of the host (1.1.3 to 1.1.18), which belong to whoever makes the hosts.
+Each check returns a list of problems, or None where it does not apply. Numbers are the benchmark's.
+Manual checks (2.17, 6.1 …) and the host's audit rules (1.1.3 to 1.1.18) are left out.
 """
 
 from __future__ import annotations
@@ -28,97 +26,6 @@ SOCKET_UNIT = "/usr/lib/systemd/system/docker.socket"
 # Followed by a check's number, this is a service's label with the reason for one problem.
 LABEL = "monsterstack.swarm.audit."
 
-MESH = (
-    "the routing mesh answers on all addresses of a node; docker_engine_firewall closes the "
-    "registry's port to all but nodes and the others to all but docker_engine_published_from "
-    "(default: everywhere)"
-)
-# Which problems (a regular expression) of a check are meant, and why.
-EXCEPTIONS = {
-    "1.1.2": [(".*", "these users are as good as root: check that you trust each of them")],
-    "2.1": [(".*", "a rootless engine has no overlay networks, so it cannot be in a Swarm")],
-    "2.2": [
-        (
-            ".*",
-            "no task is attached to docker0: services talk in overlay networks of their "
-            "own, and what runs by hand beside them is not ours to cut off",
-        )
-    ],
-    "2.9": [
-        (
-            ".*",
-            "tasks run as users of their own without capabilities; shifted user ids "
-            "would part existing volumes from their owners",
-        )
-    ],
-    "2.12": [(".*", "the engine's socket is open to root alone, who needs no plugin's leave")],
-    "2.13": [
-        (
-            ".*",
-            "where logs are sent is the operator's choice (docker_engine_config); by "
-            "default they stay on the node, in bounded files",
-        )
-    ],
-    "2.15": [(".*", "live-restore and Swarm exclude each other")],
-    "2.16": [(".*", "connections from a node to its own published ports need it")],
-    "4.1": [
-        (
-            "registry(:.*)?",
-            "the registry's image runs as root and owns its volume so; it has no capabilities",
-        ),
-        (
-            "edge_(files|socket): .*",
-            "the edge's own programs read Docker's socket and hand files over as root, "
-            "without other capabilities",
-        ),
-    ],
-    "4.5": [(".*", "images are pinned to digests, which say more than a signature of a tag")],
-    "4.6, 5.27": [
-        (
-            "registry(:.*)?",
-            "its image is the operator's choice, with or without a program to ask it with",
-        ),
-        (
-            "edge_(files|pages|socket): .*",
-            "what the edge runs beside its proxies ends by itself where it cannot work",
-        ),
-    ],
-    "5.2": [("[^:]*", "no AppArmor in this kernel: switch it on where the distribution has it")],
-    "5.4": [("edge_files: .*: CAP_CHOWN", "the proxy, which is not root, gets its files so")],
-    "5.8": [("edge_proxy: (80|443)(, (80|443))*", "HTTP and HTTPS are what the edge is for")],
-    "5.14": [(".*", MESH)],
-    "5.15": [
-        (
-            ".*",
-            "on-failure never restarts a task that ended with 0, and a budget of 5 is "
-            "spent by drains",
-        )
-    ],
-    "5.29": [
-        ("registry(:.*)?", "the module that makes the registry's service cannot set it"),
-        ("edge_.*", "limits of memory bound the edge's processes"),
-    ],
-    "5.32": [
-        ("edge_socket: .*", "it answers the edge's proxies alone, and only what they ask for")
-    ],
-    "7.1": [("1", "one manager is a small cluster's choice; three survive the loss of one")],
-    "7.2": [(".*", MESH)],
-    "7.3": [
-        (
-            "ingress is not encrypted",
-            "Docker makes it itself; what crosses it is what comes in from outside in "
-            "the same form",
-        ),
-        ("edge_default is not encrypted", "nothing is sent through it"),
-    ],
-    "7.5": [
-        (
-            ".*",
-            "a locked manager waits for its key at every boot: swarm_autolock where that is meant",
-        )
-    ],
-}
-
 
 @dataclass(frozen=True)
 class Check:
@@ -136,18 +43,18 @@ def _only(problem: str, wrong: bool) -> Verdict:
 def _file(
     path: str, mode: int, owners: tuple[str, ...] = ("root:root",)
 ) -> Callable[[Facts], Verdict]:
-    """Owner and the bits that a file or folder may have at most; not there, does not apply."""
+    """Return a check of a path's owner and maximum mode. It does not apply to a missing path."""
 
     def work(facts: Facts) -> Verdict:
-        found = {name: one for name, one in facts["files"].items() if _matches(name, path)}
+        found = {name: entry for name, entry in facts["files"].items() if _matches(name, path)}
         if not found:
             return None
         problems: list[str] = []
-        for name, one in found.items():
-            if one["owner"] not in owners:
-                problems.append(f"{name} belongs to {one['owner']}")
-            if one["mode"] & ~mode:
-                problems.append(f"{name} has the mode {one['mode']:o}")
+        for name, entry in found.items():
+            if entry["owner"] not in owners:
+                problems.append(f"{name} belongs to {entry['owner']}")
+            if entry["mode"] & ~mode:
+                problems.append(f"{name} has the mode {entry['mode']:o}")
         return problems
 
     return work
@@ -159,7 +66,7 @@ def _matches(name: str, pattern: str) -> bool:
 
 
 def _each(test: Callable[[Facts], str | None]) -> Callable[[Facts], Verdict]:
-    """For every running container: what is wrong with it, or None."""
+    """Return a check that runs `test` on every container; `test` returns a problem or None."""
 
     def work(facts: Facts) -> Verdict:
         if not facts["containers"]:
@@ -175,12 +82,12 @@ def _each(test: Callable[[Facts], str | None]) -> Callable[[Facts], Verdict]:
 
 
 def _wrong(test: Callable[[Facts], object]) -> Callable[[Facts], Verdict]:
-    """The same where only a yes or no is asked for: true is wrong."""
+    """Return a check that names every container for which `test` is true."""
     return _each(lambda container: "" if test(container) else None)
 
 
 def container_name(container: Facts) -> str:
-    """The service of a task, else the container's own name."""
+    """Return the service of a task's container, else the container's own name."""
     labels = container["Config"].get("Labels") or {}
     return str(labels.get("com.docker.swarm.service.name") or container["Name"].lstrip("/"))
 
@@ -222,7 +129,7 @@ def _host(key: str) -> Callable[[Facts], str | None]:
 
 def _published(container: Facts) -> list[int]:
     ports = (container.get("NetworkSettings") or {}).get("Ports") or {}
-    return [int(one["HostPort"]) for bound in ports.values() for one in bound or []]
+    return [int(binding["HostPort"]) for bound in ports.values() for binding in bound or []]
 
 
 def _no_new_privileges(container: Facts) -> str | None:
@@ -250,19 +157,21 @@ def _api(facts: Facts) -> Verdict:
 
 
 def plain_api_ports(command_line: str, settings: Facts | None) -> set[int]:
-    """TCP ports on which an engine is told to serve its API to clients without a certificate.
+    """Return the TCP ports on which an engine serves its API without client certificates.
 
     `command_line` is its /proc/PID/cmdline, `settings` its daemon.json.
     """
     words, settings = command_line.split("\0"), settings or {}
     if settings.get("tlsverify") or {"--tlsverify", "--tlsverify=true"} & set(words):
         return set()
-    found = (re.search(r"tcp://.*:(\d+)", one) for one in [*words, *(settings.get("hosts") or ())])
-    return {int(one[1]) for one in found if one}
+    found = (
+        re.search(r"tcp://.*:(\d+)", entry) for entry in [*words, *(settings.get("hosts") or ())]
+    )
+    return {int(entry[1]) for entry in found if entry}
 
 
 def _apparmor(facts: Facts) -> Verdict:
-    """Only a container on a host without AppArmor has no problem of its own, and is excused."""
+    """Name unconfined containers. Without AppArmor the detail is empty, which is excused."""
     offered = "name=apparmor" in facts["info"].get("SecurityOptions", [])
     problem = "runs unconfined" if offered else ""
     return _each(
@@ -273,8 +182,8 @@ def _apparmor(facts: Facts) -> Verdict:
 def _insecure(facts: Facts) -> Verdict:
     found = (facts["info"].get("RegistryConfig") or {}).get("InsecureRegistryCIDRs") or []
     names = (facts["info"].get("RegistryConfig") or {}).get("IndexConfigs") or {}
-    insecure = [name for name, one in names.items() if not one.get("Secure", True)]
-    insecure += [one for one in found if not one.startswith(("127.", "::1"))]
+    insecure = [name for name, entry in names.items() if not entry.get("Secure", True)]
+    insecure += [entry for entry in found if not entry.startswith(("127.", "::1"))]
     return [f"{name} is asked without TLS" for name in insecure]
 
 
@@ -388,7 +297,7 @@ CHECKS = (
 
 
 def evaluate(facts: Facts) -> list[dict[str, Any]]:
-    """Every check on one node: {number, title, problems (None where it does not apply), excused}.
+    """Run every check on one node, and return [{number, title, problems, excused}].
 
     `excused` has the services' own exceptions, which only managers know.
     """
@@ -419,105 +328,8 @@ def _excused(check: Check, services: Iterable[Facts]) -> dict[str, str]:
     return found
 
 
-def merge(
-    by_node: Mapping[str, Iterable[Mapping[str, Any]]],
-    exceptions: Mapping[str, Mapping[str, str]] | None = None,
-) -> list[dict[str, Any]]:
-    """The checks of all nodes as one: {number, title, result, problems, reason}.
-
-    `result` is pass, exception, fail or "not here"; problems that all nodes have in common are said
-    once. Of a check that fails they are those that no exception excuses. `exceptions` are an
-    inventory's own: {number: {problems: regular expression, reason}}. Raises ValueError when one is
-    of no check or has no reason.
-    """
-    known = dict(EXCEPTIONS)
-    for number, own in (exceptions or {}).items():
-        if number not in {check.number for check in CHECKS} or not own.get("reason"):
-            raise ValueError(
-                f"the exception {number!r} is of no check here, or has no reason: give "
-                "{number: {problems: regular expression, reason: why}}."
-            )
-        known[number] = [(own.get("problems", ".*"), own["reason"]), *known.get(number, [])]
-    rows: list[dict[str, Any]] = []
-    answers = {node: {row["number"]: row for row in found} for node, found in by_node.items()}
-    for check in CHECKS:
-        said: dict[str, list[str]] = {}
-        excused: dict[str, str] = {}
-        asked = 0
-        for node, found in answers.items():
-            excused |= found[check.number].get("excused") or {}
-            problems = found[check.number]["problems"]
-            asked += problems is not None
-            for problem in problems or []:
-                said.setdefault(problem, []).append(node)
-        reasons = {
-            problem: next(
-                (why for meant, why in known.get(check.number, ()) if re.fullmatch(meant, problem)),
-                excused.get(problem, ""),
-            )
-            for problem in said
-        }
-        bad = [problem for problem, why in reasons.items() if not why]
-        result = "pass" if asked else "not here"
-        if said:
-            result = "fail" if bad else "exception"
-        rows.append(
-            {
-                "number": check.number,
-                "title": check.title,
-                "result": result,
-                "problems": [
-                    problem
-                    if len(said[problem]) == asked
-                    else f"{', '.join(said[problem])}: {problem}"
-                    for problem in bad or said
-                ],
-                "reason": "" if bad else "; ".join(dict.fromkeys(reasons.values())),
-            }
-        )
-    return rows
-
-
-def table(
-    by_node: Mapping[str, Iterable[Mapping[str, Any]] | None],
-    exceptions: Mapping[str, Mapping[str, str]] | None = None,
-) -> dict[str, Any]:
-    """What `merge` returns (`rows`), with `counts` of the results, the table as `markdown`, one
-    sentence for each check that fails (`failed`) and the `nodes` that answered: of the others there
-    are no checks. Raises ValueError as `merge` does."""
-    looked = {name: checks for name, checks in by_node.items() if checks}
-    rows = merge(looked, exceptions)
-    results = [row["result"] for row in rows]
-    return {
-        "rows": rows,
-        "counts": {result: results.count(result) for result in sorted(set(results))},
-        "markdown": markdown(rows),
-        "failed": [
-            f"{row['number']} {row['title']}: {'; '.join(row['problems'])}"
-            for row in rows
-            if row["result"] == "fail"
-        ],
-        "nodes": list(looked),
-    }
-
-
-def markdown(rows: Iterable[Mapping[str, Any]]) -> str:
-    """The table for a document."""
-    lines = ["| CIS | check | result | what was seen | reason |", "|---|---|---|---|---|"]
-    for row in rows:
-        cells = (
-            row["number"],
-            row["title"],
-            row["result"],
-            "; ".join(row["problems"]),
-            row["reason"],
-        )
-        lines.append("| " + " | ".join(str(cell).replace("|", "/") for cell in cells) + " |")
-    return "\n".join(lines) + "\n"
-
-
 def status_of(text: str) -> dict[str, Any]:
-    """What the kernel says of a process in /proc/PID/status: effective user and rights."""
+    """Parse a process's effective user and privileges from /proc/PID/status."""
     fields = dict(line.split(":\t", 1) for line in text.splitlines() if ":\t" in line)
     return {
         "effective_uid": int(fields.get("Uid", "0 0").split()[1]),
@@ -528,7 +340,7 @@ def status_of(text: str) -> dict[str, Any]:
 
 
 def settings_of(text: str | None) -> dict[str, Any]:
-    """daemon.json, empty when it is not there or cannot be read."""
+    """Parse daemon.json; a missing or invalid file gives no settings."""
     try:
         found = json.loads(text or "{}")
     except ValueError:

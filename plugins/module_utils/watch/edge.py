@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ..engine.client import epoch
-from ..engine.host import parse_certificate
+from ..engine.node_certificate import parse_certificate
 from .secure import PARTIAL_CHAIN, PORT
 
 PROXY = "edge_proxy"  # the service that visitors meet

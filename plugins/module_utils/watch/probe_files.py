@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ..engine.lock import begun, ended, exists, runs
-from . import probe, secure
+from . import probe, probe_chart, probe_samples, secure
 
 RUN = re.compile(r"\d{8}T\d{6}\.\d{6}Z-\d+")
 KEPT_RUNS = 20
@@ -179,7 +179,7 @@ class ProbeFolder:
                 head = {"started": time.time(), **this_process(), **more}
                 out.write(json.dumps(head) + "\n")
 
-                counts = probe.from_first_response(nodes if options.get("new_port") else ())
+                counts = probe_samples.from_first_response(nodes if options.get("new_port") else ())
 
                 def record(sample: probe.Sample) -> None:
                     if counts(sample):
@@ -291,12 +291,12 @@ class ProbeFolder:
     def report(self, title: str) -> dict[str, Any]:
         """The report, written as JSON and as a picture. Raises ProbeError."""
         head, samples = self.read()
-        report = probe.summarise(samples, head["started"])
+        report = probe_samples.summarise(samples, head["started"])
         report["asked_from"] = head.get("asked_from", CONTROLLER)
         known = self.filtered_file.exists()
         report["filtered"] = self.filtered_file.read_text(encoding="utf-8").split() if known else []
         self.report_file.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
-        self.picture_file.write_text(probe.svg(samples, title), encoding="utf-8")
+        self.picture_file.write_text(probe_chart.svg(samples, title), encoding="utf-8")
         return report
 
 

@@ -11,7 +11,11 @@ import json
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    dockerd,
+    host,
+    node_certificate,
+)
 
 RECORDED: dict[str, Any] = json.loads(Path(__file__).with_name("engines.json").read_text("utf-8"))
 
@@ -37,10 +41,10 @@ def machine(
     `nodes` are what a manager lists.
     """
     role = role or ("manager" if name.startswith("m") else "worker")
-    certificate: dict[str, str | None] = host.parse_certificate("")
+    certificate: dict[str, str | None] = node_certificate.parse_certificate("")
     if cluster:
         certificate = {
-            **host.parse_certificate(RECORDED["certificate"]),
+            **node_certificate.parse_certificate(RECORDED["certificate"]),
             "node_id": f"id-{name}",
             "cluster_id": cluster,
             "role": role,
@@ -70,11 +74,11 @@ def machine(
     return {
         "hostname": name,
         "python": "3.13.5",
-        "engine": host.summarise_engine(
+        "engine": dockerd.summarise_engine(
             info,
             installed=engine != "absent",
-            unit=host.parse_unit(RECORDED["unit"].get(engine, "")),
-            journal=host.journal_lines(RECORDED["journal"].get(engine, "")),
+            unit=dockerd.parse_unit(RECORDED["unit"].get(engine, "")),
+            journal=dockerd.journal_lines(RECORDED["journal"].get(engine, "")),
             daemon_json=given if daemon_json is None else daemon_json,
             data_root="/var/lib/docker",
             error=RECORDED["error"].get(engine),

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, host_parsers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import addresses
 
 
@@ -24,7 +24,7 @@ def interface(name: str, *found: str) -> dict[str, Any]:
 
 def info(*interfaces: dict[str, Any], swarm: dict[str, Any] | None = None) -> dict[str, Any]:
     """The part of host_info's result that is about addresses, made by its own functions."""
-    found = host.parse_addresses(json.dumps(list(interfaces)))
+    found = host_parsers.parse_addresses(json.dumps(list(interfaces)))
     return {"addresses": found, "swarm": host.summarise_swarm({"Swarm": swarm or {}}, {}, "")}
 
 

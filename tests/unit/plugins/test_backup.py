@@ -8,13 +8,15 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import (
-    Archive,
-    RestorePlan,
     outdated,
     plan_backup,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restore_plan import (
+    Archive,
+    RestorePlan,
     plan_restore,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import Host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import (
     bound_labels,
     summarise_services,

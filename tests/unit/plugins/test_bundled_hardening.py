@@ -16,7 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     jobs,
     plan,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import audit, cis
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.documents import complete_stack
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cis import (
@@ -126,7 +126,7 @@ def test_the_audit_passes_and_needs_each_exception(stack):
 
     def failed(specs):
         manager = facts() | {"services": [{"Spec": spec} for spec in specs]}
-        rows = cis.merge({"m1": cis.evaluate(manager), "w1": cis.evaluate(worker)})
+        rows = audit.merge({"m1": cis.evaluate(manager), "w1": cis.evaluate(worker)})
         return [problem for row in rows if row["result"] == "fail" for problem in row["problems"]]
 
     assert failed(specs) == []

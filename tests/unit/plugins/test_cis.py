@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import audit, cis
 
 STATUS = "Name:\tpython\nUid:\t10001\t10001\t10001\t10001\nCapEff:\t0000000000000000\n"
 STATUS += "NoNewPrivs:\t1\nSeccomp:\t2\n"
@@ -83,7 +83,7 @@ ALWAYS = {"4.5": ["tags are not signed"], "5.15": ["shop_page"]}
 def test_numbers_are_there_once_and_exceptions_are_of_checks() -> None:
     numbers = [check.number for check in cis.CHECKS]
     assert len(set(numbers)) == len(numbers)
-    assert set(cis.EXCEPTIONS) <= set(numbers)
+    assert set(audit.EXCEPTIONS) <= set(numbers)
 
 
 def test_a_good_node() -> None:
@@ -193,7 +193,7 @@ def test_a_worker_is_not_asked_what_managers_know() -> None:
 
 
 def table(**nodes: dict[str, Any]) -> dict[str, dict[str, Any]]:
-    found = cis.table({**{name: cis.evaluate(of) for name, of in nodes.items()}, "gone": None})
+    found = audit.table({**{name: cis.evaluate(of) for name, of in nodes.items()}, "gone": None})
     assert found["nodes"] == list(nodes)
     return {row["number"]: row for row in found["rows"]}
 
@@ -238,13 +238,13 @@ def test_tasks_of_a_service_are_said_once() -> None:
 def test_an_inventory_may_excuse_what_it_names_and_why() -> None:
     checks = {"m1": cis.evaluate(change("engine_ports", [2375]))}
     own = {"2.7": {"problems": ".*2375/tcp", "reason": "a laboratory"}}
-    found = cis.table(checks, own)
+    found = audit.table(checks, own)
     assert found["failed"] == []
     other = {"2.7": {"problems": ".*2376/tcp", "reason": "a laboratory"}}
-    assert cis.table(checks, other)["failed"]
+    assert audit.table(checks, other)["failed"]
     for wrong in ({"2.77": {"reason": "x"}}, {"2.7": {"problems": ".*"}}):
         with pytest.raises(ValueError, match="is of no check here, or has no reason"):
-            cis.table(checks, wrong)
+            audit.table(checks, wrong)
 
 
 # What `audit.yml` said of the edge and the registry of a cluster with one manager.
@@ -266,17 +266,17 @@ def test_the_edge_is_no_reason_to_fail_and_hides_nothing() -> None:
     """A fresh cluster with the edge failed, and the lines named what is excused, too."""
     checks = [{"number": check.number, "title": "", "problems": []} for check in cis.CHECKS]
     seen = [{**row, "problems": SEEN.get(str(row["number"]), [])} for row in checks]
-    assert cis.table({"m1": seen})["failed"] == []
+    assert audit.table({"m1": seen})["failed"] == []
     seen = [
         {**row, "problems": [*row["problems"], "shop_page: x"] if row["problems"] else []}
         for row in seen
     ]
-    failed = cis.table({"m1": seen})["failed"]
+    failed = audit.table({"m1": seen})["failed"]
     assert [line.partition(": ")[2] for line in failed] == ["shop_page: x"] * len(SEEN)
 
 
 def test_the_table_is_markdown() -> None:
-    lines = cis.markdown(table(m1=facts()).values()).splitlines()
+    lines = audit.markdown(table(m1=facts()).values()).splitlines()
     assert len(lines) == len(cis.CHECKS) + 2
     assert {line.count("|") for line in lines} == {6}
 

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import (
     Host,
     Wishes,
-    make_plan,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
     swarm_address,

@@ -10,7 +10,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall, host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    firewall,
+    host_parsers,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
 
 pytestmark = pytest.mark.fault("A5", "C16")
@@ -111,7 +114,7 @@ CONNECTIONS = {
 
 @pytest.mark.parametrize(("environ", "expected"), CONNECTIONS.values(), ids=CONNECTIONS)
 def test_ssh_connection(environ: str, expected: dict[str, Any] | None) -> None:
-    assert host.parse_ssh_connection(environ) == expected
+    assert host_parsers.parse_ssh_connection(environ) == expected
 
 
 LISTENING = [
@@ -125,5 +128,5 @@ LISTENING = [
 
 
 def test_ports_of_ssh_are_those_that_sshd_listens_on_and_the_one_in_use() -> None:
-    assert host.ssh_ports(LISTENING, None) == [2222]
-    assert host.ssh_ports(LISTENING, {"client": "192.0.2.254", "port": 22}) == [22, 2222]
+    assert host_parsers.ssh_ports(LISTENING, None) == [2222]
+    assert host_parsers.ssh_ports(LISTENING, {"client": "192.0.2.254", "port": 22}) == [22, 2222]

@@ -11,11 +11,10 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import plan_backup
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups, volume_users
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups as watch
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_restore as volume_restore
-from ansible_collections.monsterstack.swarm.plugins.modules import node_archive
 from tests.unit.playing import PROJECT
 from tests.unit.plugins import test_backup
 from tests.unit.plugins.test_volume_restore import DAY, NAMES, Engine, facts, names
@@ -281,8 +280,8 @@ def test_an_archive_names_all_that_it_lacks():
         {"Source": "/srv/read", "RW": False},
         {"Source": "/var/run/docker.sock", "RW": True},
     ]
-    labels = {restores.STACK: "shop", node_archive.SERVICE_LABEL: "shop_web"}
-    written = node_archive.written([{"Labels": labels, "Mounts": listed}])
+    labels = {restores.STACK: "shop", volume_users.SERVICE_LABEL: "shop_web"}
+    written = volume_users.written_mounts([{"Labels": labels, "Mounts": listed}])
     lacking = [UP, "shop_nfs", "shop_web:/var/lib/mysql"]
     assert [one["name"] for one in written] == lacking
     for stack, expected in (("shop", lacking), ("blog", [])):

@@ -7,7 +7,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    dockerd,
+    host,
+    host_parsers,
+    node_certificate,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import is_supported
 
 # A public certificate made for this test; its issuer is O=issuer, CN=swarm-ca.
@@ -41,7 +46,7 @@ OS_CASES = {
 
 @pytest.mark.parametrize(("text", "version", "supported"), OS_CASES.values(), ids=OS_CASES)
 def test_os_release(text: str, version: str, supported: bool) -> None:
-    found = host.parse_os_release(text)
+    found = host_parsers.parse_os_release(text)
     assert (found["version_id"], is_supported(found)) == (version, supported)
 
 
@@ -68,12 +73,12 @@ IMAGES: dict[str, tuple[dict[str, Any], bool]] = {
 
 @pytest.mark.parametrize(("image", "ours"), IMAGES.values(), ids=IMAGES)
 def test_images_that_were_put_there(image: dict[str, Any], ours: bool) -> None:
-    assert list(host.put_there([image])) == (image["RepoDigests"] if ours else [])
+    assert list(host.managed_images([image])) == (image["RepoDigests"] if ours else [])
 
 
 def test_memory() -> None:
-    assert host.parse_memory("MemTotal:        1004 kB\nMemFree: 1 kB\n") == 1004 * 1024
-    assert host.parse_memory("") == 0
+    assert host_parsers.parse_memory("MemTotal:        1004 kB\nMemFree: 1 kB\n") == 1004 * 1024
+    assert host_parsers.parse_memory("") == 0
 
 
 def test_addresses_leave_out_loopback_and_link_local() -> None:
@@ -93,10 +98,10 @@ def test_addresses_leave_out_loopback_and_link_local() -> None:
             },
         ]
     )
-    assert host.parse_addresses(text) == [
+    assert host_parsers.parse_addresses(text) == [
         {"address": "198.18.0.11", "family": "ipv4", "interface": "vec0", "prefix": 24, "mtu": 1450}
     ]
-    assert host.parse_addresses("") == []
+    assert host_parsers.parse_addresses("") == []
 
 
 @pytest.mark.fault("C12")
@@ -110,12 +115,12 @@ def test_routes() -> None:
             {"type": "unreachable", "dst": "10.9.0.0/16", "flags": []},
         ]
     )
-    assert host.parse_routes(text) == [
+    assert host_parsers.parse_routes(text) == [
         {"network": "10.66.0.0/24", "interface": "eth1"},
         {"network": "172.17.0.0/16", "interface": "docker0"},
         {"network": "10.9.0.0/16", "interface": ""},
     ]
-    assert host.parse_routes("") == []
+    assert host_parsers.parse_routes("") == []
 
 
 @pytest.mark.fault("C18")
@@ -129,7 +134,7 @@ def test_routes() -> None:
     ids=["no file", "another", "of a plugin"],
 )
 def test_where_containerd_keeps_its_data(config: str | None, root: str) -> None:
-    assert host.containerd_root(config) == root
+    assert dockerd.containerd_root(config) == root
 
 
 HEADER = "  sl  local_address rem_address   st tx:rx tr:when retrnsmt uid timeout inode\n"
@@ -160,11 +165,11 @@ SOCKET_CASES = {
 
 @pytest.mark.parametrize(("line", "protocol", "expected"), SOCKET_CASES.values(), ids=SOCKET_CASES)
 def test_sockets(line: str, protocol: str, expected: list[tuple[int, str, str]]) -> None:
-    assert host.parse_sockets(HEADER + line, protocol) == expected
+    assert host_parsers.parse_sockets(HEADER + line, protocol) == expected
 
 
 def test_certificate_tells_the_subject_not_the_issuer() -> None:
-    found = host.parse_certificate(CERTIFICATE)
+    found = node_certificate.parse_certificate(CERTIFICATE)
     life = found.pop("not_before"), found.pop("not_after")
     assert found == {
         "node_id": "n1examplenode0000000000001",
@@ -178,7 +183,7 @@ def test_certificate_tells_the_subject_not_the_issuer() -> None:
     "text", ["", "-----BEGIN CERTIFICATE-----\n!!\n-----END"], ids=["no", "bad"]
 )
 def test_certificate_unreadable(text: str) -> None:
-    assert set(host.parse_certificate(text).values()) == {None}
+    assert set(node_certificate.parse_certificate(text).values()) == {None}
 
 
 DAEMON_CASES = {
@@ -192,7 +197,7 @@ DAEMON_CASES = {
 
 @pytest.mark.parametrize(("text", "value", "wrong"), DAEMON_CASES.values(), ids=DAEMON_CASES)
 def test_daemon_json(text: str | None, value: object, wrong: bool) -> None:
-    settings, problem = host.parse_daemon_json(text)
+    settings, problem = dockerd.parse_daemon_json(text)
     assert settings == value
     assert (problem is not None) == wrong
 
@@ -342,7 +347,7 @@ def test_reserved_counts_only_placed_tasks_that_are_to_run() -> None:
 
 def test_hosts() -> None:
     text = "127.0.0.1 localhost lo # a comment\n\n# 192.0.2.1 no\n192.0.2.2 registry\n::1 localhost"
-    assert host.parse_hosts(text) == {
+    assert host_parsers.parse_hosts(text) == {
         "localhost": "127.0.0.1",
         "lo": "127.0.0.1",
         "registry": "192.0.2.2",
@@ -351,6 +356,6 @@ def test_hosts() -> None:
 
 def test_flags_of_an_engine() -> None:
     words = ["/usr/sbin/dockerd", "-H", "fd://", "--log-opt", "tag=x", "--log-driver=journald", ""]
-    assert host.flags_of("\0".join(words)) == ["log-driver", "log-opts"]
+    assert dockerd.flags_of("\0".join(words)) == ["log-driver", "log-opts"]
     for old in ("-g\0/srv", "--graph=/srv"):
-        assert host.flags_of(f"dockerd\0{old}") == ["data-root"]
+        assert dockerd.flags_of(f"dockerd\0{old}") == ["data-root"]

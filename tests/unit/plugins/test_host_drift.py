@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import sysctl
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+    audit,
     cis,
     diagnosis,
     status,
@@ -65,5 +66,5 @@ def test_the_audit_finds_the_api_on_any_port(line, settings, ports):
 def test_apparmor_is_excused_only_where_the_host_lacks_it(options, result):
     node = facts(container(AppArmorProfile="unconfined"))
     node["info"]["SecurityOptions"] += options
-    rows = cis.merge({"m1": cis.evaluate(node)})
+    rows = audit.merge({"m1": cis.evaluate(node)})
     assert next(row["result"] for row in rows if row["number"] == "5.2") == result

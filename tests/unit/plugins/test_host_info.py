@@ -7,8 +7,8 @@ from typing import Any, ClassVar
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import engine_facts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.modules import host_info
 from ansible_collections.monsterstack.swarm.plugins.modules.host_info import PRIVATE, exposed
 
 MODES = {"of earlier versions": (0o644, True), "a group's": (0o640, True), "ours": (0o600, False)}
@@ -103,9 +103,9 @@ class Module:
 
 
 def look(monkeypatch: pytest.MonkeyPatch, silent: str = "") -> dict[str, Any]:
-    monkeypatch.setattr(host_info, "Engine", lambda *_args, **_options: Manager(silent))
+    monkeypatch.setattr(engine_facts, "Engine", lambda *_args, **_options: Manager(silent))
     module: Any = Module()
-    return host_info.look_at_engine(module)
+    return engine_facts.read_engine(module)
 
 
 @pytest.mark.fault("A11")

@@ -12,19 +12,22 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import downtime, waiting
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     Engine,
     EngineError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.tar_files import (
+    ArchiveError,
+    pack,
+    size_of,
+    unpack,
 )
 from ansible_collections.monsterstack.swarm.plugins.modules import node_archive
 from ansible_collections.monsterstack.swarm.plugins.modules.node_archive import (
     RESTORED,
     UNFINISHED,
-    ArchiveError,
-    Node,
-    pack,
-    size_of,
-    unpack,
+    Archiver,
 )
 
 
@@ -79,8 +82,8 @@ def node(
     mountpoint: Path,
     labels: dict[str, str] | None = None,
     containers: Sequence[dict[str, Any]] = (),
-) -> Node:
-    made = Node.__new__(Node)
+) -> Archiver:
+    made = Archiver.__new__(Archiver)
     made.engine = Volumes(mountpoint, labels, containers)  # type: ignore[assignment]
     made.module = SimpleNamespace(params={})
     return made
@@ -307,12 +310,12 @@ def test_the_state_of_a_swarm_is_not_overwritten(
     swarm: dict[str, Any], put: bool, tar: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """An engine that the restore itself has started may be a manager's, whose state is newer."""
-    monkeypatch.setattr(node_archive, "systemctl", lambda *_: None)
-    monkeypatch.setattr(node_archive, "wait_for_engine", lambda _engine: None)
+    monkeypatch.setattr(downtime, "systemctl", lambda *_: None)
+    monkeypatch.setattr(downtime, "wait_for_engine", lambda _engine: None)
     monkeypatch.setattr("signal.signal", lambda *_: None)
     (tmp_path / "swarm").mkdir()
     (tmp_path / "swarm/raft").write_text("newer")
-    one = Node.__new__(Node)
+    one = Archiver.__new__(Archiver)
     params = {"swarm": True, "swarm_file": "swarm.tar", "files": {"swarm.tar": str(tar)}}
     one.module, one.volumes = SimpleNamespace(params=params), []
     info = {"DockerRootDir": str(tmp_path), "Swarm": swarm}
@@ -327,10 +330,10 @@ def test_the_state_of_a_swarm_is_not_overwritten(
 
 def test_the_engine_is_started_again_after_a_failed_copy(monkeypatch: pytest.MonkeyPatch) -> None:
     said: list[str] = []
-    monkeypatch.setattr(node_archive, "systemctl", lambda *words: said.append(words[0]))
-    monkeypatch.setattr(node_archive, "wait_for_engine", lambda _engine: said.append("answers"))
+    monkeypatch.setattr(downtime, "systemctl", lambda *words: said.append(words[0]))
+    monkeypatch.setattr(downtime, "wait_for_engine", lambda _engine: said.append("answers"))
     monkeypatch.setattr("signal.signal", lambda *_: None)
-    with pytest.raises(OSError, match="full"), node_archive.engine_stopped(None):  # type: ignore[arg-type]
+    with pytest.raises(OSError, match="full"), downtime.engine_stopped(None):  # type: ignore[arg-type]
         raise OSError("full")
     assert said == ["stop", "start", "answers"]
 
@@ -383,11 +386,11 @@ def test_quorum_is_asked_for_again_before_the_engine_is_stopped(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     said: list[str] = []
-    monkeypatch.setattr(node_archive, "systemctl", lambda *words: said.append(words[0]))
-    monkeypatch.setattr(node_archive, "wait_for_engine", lambda _engine: None)
+    monkeypatch.setattr(downtime, "systemctl", lambda *words: said.append(words[0]))
+    monkeypatch.setattr(downtime, "wait_for_engine", lambda _engine: None)
     monkeypatch.setattr("signal.signal", lambda *_: None)
     (tmp_path / "swarm").mkdir()
-    one = Node.__new__(Node)
+    one = Archiver.__new__(Archiver)
     one.module = SimpleNamespace(params={"swarm": True, "without_quorum": planned})
     one.engine = Managers(tmp_path, reached)  # type: ignore[assignment]
     one.folder, one.volumes = tmp_path / "copies", []
@@ -430,11 +433,12 @@ def test_a_copied_manager_is_not_left_down_in_silence(
             return super().get(path)
 
     clock = SimpleNamespace(monotonic=itertools.count().__next__, sleep=lambda _seconds: None)
-    monkeypatch.setattr(node_archive, "time", clock)
-    monkeypatch.setattr(node_archive, "systemctl", lambda *words: said.append(words[0]))
+    monkeypatch.setattr(downtime, "time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
+    monkeypatch.setattr(downtime, "systemctl", lambda *words: said.append(words[0]))
     monkeypatch.setattr("signal.signal", lambda *_: None)
     (tmp_path / "swarm").mkdir()
-    one = Node.__new__(Node)
+    one = Archiver.__new__(Archiver)
     params = {"swarm": True, "without_quorum": False}
     one.module = SimpleNamespace(params=params, warn=warnings.append)
     one.engine = Stuck(tmp_path, {"m1": True, "m2": True, "m3": True})  # type: ignore[assignment]
@@ -448,8 +452,8 @@ def test_copies_that_nobody_fetches_do_not_stay(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The state holds the cluster's secrets."""
-    monkeypatch.setattr(node_archive, "systemctl", lambda *_words: None)
-    monkeypatch.setattr(node_archive, "wait_for_engine", lambda _engine: None)
+    monkeypatch.setattr(downtime, "systemctl", lambda *_words: None)
+    monkeypatch.setattr(downtime, "wait_for_engine", lambda _engine: None)
     monkeypatch.setattr("signal.signal", lambda *_: None)
 
     def gone(_engine: Any) -> None:
@@ -458,7 +462,7 @@ def test_copies_that_nobody_fetches_do_not_stay(
 
     monkeypatch.setattr(node_archive, "wait_for_quorum", gone)
     (tmp_path / "swarm").mkdir()
-    one = Node.__new__(Node)
+    one = Archiver.__new__(Archiver)
     one.module = SimpleNamespace(params={"swarm": True, "without_quorum": True})
     one.engine = Managers(tmp_path, {"m1": True, "m2": True})  # type: ignore[assignment]
     one.folder, one.volumes = tmp_path / "copies", []
@@ -482,10 +486,10 @@ def test_the_copied_manager_is_waited_for(
 ) -> None:
     engine: Any = Managers(tmp_path, reached)
     if back:
-        node_archive.wait_for_quorum(engine, 0)
+        downtime.wait_for_quorum(engine, 0)
     else:
         with pytest.raises(ArchiveError, match="not one of the managers again after 0 s"):
-            node_archive.wait_for_quorum(engine, 0)
+            downtime.wait_for_quorum(engine, 0)
 
 
 # Each row: how the manager's key begins, whether its state can be restored.
@@ -504,7 +508,7 @@ def test_a_locked_state_is_not_copied(
     (tmp_path / "certificates").mkdir()
     (tmp_path / "certificates/swarm-node.key").write_text(f"-----BEGIN {kind}-----\nMHcCAQ\n")
     if plain:
-        node_archive.wait_for_plain_key(tmp_path)
+        downtime.wait_for_plain_key(tmp_path)
     else:
         with pytest.raises(ArchiveError, match="the key of a locked manager after 0 s"):
-            node_archive.wait_for_plain_key(tmp_path, 0)
+            downtime.wait_for_plain_key(tmp_path, 0)

@@ -12,11 +12,11 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import check_pins
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.pins import doubled_pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import (
     Host,
     Plan,
     Wishes,
-    make_plan,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import nodes

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import proxies
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import dockerd
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
 
@@ -20,7 +20,7 @@ PROXY = {"https-proxy": URL}
 
 def engine(info, written=None):
     text = json.dumps({"proxies": written} if written else {})
-    return host.summarise_engine(
+    return dockerd.summarise_engine(
         info, installed=True, unit={}, journal=[], daemon_json=text, data_root="/", error=None
     )
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import Host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery import (
     plan_recovery,
 )

@@ -374,7 +374,7 @@ def test_an_address_behind_nat_is_rejected_before_the_join():
 
 def test_images_of_the_containerd_store_can_be_removed():
     name = "registry.example.org/web@sha256:" + "0" * 64
-    assert host.put_there([{"RepoTags": [name], "RepoDigests": [name]}]) == {name: [name]}
+    assert host.managed_images([{"RepoTags": [name], "RepoDigests": [name]}]) == {name: [name]}
 
 
 @pytest.mark.parametrize(

@@ -15,8 +15,9 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
     backup,
     credentials,
-    plan,
+    plan_types,
     recovery,
+    restore_plan,
 )
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -94,8 +95,8 @@ def test_what_is_set_for_the_engine_reaches_every_module_that_asks_it(
 
 
 RESULTS: dict[str, tuple[list[type], set[str]]] = {
-    "backup_plan": ([backup.BackupPlan, backup.RestorePlan], set()),
-    "cluster_plan": ([plan.Plan, recovery.Recovery], set()),
+    "backup_plan": ([backup.BackupPlan, restore_plan.RestorePlan], set()),
+    "cluster_plan": ([plan_types.Plan, recovery.Recovery], set()),
     "credentials_plan": ([credentials.Plan], {"folder", "hosts", "withheld"}),
 }
 

@@ -1,0 +1,122 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lint rules for published ports and routes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import combinations
+
+from ..model.compose import Compose, Service
+from ..model.findings import Finding
+from ..model.routes import DOES, claims, guarded_ports, in_edge, misread, owner_of, rules_of
+from .lint_facts import Swarm, eligible_nodes, service_finding
+
+ROUTE_TWICE = (
+    "Give each a host or path of its own; a router's name is made from those of stack and service."
+)
+PORT_ADDRESS_REMEDY = (
+    "Take the port out where only other services need it: they reach it without. "
+    "docker_engine_published_from sets who may reach published ports."
+)
+
+
+def check_port_addresses(service: Service) -> Iterator[Finding]:
+    for port in service.ports:
+        if port.published and port.address not in ("", "0.0.0.0", "::"):
+            text = f"publishes {port.published} for {port.address}, and Swarm on every address"
+            yield service_finding(
+                "port-address", service, text, PORT_ADDRESS_REMEDY, port.published
+            )
+
+
+def check_port_conflicts(service: Service, swarm: Swarm) -> Iterator[Finding]:
+    for port in service.ports:
+        key = (port.published, port.protocol)
+        # Swarm itself keeps two tasks that hold a port of their node apart.
+        owner = swarm.taken_ports.get(key)
+        owner = owner or (swarm.taken_on_nodes.get(key) if port.mode != "host" else None)
+        if owner:
+            text = f"port {port.published}/{port.protocol} is published by {owner} already"
+            yield service_finding("port-taken", service, text, "Use another port.")
+    for claim in claims(service.labels):
+        if owner := owner_of(claim, swarm.taken_routes):
+            text = f"its {claim.partition(DOES)[0]} is {owner}'s too"
+            yield service_finding("route-twice", service, text, ROUTE_TWICE)
+    if service.endpoint_mode == "dnsrr" and any(port.mode != "host" for port in service.ports):
+        text = "publishes a port in mode ingress, which endpoint_mode: dnsrr excludes"
+        remedy = "Publish it in mode host, or leave endpoint_mode out."
+        yield service_finding("port-dnsrr", service, text, remedy)
+
+
+def check_routes(service: Service, compose: Compose) -> Iterator[Finding]:
+    guarded = guarded_ports(service.labels)
+    for port in service.ports:
+        if port.published and port.target in guarded:
+            text = f"port {port.published} of the nodes bypasses the access rules of its route"
+            yield service_finding("route-open", service, text, "Take it out of `ports`.")
+    if not in_edge(compose.networks) & set(service.networks):
+        return
+    for text, remedy in misread(service.labels):
+        yield service_finding("route-unread", service, text, remedy)
+    if rules_of(service.labels_inside) and not rules_of(service.labels):
+        text = "its labels for Traefik are those of its containers, which are not read in a swarm"
+        yield service_finding("route-unread", service, text, "Move them under `deploy`.")
+
+
+def _host_mode_ports(service: Service) -> dict[tuple[int, str], str]:
+    """Return a service's ports in mode host, as {(port, protocol): "80/tcp"}."""
+    return {
+        (port.published, port.protocol): f"{port.published}/{port.protocol}"
+        for port in service.ports
+        if port.mode == "host" and port.published
+    }
+
+
+def check_host_ports(service: Service, swarm: Swarm) -> Iterator[Finding]:
+    ports, nodes = _host_mode_ports(service), len(eligible_nodes(service, swarm))
+    if not ports:
+        return
+    everywhere = service.mode.startswith("global")
+    if service.update.order == "start-first" and (everywhere or 0 < nodes <= service.replicas):
+        text = "start-first cannot start beside the old task, which holds the port of the host"
+        remedy = "Use the order stop-first, or publish in mode ingress."
+        found = service_finding("port-start-first", service, text, remedy)
+        # A first release has no old task, and a later one is rejected before it can hang.
+        is_updated = swarm.updating is None or service.name in swarm.updating
+        yield found if is_updated else replace(found, level="warning")
+    if not everywhere and 0 < nodes < service.replicas:
+        text = (
+            f"{service.replicas} tasks take port {min(ports.values())} of their node, and "
+            f"{nodes} may run them"
+        )
+        remedy = f"Use replicas: {nodes}, mode: global, or publish in mode ingress."
+        yield service_finding("port-host-full", service, text, remedy)
+
+
+def same_host_ports(compose: Compose, swarm: Swarm) -> Iterator[Finding]:
+    """Find pairs of services that publish the same host port and have too few nodes."""
+    running = [
+        service
+        for service in compose.services.values()
+        if service.replicas and _host_mode_ports(service)
+    ]
+    for service, other in combinations(running, 2):
+        shared = [
+            text
+            for key, text in _host_mode_ports(service).items()
+            if key in _host_mode_ports(other)
+        ]
+        places = [{node.name for node in eligible_nodes(each, swarm)} for each in (service, other)]
+        tasks = [
+            len(nodes) if each.mode.startswith("global") else each.replicas
+            for each, nodes in zip((service, other), places)
+        ]
+        if shared and places[0] & places[1] and sum(tasks) > len(places[0] | places[1]):
+            text = (
+                f"publishes port {shared[0]} of its node, as does the service {service.name}, and "
+            )
+            text += f"{len(places[0] | places[1])} nodes are too few for both"
+            remedy = "Give one of them another port, or other nodes."
+            yield service_finding("port-taken", other, text, remedy)

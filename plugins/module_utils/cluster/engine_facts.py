@@ -1,0 +1,225 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Gather host_info's facts about the Docker Engine and its swarm."""
+
+from __future__ import annotations
+
+import os
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..engine import (
+    commands,
+    dockerd,
+    host,
+    host_parsers,
+    node_certificate,
+)
+from ..engine.client import Engine, EngineError
+from ..engine.system import read
+from ..engine.waiting import attempts, wait_until
+from ..model import references
+
+DAEMON_JSON = Path("/etc/docker/daemon.json")
+PID_FILE = Path("/run/docker.pid")  # written when the engine starts
+
+
+def _is_newer(path: Path, than: Path) -> bool:
+    """Return whether both files exist and the first was changed after the second."""
+    try:
+        return path.stat().st_mtime > than.stat().st_mtime
+    except OSError:
+        return False
+
+
+def _read_unit(module: AnsibleModule) -> dict[str, str]:
+    """Return the properties of docker.service; none without systemd."""
+    systemctl = module.get_bin_path("systemctl")
+    if not systemctl:
+        return {}
+    wanted = "ActiveState,SubState,Result,UnitFileState,FragmentPath,DropInPaths"
+    command = [systemctl, "show", "docker.service", f"--property={wanted}"]
+    return dockerd.parse_unit(commands.run(command)[1])
+
+
+def _read_journal(module: AnsibleModule) -> list[str]:
+    """Return dockerd's last journal lines, without systemd's own."""
+    journalctl = module.get_bin_path("journalctl")
+    if not journalctl:
+        return []
+    command = [journalctl, "_SYSTEMD_UNIT=docker.service", "--boot", "--no-pager", "--output=cat"]
+    return dockerd.journal_lines(commands.run([*command, "--lines=12"])[1])
+
+
+def _volumes_on_disk(data_root: str) -> list[str] | None:
+    """List the named volumes without asking the engine; None if the folder is unreadable."""
+    try:
+        return host.named_volumes(os.listdir(f"{data_root}/volumes"))
+    except FileNotFoundError:
+        return []
+    except OSError:
+        return None
+
+
+def _read_services(
+    client: Engine, stacks: list[str], nodes: list[dict[str, Any]]
+) -> dict[str, Any]:
+    """Return the facts that only a manager has, with the releases of `stacks`.
+
+    Tasks are listed without a filter, because a filter fails if its service was just removed.
+    Raises EngineError.
+    """
+    from ..engine import lock
+    from ..release.ports import published
+
+    services, tasks = client.get("/services"), client.get("/tasks")
+    secrets = client.get("/secrets")
+    by_stack: dict[str, list[dict[str, Any]]] = {}
+    for entry in services:
+        stack = (entry["Spec"].get("Labels") or {}).get(host.STACK_LABEL, "")
+        by_stack.setdefault(stack, []).append(entry)
+    return {
+        "stacks": host.summarise_services(services),
+        "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
+        "reserved": host.summarise_reserved(tasks, services),
+        "bound_labels": host.bound_labels(services, tasks),
+        "locks": [entry.name for entry in lock.find_all(client)],
+        "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
+        "releases": _read_releases(client, stacks, secrets) if stacks else {},
+    }
+
+
+def _read_releases(
+    client: Engine, stacks: list[str], secrets: list[dict[str, Any]]
+) -> dict[str, Any]:
+    """Return each stack's release history and current state. Raises EngineError."""
+    # Imported here, so that workers do not spend time compiling these files.
+    from ..release import history, services
+    from ..release.records import look_at_releases
+
+    names = [secret["Spec"]["Name"] for secret in secrets]
+    releases = {stack: look_at_releases(client, stack) for stack in stacks}
+    return {
+        stack: {
+            **history.summary(records, running, secrets),
+            "standing": services.standing(client, stack, records, running, names),
+        }
+        for stack, (records, _ids, running) in releases.items()
+    }
+
+
+def read_engine(module: AnsibleModule) -> dict[str, Any]:
+    """Return host_info's facts about the engine, its data, its swarm and its services."""
+    written = read(DAEMON_JSON)
+    installed = module.get_bin_path("dockerd", opt_dirs=["/usr/sbin"]) is not None
+    result: dict[str, Any] = {"stacks": {}, "reserved": {}, "secrets": [], "bound_labels": {}}
+    result["locks"], result["images"], result["tags"], result["releases"] = [], [], [], {}
+    result["sources"], result["container_ports"] = {}, []
+    # A manager that just lost its leader can take over 20 s to respond to /info. A hung engine
+    # already fails the first request.
+    client = Engine(module.params["docker_host"], timeout=45)
+    info: dict[str, Any] | None = None
+    problem: str | None = None
+    unit: dict[str, str] = {}
+    journal: list[str] = []
+    roots = dockerd.data_roots(written, [])
+    try:
+        info = client.get("/info")
+    except EngineError as error:
+        problem = str(error)
+        unit = _read_unit(module) if installed else {}
+        places = [unit.get("FragmentPath", ""), *unit.get("DropInPaths", "").split()]
+        roots = dockerd.data_roots(written, [read(place) or "" for place in places if place])
+        # The journal of a stopped engine shows only its shutdown.
+        if dockerd.engine_state(installed, False, unit) in ("failed", "starting"):
+            journal = _read_journal(module)
+    known = [root for root in roots if os.path.exists(f"{root}/swarm/certificates/swarm-node.crt")]
+    engine = dockerd.summarise_engine(
+        info,
+        installed=installed,
+        unit=unit,
+        journal=journal,
+        daemon_json=written,
+        data_root=os.path.realpath([*known, *roots][0]),  # the engine resolves links too
+        error=problem,
+        api_version=client.api_version,
+        min_api_version=client.min_api_version or None,
+        containerd=read("/etc/containerd/config.toml"),
+        settings_unread=_is_newer(DAEMON_JSON, PID_FILE),
+        command_line=read(f"/proc/{(read(PID_FILE) or '').strip()}/cmdline") or "",
+    )
+    result["engine"] = engine
+    root = engine["data_root"]
+    result["volumes"] = _volumes_on_disk(root)
+    result["unmounted"] = host_parsers.missing_mounts(
+        read("/etc/fstab") or "", read("/proc/self/mounts") or "", root
+    )
+    certificate = node_certificate.parse_certificate(
+        read(f"{root}/swarm/certificates/swarm-node.crt") or ""
+    )
+    key = read(f"{root}/swarm/certificates/swarm-node.key") or ""
+    swarm = host.summarise_swarm(info, certificate, key)
+    result["swarm"] = swarm
+    left = os.path.realpath(dockerd.DATA_ROOT) != root and swarm["state"] == "inactive"
+    left = left and os.path.exists(f"{dockerd.DATA_ROOT}/swarm/certificates/swarm-node.crt")
+    result["left_root"] = dockerd.DATA_ROOT if left else None
+    if info and module.params["services"]:
+        with suppress(EngineError):  # an engine may be busy pulling; pruning can wait
+            images = client.get("/images/json")
+            result["images"] = sorted(host.managed_images(images))
+            result["sources"] = references.sources_of(images)
+            result["tags"] = sorted(
+                {tag for image in images for tag in image.get("RepoTags") or []}
+            )
+        with suppress(EngineError):  # the listening sockets still show that a port is in use
+            result["container_ports"] = host.container_ports(client.get("/containers/json"))
+    if not swarm["control_available"]:
+        return result
+    try:
+        nodes = client.get("/nodes")
+        if module.params["services"]:
+            result.update(_read_services(client, module.params["releases"], nodes))
+        # Set last, so that a manager whose other requests failed does not count as responding.
+        swarm["nodes"] = [host.summarise_node(node) for node in nodes]
+    except EngineError as error:
+        # A manager without quorum says so here: that is a finding, not a failure of this module.
+        swarm["error"] = str(error)  # newer than the error in /info
+    return result
+
+
+def is_alone_in_mesh(module: AnsibleModule, swarm: dict[str, Any]) -> bool:
+    """Return whether an active node should have gossip peers, but has none yet.
+
+    Swarm calls a restarted node ready before it is back in the gossip, which can take a minute.
+    Until then its published ports lead nowhere.
+    """
+    if not host.expects_peers(swarm):
+        return False
+    client = Engine(module.params["docker_host"])
+    try:
+        listed = client.get("/networks", filters={"driver": ["overlay"]})
+        meshes = [
+            client.get(f"/networks/{network['Id']}") for network in listed if network.get("Ingress")
+        ]
+    except EngineError:
+        return False  # the next task names an engine that has gone silent
+    # A worker lists the network only once it has set it up, which the caller's smoke test awaits.
+    return any(len(mesh.get("Peers") or []) < 2 for mesh in meshes)
+
+
+def wait_for_membership(module: AnsibleModule, seconds: int) -> dict[str, Any]:
+    """Wait until the host is a node of a swarm and has peers, and return the engine's facts."""
+    deadline = time.monotonic() + seconds
+    facts: dict[str, Any] = {}
+    for last in attempts(seconds, 2):
+        facts = read_engine(module)
+        if facts["engine"]["running"] and facts["swarm"]["state"] in ("active", "locked"):
+            break
+        if last:
+            module.fail_json(msg=f"after {seconds} s it is not a node of a swarm.")
+    wait_until(lambda: not is_alone_in_mesh(module, facts["swarm"]), deadline - time.monotonic(), 2)
+    return facts

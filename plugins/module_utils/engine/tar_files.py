@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Pack a folder that may be in use into a tar file, and unpack it."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+import tarfile
+from pathlib import Path
+from typing import IO, Any
+
+from .private_files import private
+
+
+class ArchiveError(Exception):
+    """A copy or restore failed; the message is meant for the user."""
+
+
+class _HashingWriter:
+    """A writable file that computes the SHA-256 of its content."""
+
+    def __init__(self, path: Path) -> None:
+        self._file: IO[bytes] = open(path, "wb", opener=private)  # noqa: SIM115 - close() is ours
+        self._hash = hashlib.sha256()
+        self.size = 0
+
+    def write(self, data: bytes) -> int:
+        self._hash.update(data)
+        self.size += len(data)
+        return self._file.write(data)
+
+    def close(self) -> str:
+        self._file.flush()
+        os.fsync(self._file.fileno())
+        self._file.close()
+        return self._hash.hexdigest()
+
+
+class _PaddedReader:
+    """A readable file that is padded with zero bytes if it shrinks during the copy."""
+
+    def __init__(self, file: IO[bytes]) -> None:
+        self._file = file
+
+    def read(self, size: int) -> bytes:
+        return self._file.read(size).ljust(size, b"\0")
+
+
+def _add_entry(tar: tarfile.TarFile, path: Path, name: str) -> None:
+    """Add one file, folder or link to an archive. Raises FileNotFoundError."""
+    info = tar.gettarinfo(path, name)
+    if info is not None and info.isreg():
+        with path.open("rb") as file:
+            tar.addfile(info, _PaddedReader(file))  # type: ignore[arg-type]
+    elif info is not None:  # None: a socket
+        tar.addfile(info)
+
+
+def pack(source: Path, target: Path) -> dict[str, Any]:
+    """Pack a folder into a tar file that the login user owns; return its name, hash and size.
+
+    A file that changes size meanwhile keeps its first length. A file that vanishes is left out.
+    """
+    output = _HashingWriter(target)
+    with tarfile.open(fileobj=output, mode="w|", format=tarfile.PAX_FORMAT) as tar:  # type: ignore[call-overload]
+        for path in [source, *sorted(source.rglob("*"))]:
+            with contextlib.suppress(FileNotFoundError):
+                _add_entry(tar, path, str(path.relative_to(source)))
+    digest = output.close()
+    # sudo names who logged in: that user fetches the file, and nobody else may read it.
+    os.chown(target, int(os.environ.get("SUDO_UID", os.getuid())), -1)
+    return {"file": target.name, "sha256": digest, "bytes": output.size}
+
+
+def unpack(source: Path, target: Path) -> None:
+    """Unpack a tar file with its original owners and modes."""
+    with tarfile.open(source) as tar:
+        # The archive's seal proved that it is our own.
+        safe = {"filter": "fully_trusted"} if hasattr(tarfile, "data_filter") else {}
+        tar.extractall(target, numeric_owner=True, **safe)  # type: ignore[arg-type]
+
+
+def size_of(folder: Path) -> int:
+    """Return the bytes of all files below a folder."""
+    total = 0
+    for path in folder.rglob("*"):
+        with contextlib.suppress(FileNotFoundError):
+            total += path.lstat().st_size if path.is_file() and not path.is_symlink() else 0
+    return total
