@@ -1,20 +1,23 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""stack_verdict: see the module of that name for its documentation.
-
-What has been said for good a moment ago needs no second call to the manager.
-"""
+"""stack_verdict: see the module of that name for its documentation."""
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import Any
 
+from ansible.errors import AnsibleError
+
+from ..module_utils.model.objects import content_bytes
+from ..module_utils.model.redaction import HIDDEN
+from ..module_utils.release.task_logs import log_prefix, masked
 from ..plugin_utils import progress
 from ..plugin_utils.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):
-    """Hands on what is settled, or asks the manager."""
+    """Prints the module's events, and masks Swarm secrets, whose values no manager reveals."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
@@ -22,5 +25,29 @@ class ActionModule(OwnedAction):
         settled: dict[str, Any] | None = self._task.args.get("settled")
         if settled:
             return settled
-        with progress.following(self, task_vars):
-            return super().run(tmp, task_vars)
+        self._variables = task_vars or {}
+        with progress.following(self, task_vars, mask=self._mask):
+            result = super().run(tmp, task_vars)
+        for name, service in result.get("services", {}).items():
+            if service.get("log_tail"):
+                prefix = log_prefix(name)
+                safe = {prefix + line: prefix + self._mask(line) for line in service["log_tail"]}
+                service["log_tail"] = [self._mask(line) for line in service["log_tail"]]
+                result["report"] = [safe.get(line, line) for line in result["report"]]
+        return result
+
+    def _mask(self, line: str, truncated: bool = False) -> str:
+        return HIDDEN if self._secrets is None else masked(line, self._secrets, truncated)
+
+    @cached_property
+    def _secrets(self) -> list[str] | None:
+        """Return the values of `stack_secrets`, or None if they cannot be read.
+
+        They are read only when there is a log, because each may come from a password manager.
+        """
+        try:
+            values = dict(self._templar.template(self._variables.get("stack_secrets", {}))).values()
+            return [content_bytes(value).decode("utf-8", "replace") for value in values]
+        except (AnsibleError, TypeError, ValueError):
+            self._display.warning("The task's log is hidden, because stack_secrets cannot be read.")
+            return None

@@ -15,7 +15,10 @@ description:
   - Only tasks of the present spec count, healthy where there is a health check, on nodes that are
     ready. New tasks that Swarm does not monitor must have been running for 3 seconds, those
     without a health check for the service's C(monitor) and at least 10 s.
-  - Prints image pulls, replica counts, task errors and rollbacks as they happen.
+  - Prints image pulls, replica counts, task errors and rollbacks as they happen, and the log of
+    each service's first crash.
+  - A failed task's log is masked. That covers the task's environment values, passwords in URLs,
+    and the values of the variable C(stack_secrets).
   - Changes nothing.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
@@ -79,7 +82,7 @@ options:
     type: float
   interval:
     description:
-      - Seconds between two looks, instead of 1.
+      - Seconds between two snapshots, instead of 1 or less.
       - Deprecated.
     type: float
   max_failures:
@@ -260,71 +263,67 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, st
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.model.text import as_lines, headline
-from ..module_utils.release import events, timing, verdict
+from ..module_utils.release import events, timing
 from ..module_utils.release.ended import JOURNAL, pull_error
-from ..module_utils.release.services import LOG_LINES, look, read_log
+from ..module_utils.release.task_logs import LOG_LINES, CrashLogs, Log, read_crash_log, read_log
+from ..module_utils.release.verdict import Result, Snapshot, Verdict, Watch, next_pause
 
-PAUSE = 1.0  # seconds between two looks
-JOB_LOG_LINES = 200  # all that it leaves
+JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
+# A release may heal a service that was unhealthy before, which gets so many further seconds.
 RECOVERY_SECONDS = 20.0
 
 
-def watch(
-    module: AnsibleModule, engine: Engine
-) -> tuple[verdict.Watch, dict[str, verdict.Result], list[str]]:
-    """Look until every verdict is final or the time is over: the watch, verdicts, timeline."""
+def start_watch(module: AnsibleModule) -> Watch:
     params = module.params
-    started = time.time()
-    watcher = verdict.Watch(
+    return Watch(
         stack=params["stack"],
         before={name: int(index) for name, index in params["before"].items()},
         wanted=params["services"],
-        started=started,
+        started=time.time(),
         patience=params["patience"],
-        **{
-            name: params[name]
-            for name in ("settle", "max_failures")
-            if params.get(name) is not None
-        },
+        **{name: params[name] for name in ("settle", "max_failures") if params[name] is not None},
     )
-    spared = set(params["ill_before"])
-    judged_at = 0.0
-    limit = 0 if module.check_mode else params["timeout"]
-    if limit is None:
-        services = engine.get("/services", filters=stack_filter(params["stack"]))
-        limit = timing.restart_seconds(services, len(engine.get("/nodes")))
-    end = time.monotonic() + limit
-    renewal = Renewal(engine, params["lock_owner"])
-    rollout = events.Rollout(params["stack"])
+
+
+def time_limit(module: AnsibleModule, engine: Engine) -> int:
+    if module.check_mode:
+        return 0
+    if module.params["timeout"] is not None:
+        return int(module.params["timeout"])
+    services = engine.get("/services", filters=stack_filter(module.params["stack"]))
+    return timing.restart_seconds(services, len(engine.get("/nodes")))
+
+
+def wait_for_verdicts(
+    module: AnsibleModule, engine: Engine, watch: Watch, crash_logs: CrashLogs
+) -> tuple[dict[str, Result], Snapshot]:
+    """Return the results and their snapshot when every verdict is final or the time is over."""
+    deadline = time_limit(module, engine) + time.monotonic()
+    unhealthy_before, recovery_deadline = set(module.params["ill_before"]), 0.0
+    renewal = Renewal(engine, module.params["lock_owner"])
+    rollout = events.Rollout(watch.stack)
     while True:
         renewal.keep()
-        problem, results = None, {}
+        results = {}
         try:
-            snapshot = look(engine, stack_filter(params["stack"]))
-            results = watcher.look(snapshot)
+            snapshot = Snapshot.read(engine, stack_filter(watch.stack))
+        except EngineError:  # a change of the leader interrupts the API for a few seconds
+            if time.monotonic() >= deadline:
+                raise
+        else:
+            results, now = watch.evaluate(snapshot), time.monotonic()
             rollout.report(results, snapshot)
-        except EngineError as error:
-            # A change of the leader interrupts the interface for a few seconds.
-            problem = error
-        over = time.monotonic() >= end
-        if problem and over:
-            raise problem
-        if not problem:
-            # What was ill before may get well by this release, and is given a moment.
-            ill = any(results[n].verdict != "converged" for n in spared & set(results))
-            if not all(one.final for name, one in results.items() if name not in spared):
-                judged_at = 0.0
-            elif not ill or time.monotonic() - (judged_at or time.monotonic()) >= RECOVERY_SECONDS:
-                over = True
-            else:
-                judged_at = judged_at or time.monotonic()
-            if over:
-                return watcher, results, watcher.timeline(snapshot)
-        time.sleep(params.get("interval") or PAUSE)
+            decided = all(results[name].final for name in results.keys() - unhealthy_before)
+            recovered = all(results[name].converged for name in results.keys() & unhealthy_before)
+            recovery_deadline = (recovery_deadline or now + RECOVERY_SECONDS) if decided else 0.0
+            if now >= deadline or (decided and (recovered or now >= recovery_deadline)):
+                return results, snapshot
+            crash_logs.report(watch.crashed_tasks(results, snapshot))
+        time.sleep(module.params["interval"] or next_pause(results.values(), time.time()))
 
 
-def with_pull_error(result: verdict.Result) -> verdict.Result:
-    """The result with the error of a failed pull, if this host's journal has it."""
+def with_pull_error(result: Result) -> Result:
+    """Return the result with the error of a failed pull, if this host's journal has it."""
     if not result.unpulled:
         return result
     task = result.unpulled[0]
@@ -332,6 +331,17 @@ def with_pull_error(result: verdict.Result) -> verdict.Result:
         text = f"{result.last_error}: the pull failed: {error}"
         return replace(result, last_error=text, unpulled=None)
     return result
+
+
+def read_job_logs(engine: Engine, results: dict[str, Result], snapshot: Snapshot) -> dict[str, Log]:
+    """Return a longer log of each service that has a failed or a completed task."""
+    logs = {}
+    for name, result in results.items():
+        if result.failed_task:
+            logs[name] = read_crash_log(engine, snapshot.task(result.failed_task), JOB_LOG_LINES)
+        elif result.done_task:
+            logs[name] = read_log(engine, result.done_task, JOB_LOG_LINES)
+    return logs
 
 
 def main() -> None:
@@ -355,36 +365,29 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    begin = time.monotonic()
-    stack = module.params["stack"]
+    started, watch = time.monotonic(), start_watch(module)
     try:
         engine = Engine(module.params["docker_host"])
-        watcher, results, story = watch(module, engine)
+        log_lines = module.params["log_lines"]
+        crash_logs = CrashLogs(engine, LOG_LINES if log_lines is None else log_lines)
+        results, snapshot = wait_for_verdicts(module, engine, watch, crash_logs)
     except (EngineError, LockLostError) as error:
-        module.fail_json(msg=f"no verdict on the stack {stack}: {error}")
+        module.fail_json(msg=f"no verdict on the stack {watch.stack}: {error}")
     results = {name: with_pull_error(result) for name, result in results.items()}
-    most = LOG_LINES if module.params["log_lines"] is None else module.params["log_lines"]
-    logs = {
-        name: read_log(engine, result.failed_task, most) if most > 0 else ([], "not asked for")
-        for name, result in results.items()
-        if result.verdict != "converged"
-    }
-    if module.params["logs"]:
-        told = {name: one.failed_task or one.done_task for name, one in results.items()}
-        logs |= {name: read_log(engine, task, JOB_LOG_LINES) for name, task in told.items() if task}
-    took = time.monotonic() - begin
-    spared = module.params["ill_before"]
-    outcome = verdict.outcome(watcher, results, logs, story, took, spared)
-    if outcome["verdict"] != "converged" and module.params["fail"] and not module.check_mode:
-        bad = [
-            line
-            for line, r in zip(outcome["summary"], results.values())
-            if r.verdict != "converged"
-        ]
-        became = f"{outcome['verdict'].replace('_', ' ')} after {outcome['seconds']:.0f} s"
-        lines = as_lines([f"the stack {stack} is {became}.", *bad])
-        module.fail_json(msg=headline(lines), findings=lines, **outcome)
-    module.exit_json(**outcome)
+    logs = read_job_logs(engine, results, snapshot) if module.params["logs"] else {}
+    if not logs:  # a job's log is printed next, but a release's report only after its rollback
+        crash_logs.report(watch.crashed_tasks(results, snapshot))
+    for name, result in results.items():
+        if not result.converged and name not in logs:
+            logs[name] = crash_logs.read(snapshot.task(result.failed_task))
+    seconds = time.monotonic() - started
+    report = watch.report(results, snapshot, logs, seconds, module.params["ill_before"])
+    if report.verdict != Verdict.CONVERGED and module.params["fail"] and not module.check_mode:
+        state = f"{report.verdict.value.replace('_', ' ')} after {seconds:.0f} s"
+        summaries = map(report.summary, report.unconverged)
+        lines = as_lines([f"the stack {watch.stack} is {state}.", *summaries])
+        module.fail_json(msg=headline(lines), findings=lines, **report.to_json())
+    module.exit_json(**report.to_json())
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ WAKE = "test -p {0} && true <>{0} && unlink {0}"
 
 
 def stamped(text: str) -> str:
-    """The text behind the minutes and seconds since the run began."""
+    """Return the text behind the minutes and seconds since the run began."""
     minutes, seconds = divmod(int(time.monotonic() - STARTED), 60)
     return f"{minutes:2}:{seconds:02}  {text}"
 
@@ -57,7 +57,7 @@ def set_status(host: str, text: str) -> None:
 
 
 def status(host: str) -> str:
-    """What `set_status` set last, or an empty text."""
+    """Return the host's last status, or an empty text."""
     try:
         return _status_file(host).read_text("utf-8", "replace")
     except OSError:
@@ -132,7 +132,7 @@ class Follower:
 
 
 def _thread(work: Callable[[], None]) -> threading.Thread:
-    """A started thread whose failure only ends the progress messages."""
+    """Start a thread whose failure only ends the progress messages."""
 
     def guarded() -> None:
         with suppress(Exception):
@@ -145,9 +145,15 @@ def _thread(work: Callable[[], None]) -> threading.Thread:
 
 @contextmanager
 def following(
-    action: ActionBase, task_vars: Mapping[str, Any] | None, prefix: str = ""
+    action: ActionBase,
+    task_vars: Mapping[str, Any] | None,
+    prefix: str = "",
+    mask: Callable[[str, bool], str] = lambda line, _truncated: line,
 ) -> Iterator[None]:
-    """Print the events of the one module that runs inside. Do not fork inside."""
+    """Print the events of the one module that runs inside. Do not fork inside.
+
+    `mask` removes secrets from a log line, and is told whether that line was truncated.
+    """
     task, host = action._task, str((task_vars or {}).get("inventory_hostname"))
     if task.no_log or task.check_mode or task.async_val:
         yield
@@ -163,6 +169,10 @@ def following(
     def receive(kind: str, text: str) -> None:
         if kind == wire.EVENT:
             event(action._display, f"{prefix}{text}")
+        elif kind == wire.LOG:
+            printing.say(
+                action._display, mask(text, len(text) >= wire.MOST_CHARACTERS), quoted=True
+            )
         elif kind == wire.STATUS:
             set_status(host, text)
 

@@ -57,7 +57,9 @@ def test_a_bad_release_is_rolled_back_and_rollback_restores_what_ran(tiny, start
     assert bad.run.code != 0, bad.run.output
     assert bad.run.verdicts["web"] == "rolled_back", bad.run.output
     assert bad.run.release["put_back"] == {"number": 2, "tag": "2", "verdict": "converged"}
-    assert "the table is missing" in bad.run.output
+    waiting, _headline, report = bad.run.output.partition(f"Release 3 of the stack {tiny.name}")
+    assert waiting.count("web | the table is missing") == 1, bad.run.output
+    assert "web | the table is missing" in report, bad.run.output
     assert bad.run.lost == 0, bad.report["failures"]
     assert tiny.record(3)["verdict"] == "rolled_back"
     tiny.responds_as("2")

@@ -20,7 +20,7 @@ from functools import cache
 from pathlib import Path
 
 VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's path
-EVENT, STATUS, END = "event", "status", "end"
+EVENT, LOG, STATUS, END = "event", "log", "status", "end"
 # Each batch costs the host an SSH session, so a status alone is sent less often.
 EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
 # How long a finished module waits for a reader of its last events: if none came yet, and otherwise.
@@ -29,10 +29,10 @@ FIRST_SECONDS, LAST_SECONDS = 3.0, 10.0
 MOST_EVENTS, MOST_CHARACTERS = 20, 400
 
 
-def event(text: str) -> None:
-    """Print a line on the controller now."""
+def event(text: str, kind: str = EVENT) -> None:
+    """Print a line on the controller now. The kind LOG marks a line of an application's log."""
     if path := os.environ.get(VARIABLE):
-        _sender(path).events.append(text)
+        _sender(path).events.append((kind, text))
 
 
 def status(text: str) -> None:
@@ -45,12 +45,12 @@ class Sender:
     """Keeps messages until a reader takes them."""
 
     def __init__(self, path: str) -> None:
-        self.events: list[str] = []
+        self.events: list[tuple[str, str]] = []  # each is a kind and a text
         self.status = ""
         self._path = path
         self._sent_status, self._sent_at = "", 0.0
         self._ended = threading.Event()
-        self._thread = threading.Thread(target=self._work, daemon=True)
+        self._thread = threading.Thread(target=self._send_periodically, daemon=True)
         with suppress(RuntimeError):  # no thread is left: the events are sent at the end
             self._thread.start()
 
@@ -65,7 +65,7 @@ class Sender:
             time.sleep(0.02)
             self._send(last=True)
 
-    def _work(self) -> None:
+    def _send_periodically(self) -> None:
         while not self._ended.wait(EVENT_SECONDS):
             due = time.monotonic() - self._sent_at >= STATUS_SECONDS
             if self.events or (due and self.status != self._sent_status):
@@ -73,7 +73,7 @@ class Sender:
 
     def _send(self, last: bool = False) -> None:
         events, current = self.events[:MOST_EVENTS], self.status
-        batch = [*((EVENT, text) for text in events), (STATUS, current)]
+        batch = [*events, (STATUS, current)]
         if last and len(events) == len(self.events):
             batch.append((END, ""))
         lines = (json.dumps([kind, text[:MOST_CHARACTERS]]) + "\n" for kind, text in batch)

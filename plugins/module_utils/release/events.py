@@ -10,8 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..engine import progress
-from ..model.nodes import node_name
-from .verdict import Result, Snapshot
+from .verdict import Result, Snapshot, Verdict
 
 MOST_COUNTS = 4  # lines about one service's replicas, however many it has
 MOST_ERRORS = 3  # per service
@@ -20,7 +19,7 @@ SLOW_STEP_SECONDS = 3.0
 
 
 @dataclass
-class _Service:
+class _Printed:
     """What was printed about one service."""
 
     running: int = 0
@@ -32,10 +31,10 @@ class _Service:
 
 @dataclass
 class Rollout:
-    """Compares each look at a stack with the looks before it."""
+    """Compares each snapshot of a stack with the earlier ones."""
 
     stack: str
-    _services: dict[str, _Service] = field(default_factory=dict)
+    _services: dict[str, _Printed] = field(default_factory=dict)
     _preparing: dict[str, float] = field(default_factory=dict)  # since when, by task
 
     def report(self, results: Mapping[str, Result], snapshot: Snapshot) -> None:
@@ -45,29 +44,29 @@ class Rollout:
         progress.status(self.status(results))
 
     def events(self, results: Mapping[str, Result], snapshot: Snapshot) -> list[str]:
-        """What is new. A service that has converged at the first look has no events."""
+        """Return the new events. A service that has converged in the first snapshot has none."""
         lines: list[str] = []
         for name, result in results.items():
-            if name not in self._services and result.final and result.verdict == "converged":
+            if name not in self._services and result.final and result.converged:
                 continue
-            full, known = f"{self.stack}_{name}", self._services.setdefault(name, _Service())
-            if nodes := sorted(self._pulling(full, snapshot) - known.pulling):
+            full, known = f"{self.stack}_{name}", self._services.setdefault(name, _Printed())
+            if nodes := sorted(self._pulling_nodes(full, snapshot) - known.pulling):
                 known.pulling.update(nodes)
                 lines.append(f"{full}: pulling the image on {', '.join(nodes)}")
-            lines += [f"{full}: {text}" for text in _news(known, result)]
+            lines += [f"{full}: {text}" for text in _new_events(known, result)]
         return lines
 
     def status(self, results: Mapping[str, Result]) -> str:
-        """The services that have no final verdict yet."""
+        """Return a line on the services that have no final verdict yet."""
         return ", ".join(
-            f"{self.stack}_{name} {one.running}/{one.desired} replicas{_phase(one)}"
-            for name, one in results.items()
-            if not one.final
+            f"{self.stack}_{name} {result.running}/{result.desired} replicas{_phase(result)}"
+            for name, result in results.items()
+            if not result.final
         )
 
-    def _pulling(self, service: str, snapshot: Snapshot) -> set[str]:
-        ids = {one["ID"] for one in snapshot.services if one["Spec"]["Name"] == service}
-        names = {node["ID"]: node_name(node) for node in snapshot.nodes}
+    def _pulling_nodes(self, service: str, snapshot: Snapshot) -> set[str]:
+        ids = {entry["ID"] for entry in snapshot.services if entry["Spec"]["Name"] == service}
+        names = snapshot.node_names
         return {
             names[task["NodeID"]]
             for task in snapshot.tasks
@@ -77,40 +76,40 @@ class Rollout:
         }
 
 
-def _news(known: _Service, result: Result) -> list[str]:
+def _new_events(known: _Printed, result: Result) -> list[str]:
     lines: list[str] = []
     error = result.last_error
     if error and error not in known.errors and len(known.errors) < MOST_ERRORS:
         known.errors.append(error)
         lines.append(error)
-    if result.verdict == "rolled_back" and not (known.rolls_back or result.final):
+    if result.verdict == Verdict.ROLLED_BACK and not (known.rolls_back or result.final):
         known.rolls_back = True
         lines.append("the update failed, and Swarm is rolling it back")
     step = min(known.running + math.ceil(result.desired / MOST_COUNTS), result.desired)
     # During a rollback the tasks that count are the old ones.
-    if result.verdict != "rolled_back" and step <= result.running > known.running:
+    if result.verdict != Verdict.ROLLED_BACK and step <= result.running > known.running:
         known.running = result.running
         if result.running <= result.desired and not result.final:
             lines.append(f"{result.running}/{result.desired} replicas running")
     if result.final and not known.final:
         known.final = True
-        verdict = result.verdict.replace("_", " ")
+        verdict = result.verdict.value.replace("_", " ")
         lines.append(f"{verdict}, {result.running}/{result.desired} replicas")
     return lines
 
 
 def _phase(result: Result) -> str:
-    if result.verdict == "rolled_back":
+    if result.verdict == Verdict.ROLLED_BACK:
         return " (rolling back)"
     if result.placeless:
         return " (no suitable node)"
-    if result.verdict == "failed":
+    if result.verdict == Verdict.FAILED:
         return " (tasks fail)"
     return " (monitoring)" if result.running == result.desired else ""
 
 
-# Of BuildKit's plain progress. A step's own output has a time behind the step's number. The rest of
-# an instruction is left out: BuildKit expands build arguments in it.
+# These match BuildKit's plain progress, but not a step's own output, which begins with a time. An
+# instruction's arguments are left out, because BuildKit expands build arguments in them.
 STEP = re.compile(r"#(\d+) \[(?:(\S+) )?(?:\S+ )* *(\d+/\d+)\] ([A-Z]+)\b")
 DONE = re.compile(r"#(\d+) DONE ([\d.]+)s$")
 EXPORT = re.compile(r"#\d+ (?:\[(\S+)\] )?exporting to image$")
@@ -122,7 +121,7 @@ class Build:
 
     names: Mapping[str, str]
     _steps: dict[str, str] = field(default_factory=dict)
-    _told: set[str] = field(default_factory=set)
+    _printed: set[str] = field(default_factory=set)
 
     def report(self, line: str) -> None:
         """Send what a line of the log means to the controller."""
@@ -133,7 +132,7 @@ class Build:
             progress.status(status)
 
     def read(self, line: str) -> tuple[str, str]:
-        """(event, status); each may be empty."""
+        """Return the event and the status for a line of the log. Each may be empty."""
         if found := STEP.match(line):
             self._steps[found[1]] = f"{self._image(found[2])}: step {found[3]} ({found[4]})"
             return "", f"building {self._steps[found[1]]}"
@@ -151,6 +150,6 @@ class Build:
 
     def _once(self, key: str, text: str) -> str:
         """BuildKit repeats a step's lines after those of another step."""
-        new = key not in self._told
-        self._told.add(key)
+        new = key not in self._printed
+        self._printed.add(key)
         return text if new else ""

@@ -9,8 +9,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..model import compose
-
-Api = Mapping[str, Any]
+from ..model.api import Api
 
 # Seconds for what a plan does not name: pulling an image onto a node, a busy manager. And the least
 # that is waited for any release.

@@ -22,7 +22,7 @@ def watched(*looks, **settings):
         ids = frozenset(one["ID"] for one in new)
         web = service(state, health=True, **settings)
         snapshot = Snapshot([web], [*new, *old], ids, NODES, NOW + 2 * number)
-        results = watch.look(snapshot)
+        results = watch.evaluate(snapshot)
         lines += rollout.events(results, snapshot)
     return [line.removeprefix("shop_web: ") for line in lines], rollout.status(results)
 

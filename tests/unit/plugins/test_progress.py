@@ -36,10 +36,10 @@ def test_events_arrive_while_the_module_runs_and_none_is_lost_at_its_end():
     received, came = [], threading.Event()
     follower = progress.Follower(shell, lambda *message: (received.append(message), came.set()))
     sender = wire.Sender(follower.pipe)
-    sender.events.append("first")
+    sender.events.append((wire.EVENT, "first"))
     assert came.wait(60)
     later = [f"event {number}" for number in range(2 * wire.MOST_EVENTS + 1)]
-    sender.events += later
+    sender.events += [(wire.EVENT, text) for text in later]
     sender.close()
     follower.stop()
     assert [text for kind, text in received if kind == wire.EVENT] == ["first", *later]
@@ -81,7 +81,7 @@ def test_a_module_writes_to_nothing_but_a_pipe(name, tmp_path, monkeypatch):
     (tmp_path / "file").write_text("kept")
     (tmp_path / "link").symlink_to("file")
     sender = wire.Sender(str(tmp_path / name))
-    sender.events.append("event")
+    sender.events.append((wire.EVENT, "event"))
     sender.close()
     assert sorted(os.listdir(tmp_path)) == ["file", "link"]
     assert (tmp_path / "file").read_text() == "kept"

@@ -9,13 +9,17 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.task_logs import Log
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import (
     Result,
     Snapshot,
+    Verdict,
     Watch,
     describe,
-    overall,
     settled,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict_report import (
+    ServiceReport,
 )
 
 NOW = 1_800_000_000.0
@@ -106,7 +110,7 @@ def look(
         nodes=NODES if nodes is None else nodes,
         now=NOW,
     )
-    return watch.look(snapshot)
+    return watch.evaluate(snapshot)
 
 
 GLOBAL: dict[str, Any] = {"Global": {}}
@@ -693,7 +697,7 @@ PLACES_COUNTED: dict[str, tuple[dict[str, Any], str, tuple[int, int], str]] = {
         {"tasks": GOOD, "replicas": 1},
         "pending",
         (2, 1),
-        "more tasks run than it should have",
+        "has more running tasks than desired",
     ),
 }
 
@@ -715,7 +719,7 @@ def test_a_global_service_without_a_node_is_not_waited_for_all_the_time() -> Non
     watch = Watch("shop", {"web": 7}, started=NOW - 60)
     one = service(mode=GLOBAL, constraints=SSD)
     finals = [
-        watch.look(Snapshot([one], [], frozenset(), NODES, NOW - 60 + at))["web"].final
+        watch.evaluate(Snapshot([one], [], frozenset(), NODES, NOW - 60 + at))["web"].final
         for at in (0, 29, 30)
     ]
     assert finals == [False, False, True]
@@ -724,7 +728,7 @@ def test_a_global_service_without_a_node_is_not_waited_for_all_the_time() -> Non
 def test_a_good_service_in_detail() -> None:
     result = look(GOOD)["web"]
     assert result.nodes == ("host-n1", "host-n2")
-    assert result.digest == "sha256:" + "a" * 64
+    assert ServiceReport(result, 0, Log()).to_json()["digest"] == "sha256:" + "a" * 64
     assert (result.desired, result.last_error, result.failed_task) == (2, None, None)
     assert describe("web", result, 12.4) == (
         "web: converged, 2/2 on host-n1, host-n2, 2@sha256:aaaaaaaaaaaa, after 12 s"
@@ -737,7 +741,7 @@ def test_the_reason_of_a_rollback_outlives_the_rollback() -> None:
     culprit = task(named, "failed", age=10, err="task: non-zero exit (1)", node="n2")
     watch = Watch("shop", started=NOW - 60)
     for state, message in (("rollback_started", reason), ("rollback_completed", "completed")):
-        result = watch.look(
+        result = watch.evaluate(
             Snapshot(
                 services=[service(state, message=message)],
                 tasks=[*GOOD, culprit, task("later", "failed", age=1, err="another")],
@@ -826,11 +830,11 @@ def test_seconds_of_a_final_verdict_stand_still() -> None:
     def snapshot(now: float, tasks: list[dict[str, Any]]) -> Snapshot:
         return Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, now)
 
-    watch.look(snapshot(NOW - 30, GOOD[:1]))
-    watch.look(snapshot(NOW - 10, GOOD))
-    watch.look(snapshot(NOW, GOOD))
+    watch.evaluate(snapshot(NOW - 30, GOOD[:1]))
+    watch.evaluate(snapshot(NOW - 10, GOOD))
+    watch.evaluate(snapshot(NOW, GOOD))
     assert watch.seconds("web") == 30.0
-    watch.look(snapshot(NOW, GOOD[:1]))
+    watch.evaluate(snapshot(NOW, GOOD[:1]))
     assert watch.seconds("web") == 40.0
 
 
@@ -859,7 +863,7 @@ def test_nobody_waits_for_a_node_that_is_away_and_that_nothing_here_brings_back(
         tasks = [GOOD[0], second]
         current = frozenset(one["ID"] for one in tasks)
         snapshot = Snapshot([web, db], tasks, current, NODES, NOW - 60 + 16 * at)
-        found = watch.look(snapshot)["web"]
+        found = watch.evaluate(snapshot)["web"]
     assert (found.verdict, found.final) == ("pending", final)
 
 
@@ -875,7 +879,7 @@ def test_nobody_waits_for_a_node_that_is_away_and_that_nothing_here_brings_back(
     ids=["good", "paused", "failed", "rolled back", "no services"],
 )
 def test_overall(words: list[str], worst: str) -> None:
-    assert overall(Result(word, True, 0, 0, "") for word in words) == worst
+    assert Verdict.worst(map(Verdict, words)) == worst
 
 
 # What a manager has of it (Docker 20.10): whether it was the kernel, for memory, is not in it.
@@ -892,7 +896,7 @@ def test_what_was_killed_has_its_limit_named(error: str, limit: int, text: str) 
     failed = task("a", "failed", err=error)
     failed["Spec"] = {"Resources": {"Limits": {"MemoryBytes": limit}} if limit else {}}
     seen = Snapshot([service(replicas=1)], [failed], frozenset({"a"}), [node("n1")], NOW)
-    assert text in (Watch("s", started=NOW).look(seen).popitem()[1].last_error or "")
+    assert text in (Watch("s", started=NOW).evaluate(seen).popitem()[1].last_error or "")
 
 
 def test_epoch() -> None:
@@ -903,7 +907,7 @@ def test_epoch() -> None:
 
 
 def test_every_verdict_has_a_rule() -> None:
-    assert {row[1] for row in RULES.values()} == set(verdict.VERDICTS)
+    assert {row[1] for row in RULES.values()} == set(Verdict)
 
 
 STORIES: dict[str, tuple[dict[str, Any], list[str]]] = {
@@ -945,7 +949,7 @@ def test_what_was_moving_at_a_look_is_judged_to_its_end() -> None:
 
     def look_at(update: str) -> Result:
         snapshot = Snapshot([service(update)], tasks, frozenset({"a"}), NODES, NOW)
-        return watch.look(snapshot)["web"]
+        return watch.evaluate(snapshot)["web"]
 
     assert look_at("updating").verdict == "pending"
     assert look_at("paused").verdict == "paused"
@@ -1012,7 +1016,7 @@ def test_patience(since: float, patience: float, word: str, final: bool) -> None
     watch = Watch("shop", {}, started=NOW - since, patience=patience)
     tasks = [GOOD[0], *(one | {"Slot": 2} for one in CRASHES)]
     snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, NOW)
-    result = watch.look(snapshot)["web"]
+    result = watch.evaluate(snapshot)["web"]
     assert (result.verdict, result.final) == (word, final)
 
 
@@ -1029,7 +1033,7 @@ def test_early_failures_do_not_end_the_wait_for_a_task_that_is_starting(
     late += [task("again", "rejected", slot=2, age=-90)] if failed_again else []
     for tasks, now in ((early, NOW), (late, NOW + 120)):
         snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, now)
-        result = watch.look(snapshot)["web"]
+        result = watch.evaluate(snapshot)["web"]
     assert (result.verdict, result.final) == (word, final)
 
 
@@ -1054,7 +1058,7 @@ ILL: dict[str, tuple[list[dict[str, Any]], str | None]] = {
 @pytest.mark.parametrize(("tasks", "piece"), ILL.values(), ids=ILL)
 def test_what_is_ill_before_a_release(tasks: list[dict[str, Any]], piece: str | None) -> None:
     snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, NOW)
-    found = verdict.ill("shop", ["web", "not there"], snapshot)
+    found = verdict.unhealthy_services("shop", ["web", "not there"], snapshot)
     assert list(found) == (["web"] if piece else [])
     assert (piece or "") in found.get("web", "")
 
@@ -1078,22 +1082,23 @@ def test_only_who_waits_for_a_place_is_left_out(
 ) -> None:
     """An update would make Swarm forget the task; for all others it may end what is left over."""
     snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, NOW)
-    assert verdict.waiting("shop", snapshot) == expected
+    assert verdict.unscheduled_services("shop", snapshot) == expected
 
 
 @pytest.mark.fault("B1")
 def test_the_verdict_leaves_aside_what_was_ill_before() -> None:
-    watch = Watch("shop", {}, started=NOW - 20)
     results = {
-        "web": Result("converged", True, 2, 2, "all tasks run"),
-        "sick": Result("failed", False, 2, 0, "its tasks fail"),
-        "recovered": Result("converged", True, 1, 1, "all tasks run"),
+        "web": Result(Verdict.CONVERGED, True, 2, 2, "all tasks run"),
+        "sick": Result(Verdict.FAILED, False, 2, 0, "its tasks fail"),
+        "recovered": Result(Verdict.CONVERGED, True, 1, 1, "all tasks run"),
     }
-    watch._since = dict.fromkeys(results, ("", NOW))
-    made = verdict.outcome(watch, results, {}, [], 1.0, ["sick", "recovered"])
+    watch, snapshot = Watch("shop", wanted=list(results)), Snapshot([], [], frozenset(), [], NOW)
+    watch.evaluate(snapshot)
+    made = watch.report(results, snapshot, {}, 1.0, ["sick", "recovered"]).to_json()
     assert (made["verdict"], made["ill_before"]) == ("converged", ["sick"])
     assert made["services"]["sick"]["verdict"] == "failed"
-    assert verdict.outcome(watch, results, {}, [], 1.0)["verdict"] == "failed"
+    assert watch.report(results, snapshot, {}).verdict is Verdict.FAILED
+    assert type(made["verdict"]) is type(made["services"]["web"]["verdict"]) is str
 
 
 @pytest.mark.parametrize(
@@ -1109,3 +1114,22 @@ def test_a_task_without_its_image_is_named_with_its_node(
 ) -> None:
     result = look([GOOD[0], task("f", "rejected", err=error, slot=2, node=on)])["web"]
     assert (result.unpulled, result.ended) == (unpulled, None)
+
+
+# Each row: the age of the only task, the update's state, the replicas, and the pause.
+PAUSES: dict[str, tuple[float, str, int, float]] = {
+    "long before the end": (1, "completed", 1, 1.0),
+    "just before our 10 s end": (9.7, "completed", 1, 0.3),
+    "just before Swarm's 5 s end": (4.6, "updating", 1, 0.4),
+    "Swarm is a little late": (5.1, "updating", 1, 0.1),
+    "Swarm is very late": (30, "updating", 1, 1.0),
+    "a task is missing": (9.7, "completed", 2, 1.0),
+}
+
+
+@pytest.mark.parametrize(("age", "update", "replicas", "pause"), PAUSES.values(), ids=PAUSES)
+def test_the_next_snapshot_is_taken_when_monitoring_ends(
+    age: float, update: str, replicas: int, pause: float
+) -> None:
+    results = look([task("a", age=age)], update=update, replicas=replicas)
+    assert verdict.next_pause(results.values(), NOW) == pytest.approx(pause, abs=0.001)
