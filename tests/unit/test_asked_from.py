@@ -277,6 +277,7 @@ def begin(bench: Bench, lease: float) -> tuple[ProbeFolder, Away, threading.Thre
     return here, away, thread
 
 
+@pytest.mark.waits
 def test_a_cut_connection_loses_nothing(bench: Bench) -> None:
     here, away, thread = begin(bench, lease=12)
     time.sleep(1.5)
@@ -291,6 +292,7 @@ def test_a_cut_connection_loses_nothing(bench: Bench) -> None:
     assert sorted(round(sample.at * 40) for sample in samples) == list(range(len(samples)))
 
 
+@pytest.mark.waits
 def test_a_connection_that_stays_cut_is_given_up_and_said(bench: Bench) -> None:
     here, away, thread = begin(bench, lease=2)
     time.sleep(1)
@@ -302,6 +304,7 @@ def test_a_connection_that_stays_cut_is_given_up_and_said(bench: Bench) -> None:
     assert len(here.read()[1]) > 10
 
 
+@pytest.mark.waits
 def test_a_controller_that_comes_back_too_late_gets_what_was_seen(bench: Bench) -> None:
     here, away, thread = begin(bench, lease=1)
     time.sleep(1)

@@ -72,6 +72,7 @@ def test_each_kind_of_receiver_gets_its_format():
     assert ntfy[2].endswith("é\nhttps://ci.example/1")
 
 
+@pytest.mark.waits
 def test_failing_receivers_give_warnings_and_keep_nobody_else_waiting():
     events = notifications.events(result(GOOD), ["shop"], "")
     paths = ["/silent", "/broken", "/moved", "/good"]

@@ -156,6 +156,7 @@ def test_github_runs_the_commands_that_the_scenario_proves_for_gitlab():
     assert [command.split()[1] for command in gitlab - github] == ["teardown"]
 
 
+@pytest.mark.waits
 def test_a_merge_request_is_linted_without_any_secret(tmp_path):
     for name, file in project.files(tmp_path, "shop", "https://example.com/swarm.git").items():
         project.create(tmp_path / name, file)
