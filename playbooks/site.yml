@@ -69,7 +69,8 @@
     # The callback `concise` prints a heading at the first task with each of these tags.
     - name: List the phases of a first run
       ansible.builtin.set_fact:
-        __phases: "{{ (['docker_engine', 'swarm', 'registry', 'stack'] + survey_work.work | default({}) | list) | difference(ansible_skip_tags) }}"
+        __phases: "{{ (['docker_engine', 'swarm', 'registry', 'stack'] + survey_work.work | default({}) | list)
+          | reject('in', ansible_skip_tags) | list }}"
       run_once: true
       when: not survey_plan.exists and not ansible_check_mode and 'all' in ansible_run_tags
       tags: [always]
