@@ -39,9 +39,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    Level,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import LEVELS
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 
 LIST = Path(__file__).with_name("files.csv")
@@ -243,7 +245,7 @@ def replay(root: Path, path: str) -> Outcome:
     findings += [*swarmkit.check("shop", document, swarm.free), *stack.remarks]
     result = refused([one for one in findings if one.level == "error"])
     said = lint.outcome(findings)
-    result.findings = [line for level in LEVELS for line in said[f"{level}s"]]
+    result.findings = [line for level in Level for line in said[f"{level.value}s"]]
     return result
 
 

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 from ..module_utils.cluster.plan import make_plan
 from ..module_utils.cluster.plan_types import Wishes, inventory_hosts
 from ..module_utils.model.check_names import named
-from ..module_utils.model.findings import Finding, error, warning
+from ..module_utils.model.findings import Finding, Level, error, warning
 from ..module_utils.model.registries import check_own_registry
 from ..module_utils.watch import notifications
 from ..module_utils.watch.from_preflight import PLAN
@@ -67,7 +67,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
                 self._for_each_stack(step)
             elif not self._passes(step) and step in ("inputs", "plan"):
                 break  # the later steps need their results
-        findings = [asdict(one) for one in dict.fromkeys(self._findings)]
+        findings = [finding.to_json() for finding in dict.fromkeys(self._findings)]
         return {"changed": False, "findings": findings}
 
     def _for_each_stack(self, step: str) -> None:
@@ -95,7 +95,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
             text = problem.message if isinstance(problem, AnsibleError) else repr(problem)
             name = "stack-files" if step == "inputs" else "inventory-variables"
             self._findings.append(error("preflight", " ".join(text.split()), "", name))
-        return all(one.level != "error" for one in self._findings[known:])
+        return all(one.level != Level.ERROR for one in self._findings[known:])
 
     def _call(self, action: ModuleType, **args: Any) -> dict[str, Any]:
         if action is cluster_plan:
@@ -105,7 +105,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         self._warnings = []
         result = super()._call(action, **{**args, "fail": False})
         if action is preflight:
-            self._findings += [Finding(**one) for one in result["findings"]]
+            self._findings += [Finding.from_json(one) for one in result["findings"]]
         else:
             self._note("credentials", "credentials", result["errors"], self._warnings)
         return result

@@ -342,7 +342,9 @@ class ActionModule(ActionBase):
             preflight, stage=stage, managers=run.managers, workers=run.workers, **args
         )
         if run.force:
-            forced = (Finding(**one) for one in result["findings"] if one["level"] == "error")
+            forced = (
+                Finding.from_json(one) for one in result["findings"] if one["level"] == "error"
+            )
             self._warnings += [one.with_rule() for one in forced]
         return result
 

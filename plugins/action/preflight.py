@@ -42,7 +42,7 @@ from ..module_utils.cluster.credentials import VARIABLES
 from ..module_utils.model import compose
 from ..module_utils.model.check_names import named, rejections, skipped
 from ..module_utils.model.definition import inventory_variable
-from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.hosts import InventoryHost, inventory_host
 from ..module_utils.model.ports import DATA_PORT
 from ..module_utils.model.routes import EDGE
@@ -273,11 +273,11 @@ class ActionModule(ActionBase):
 
 def _passed_over(finding: Finding) -> Finding:
     """An error in a stack's files, for a run that does not deploy them."""
-    if finding.level != "error":
+    if finding.level != Level.ERROR:
         return finding
     remedy = f"{finding.remedy} This run uses the cluster's record instead, and may have "
     remedy += "no probe and no smoke test."
-    return dataclasses.replace(finding, level="warning", remedy=remedy)
+    return dataclasses.replace(finding, level=Level.WARNING, remedy=remedy)
 
 
 def _mistake(problem: BaseException, template: str) -> str:
@@ -324,18 +324,18 @@ def _result(action: ActionBase, findings: list[Finding], fail: bool) -> dict[str
     """The findings by level; a refusal has nothing but its errors: people read it."""
     by_level = {
         level: [str(finding) for finding in findings if finding.level == level]
-        for level in ("error", "notice")
+        for level in (Level.ERROR, Level.NOTICE)
     }
     result: dict[str, Any] = {
         "changed": False,
-        "findings": [dataclasses.asdict(finding) for finding in findings],
-        "errors": by_level["error"],
-        "notices": by_level["notice"],
+        "findings": [finding.to_json() for finding in findings],
+        "errors": by_level[Level.ERROR],
+        "notices": by_level[Level.NOTICE],
     }
     # In the lint's words: Ansible then prints a warning that both find only once.
-    if warnings := [one.with_rule() for one in findings if one.level == "warning"]:
+    if warnings := [one.with_rule() for one in findings if one.level == Level.WARNING]:
         result["warnings"] = warnings
-    if by_level["error"] and fail:
-        errors = [one for one in findings if one.level == "error"]
+    if by_level[Level.ERROR] and fail:
+        errors = [one for one in findings if one.level == Level.ERROR]
         return printing.refuse(action, rejections("inventory-variables", errors))
     return result

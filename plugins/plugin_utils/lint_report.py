@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.rules import LEVELS
+from ..module_utils.model.findings import Level
 from . import printing
 
 
@@ -48,7 +48,8 @@ def _write(path: Path, stack: str, planned: bool, findings: Sequence[Mapping[str
         "stack": stack,
         "compared_with": "inventory" if planned else "cluster",
         "counts": {
-            level: sum(finding["severity"] == level for finding in findings) for level in LEVELS
+            level.value: sum(finding["severity"] == level for finding in findings)
+            for level in Level
         },
         "findings": findings,
     }

@@ -15,10 +15,10 @@ from typing import Any
 from ..model.check_names import skipped
 from ..model.compose import Compose, parse
 from ..model.deprecation import old_name
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 from ..model.hosts import InventoryHost, inventory_host
 from ..model.placement import read_constraints
-from ..model.rules import GUESSES, LEVELS, excused
+from ..model.rules import GUESSES, excused
 from ..release import volumes
 from . import data
 from .capacity import check_room, inventory_nodes
@@ -115,7 +115,7 @@ def with_data(
     known = ", ".join(sorted(release.compose.volumes)) or "none"
     text = f"the stack file has no such volume; it has {known}"
     found += [
-        Finding("warning", f"volumes.{key}", text, "Correct definition.yml.", "volume-unknown")
+        Finding(Level.WARNING, f"volumes.{key}", text, "Correct definition.yml.", "volume-unknown")
         for key in wishes
         if key not in release.compose.volumes
     ]
@@ -194,7 +194,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         rule, remedy = (
             ("port-address", PORT_ADDRESS_REMEDY) if text.startswith(NO_ADDRESS) else ("client", "")
         )
-        findings.append(Finding("warning", "stack file", text, remedy, rule))
+        findings.append(Finding(Level.WARNING, "stack file", text, remedy, rule))
     return _sorted(findings)
 
 
@@ -210,22 +210,22 @@ def judge(
     notice. The errors of the rules in `skip` become warnings, also under `strict`.
     """
     ignore = wishes.get("ignore") or {}
-    findings = [*findings, *(Finding(**one) for one in remarks)]
+    findings = [*findings, *(Finding.from_json(one) for one in remarks)]
     # These rules depend on other stacks and on unreachable nodes, so ignoring them is never
     # reported as unused.
     broken = {finding.rule for finding in findings} | {"route-neighbour", "place-away"}
     adjusted = list(findings)
     if wishes.get("strict"):
         adjusted = [
-            replace(one, level="error")
-            if one.level == "warning" and one.rule not in GUESSES
+            replace(one, level=Level.ERROR)
+            if one.level == Level.WARNING and one.rule not in GUESSES
             else one
             for one in adjusted
         ]
     remedy = "Take the entry out, unless the stack needs it on another cluster."
     text = "nothing in the stack breaks this rule"
     adjusted += [
-        Finding("notice", f"lint.ignore.{rule}", text, remedy, "ignore-unused")
+        Finding(Level.NOTICE, f"lint.ignore.{rule}", text, remedy, "ignore-unused")
         for rule in ignore
         if rule not in broken
     ]
@@ -241,12 +241,12 @@ def outcome(findings: Sequence[Finding]) -> dict[str, Any]:
     gathered = _merge_similar(findings)
     result: dict[str, Any] = {}
     parts: list[str] = []
-    for level in LEVELS:
+    for level in Level:
         lines = [finding.with_rule() for finding in gathered if finding.level == level]
-        result[f"{level}s"] = lines
-        if lines or level != "notice":
-            number = "no" if level == "error" and not lines else str(len(lines))
-            parts.append(f"{number} {level}{'' if len(lines) == 1 else 's'}")
+        result[f"{level.value}s"] = lines
+        if lines or level != Level.NOTICE:
+            number = "no" if level == Level.ERROR and not lines else str(len(lines))
+            parts.append(f"{number} {level.value}{'' if len(lines) == 1 else 's'}")
     result["summary"] = ", ".join(parts)
     result["findings"] = [_result_entry(finding) for finding in findings]
     return result
@@ -279,7 +279,7 @@ def _result_entry(finding: Finding) -> dict[str, str]:
     kind, _space, name = finding.where.partition(" ")
     return {
         "rule": finding.rule,
-        "severity": finding.level,
+        "severity": finding.level.value,
         "service": name if kind == "service" else "",
         "where": finding.where,
         "what": finding.problem,
@@ -288,7 +288,7 @@ def _result_entry(finding: Finding) -> dict[str, str]:
 
 
 def _sorted(findings: Iterable[Finding]) -> list[Finding]:
-    return sorted(findings, key=lambda finding: LEVELS.index(finding.level))
+    return sorted(findings, key=lambda finding: finding.level.rank)
 
 
 def _without_unknown_constraints(compose: Compose, swarm: Swarm) -> Compose:

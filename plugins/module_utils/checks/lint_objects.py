@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ..model.compose import Compose
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 from ..model.routes import EDGE
 from ..release import obstacles
 from .lint_facts import Swarm, service_finding
@@ -70,7 +70,7 @@ def check_networks(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Findi
                 "Create it before the deployment. On a manager: docker network create --driver "
                 f"overlay --attachable{encrypted} {full}"
             )
-            yield Finding("error", f"network {full}", text, remedy, "network-missing")
+            yield Finding(Level.ERROR, f"network {full}", text, remedy, "network-missing")
         if existing is None or external:
             continue
         users = sorted(
@@ -84,4 +84,4 @@ def check_networks(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Findi
                 "Give it another name, or recreate it with its services, which are down "
                 f"meanwhile: -e recreate={','.join(users)}"
             )
-            yield Finding("error", f"network {full}", text, remedy, "network-changed")
+            yield Finding(Level.ERROR, f"network {full}", text, remedy, "network-changed")

@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import combinations
 
 from ..model.compose import Compose, Service
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 from ..model.routes import DOES, claims, guarded_ports, in_edge, misread, owner_of, rules_of
 from .lint_facts import Swarm, eligible_nodes, service_finding
 
@@ -85,7 +85,7 @@ def check_host_ports(service: Service, swarm: Swarm) -> Iterator[Finding]:
         found = service_finding("port-start-first", service, text, remedy)
         # A first release has no old task, and a later one is rejected before it can hang.
         is_updated = swarm.updating is None or service.name in swarm.updating
-        yield found if is_updated else replace(found, level="warning")
+        yield found if is_updated else replace(found, level=Level.WARNING)
     if not everywhere and 0 < nodes < service.replicas:
         text = (
             f"{service.replicas} tasks take port {min(ports.values())} of their node, and "

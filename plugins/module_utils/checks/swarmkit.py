@@ -21,7 +21,7 @@ from typing import Any
 from ..engine.versions import is_untested
 from ..model import compose
 from ..model.compose import Service
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 from ..model.placement import Node, eligible, read_constraints
 from ..model.rules import RULES
 
@@ -117,7 +117,7 @@ def check(
 def by_internals(finding: Finding, nodes: Sequence[Node]) -> Finding:
     """Return a finding that rests on an engine's internals: a warning if a node's is untested."""
     if any(is_untested(node.engine) for node in nodes):
-        return replace(finding, level="warning")
+        return replace(finding, level=Level.WARNING)
     return finding
 
 

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from enum import Enum
 
-from .findings import Finding, error
+from .findings import Finding, Level, error
 from .rules import RULES, is_forceable
 from .text import did_you_mean
 
@@ -108,7 +108,7 @@ SKIPPABLE = frozenset(
 def named(name: str, *groups: Iterable[Finding]) -> list[Finding]:
     """Return the findings, with this name on each error that has none."""
     return [
-        replace(one, rule=name) if one.level == "error" and not one.rule else one
+        replace(one, rule=name) if one.level == Level.ERROR and not one.rule else one
         for findings in groups
         for one in findings
     ]
@@ -122,8 +122,8 @@ def rejections(name: str, reasons: Iterable[Finding | str]) -> list[str]:
 def skipped(findings: Iterable[Finding], names: Collection[str]) -> list[Finding]:
     """Return the findings, with the errors of the named checks as warnings."""
     return [
-        replace(one, level="warning", remedy=f"{one.remedy} {SKIPPED}".strip())
-        if one.level == "error" and one.rule in names and one.rule in SKIPPABLE
+        replace(one, level=Level.WARNING, remedy=f"{one.remedy} {SKIPPED}".strip())
+        if one.level == Level.ERROR and one.rule in names and one.rule in SKIPPABLE
         else one
         for one in findings
     ]

@@ -27,13 +27,13 @@ class Level(str, Enum):
 
 @dataclass(frozen=True)
 class Finding:
-    """`level` is error, warning or notice; `where` a host, `host/variable` or service.
+    """One result of a check. `where` names a host, `host/variable` or a service.
 
     `rule` is the name of the lint rule (rules.py) or check (check_names.py). `detail` is what is
     different in the same finding about another service.
     """
 
-    level: str
+    level: Level
     where: str
     problem: str
     remedy: str
@@ -53,7 +53,7 @@ class Finding:
     def from_json(cls, data: Mapping[str, str]) -> Finding:
         """Rebuild a finding from the result of `to_json`."""
         fields = dict(data)
-        return cls(Level(fields.pop("level")).value, **fields)
+        return cls(Level(fields.pop("level")), **fields)
 
     def with_rule(self) -> str:
         """Return the finding's text, followed by the name of its rule or check if it has one."""
@@ -61,12 +61,12 @@ class Finding:
 
 
 def error(where: str, problem: str, remedy: str, rule: str = "") -> Finding:
-    return Finding("error", where, problem, remedy, rule)
+    return Finding(Level.ERROR, where, problem, remedy, rule)
 
 
 def warning(where: str, problem: str, remedy: str, rule: str = "", detail: str = "") -> Finding:
-    return Finding("warning", where, problem, remedy, rule, detail)
+    return Finding(Level.WARNING, where, problem, remedy, rule, detail)
 
 
 def notice(where: str, problem: str, rule: str = "") -> Finding:
-    return Finding("notice", where, problem, "", rule)
+    return Finding(Level.NOTICE, where, problem, "", rule)

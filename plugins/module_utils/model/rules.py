@@ -7,30 +7,27 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
-from .findings import Finding
-
-# From what refuses a release to what is only said.
-LEVELS = ("error", "warning", "notice")
+from .findings import Finding, Level
 
 
 @dataclass(frozen=True)
 class Rule:
-    """`level` is one of LEVELS. `help` says what breaks the rule, and begins with the thing."""
+    """A lint rule. `help` is a noun phrase for what breaks the rule."""
 
-    level: str
+    level: Level
     help: str
 
 
 def _error(text: str) -> Rule:
-    return Rule("error", text)
+    return Rule(Level.ERROR, text)
 
 
 def _warning(text: str) -> Rule:
-    return Rule("warning", text)
+    return Rule(Level.WARNING, text)
 
 
 def _notice(text: str) -> Rule:
-    return Rule("notice", text)
+    return Rule(Level.NOTICE, text)
 
 
 # Options that `docker stack deploy` takes and drops: those that something depends on, and those
@@ -74,8 +71,8 @@ def excused(
 ) -> list[Finding]:
     """The findings without those of ignored rules; `force` turns rules' errors into warnings."""
     return [
-        replace(one, level="warning")
-        if force and one.level == "error" and is_forceable(one.rule)
+        replace(one, level=Level.WARNING)
+        if force and one.level == Level.ERROR and is_forceable(one.rule)
         else one
         for one in findings
         if one.rule not in ignore or one.rule not in RULES

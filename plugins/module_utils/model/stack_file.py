@@ -15,7 +15,7 @@ from typing import Any
 
 from . import builds, compose, start_order, swarm_terms
 from .completion import completed
-from .findings import Finding, error, warning
+from .findings import Finding, Level, error, warning
 from .interpolation import read_env_file
 from .merging import merged
 from .objects import CONFIG_LIMIT, SECRET_LIMIT, Content, content_of
@@ -116,7 +116,7 @@ def read(
     result.document = merged(documents.values(), result.remarks)
     _Contents(next(iter(files)), result, values, content).carry()
     for found in start_order.extract(result.document, next(iter(files)), result.resting):
-        (result.findings if found.level == "error" else result.remarks).append(found)
+        (result.findings if found.level == Level.ERROR else result.remarks).append(found)
     result.remarks += swarm_terms.adapt(result.document)
     return result
 

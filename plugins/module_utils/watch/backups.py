@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 from ..cluster.restores import is_path, plain_name, shown_time
 from ..model import mounts
 from ..model.api import Api
-from ..model.findings import Finding, error, notice, warning
+from ..model.findings import Finding, Level, error, notice, warning
 from ..model.text import table_lines
 
 BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
@@ -69,7 +69,7 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
             fresh[name] = age
         else:
             findings.append(
-                Finding("notice", name, "it has no backup yet", f"Back up now: {BY_HAND}")
+                Finding(Level.NOTICE, name, "it has no backup yet", f"Back up now: {BY_HAND}")
             )
         if "backup" not in info["backups"]["timers"]:
             remedy = (

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ..model.check_names import CHECKS, Subject
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 
 STOPS = "Until then, site.yml stops at this check."
 PLAN = "cluster-plan"
@@ -37,10 +37,10 @@ def added(preflight: Iterable[Finding], said: Sequence[Finding], nodes_out: bool
         repeats = (one.where, one.problem.rstrip(".")) in texts or (one.where, one.rule) in of_hosts
         follows = nodes_out and (one.rule == PLAN or one.rule.startswith("place-"))
         # site.yml prints no notices either.
-        if repeats or follows or one.level == "notice":
+        if repeats or follows or one.level == Level.NOTICE:
             continue
-        if one.level == "error" and _subject(one) is not Subject.HOSTS:
-            found.append(replace(one, level="warning", remedy=f"{one.remedy} {STOPS}".strip()))
+        if one.level == Level.ERROR and _subject(one) is not Subject.HOSTS:
+            found.append(replace(one, level=Level.WARNING, remedy=f"{one.remedy} {STOPS}".strip()))
         else:
             found.append(one)
     return found

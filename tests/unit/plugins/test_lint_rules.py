@@ -25,11 +25,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.stack_cl
     CLIENT_WARNING,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
+    Finding,
+    Level,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
-    LEVELS,
     RULES,
     excused,
 )
@@ -537,7 +539,7 @@ def broken(document: dict[str, Any], swarm: Swarm) -> list[Finding]:
 def test_what_breaks_which_rule(document: dict[str, Any], swarm: Swarm, rules: list[str]) -> None:
     found = broken(document, swarm)
     assert sorted({finding.rule for finding in found} - DEFAULTS) == rules, found
-    assert {finding.level for finding in found} <= set(LEVELS)
+    assert all(isinstance(finding.level, Level) for finding in found)
     assert all(finding.level == RULES[finding.rule].level for finding in found)
 
 
@@ -673,7 +675,7 @@ def test_entries_that_the_lint_cannot_call_unused(rule: str) -> None:
     ids=["plain", "ignored", "forced", "no rule", "SSH is not forced", "but ignored by name"],
 )
 def test_what_is_excused(rule: str, ignore: list[str], force: bool, levels: list[str]) -> None:
-    found = excused([Finding("error", "where", "what", "", rule)], ignore, force)
+    found = excused([Finding(Level.ERROR, "where", "what", "", rule)], ignore, force)
     assert [one.level for one in found] == levels
 
 
