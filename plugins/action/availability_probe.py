@@ -13,6 +13,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.engine.daemon import detach
+from ..module_utils.engine.waiting import attempts
 from ..module_utils.watch import filtered, probe, probe_samples
 from ..module_utils.watch.probe_files import (
     CONTROLLER,
@@ -133,8 +134,8 @@ class ActionModule(ActionBase):
         since = time.time() - head["started"]
         # What a host saw comes later.
         late = args["probe"]["lease"] / 6 if _on_host(head) else 0.0
-        deadline = time.monotonic() + args["timeout"] + late
-        while True:
+        why = ""
+        for _last in attempts(args["timeout"] + late, 0.2):
             _head, samples = folder.read()
             recent = [sample for sample in samples if sample.at >= since]
             word, why = probe_samples.verdict(
@@ -143,13 +144,11 @@ class ActionModule(ActionBase):
             why += _advice(head, samples)
             if word != "waiting":
                 return {"changed": False, "verdict": word, "why": why}
-            if time.monotonic() > deadline:
-                why = (
-                    f"{why}, in {args['timeout']:.0f} s, so it cannot pass: its responses must "
-                    f"have X-Version: {args['version']} for {args['seconds']:g} s"
-                )
-                return {"changed": False, "verdict": word, "why": why}
-            time.sleep(0.2)
+        why = (
+            f"{why}, in {args['timeout']:.0f} s, so it cannot pass: its responses must "
+            f"have X-Version: {args['version']} for {args['seconds']:g} s"
+        )
+        return {"changed": False, "verdict": "waiting", "why": why}
 
     def _stop(
         self, folder: ProbeFolder, args: Mapping[str, Any], wait: bool = False

@@ -297,6 +297,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.daemon import detach
+from ..module_utils.engine.waiting import wait_until
 from ..module_utils.watch.filtered import scan
 from ..module_utils.watch.probe_files import (
     HOST,
@@ -333,9 +334,7 @@ def read(params: dict[str, Any]) -> dict[str, Any]:
     folder.renew(options["lease"])
     if params["end"]:
         folder.ask_to_end()
-        deadline = time.monotonic() + options["request_timeout"] + SPARE_SECONDS
-        while not folder.has_ended() and time.monotonic() < deadline:
-            time.sleep(0.05)
+        wait_until(folder.has_ended, options["request_timeout"] + SPARE_SECONDS, 0.05)
     ended = folder.has_ended()  # asked first: then all that it saw is in the file
     text, offset = folder.read_from(params["offset"])
     problem = folder.problem() if ended else ""

@@ -68,6 +68,7 @@ from ..module_utils.cluster import trust
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
+from ..module_utils.engine.waiting import attempts
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:
@@ -89,20 +90,19 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         update(engine, "/swarm", trust.rotated)
     end = began + module.params["timeout"]
     renewal = Renewal(engine, module.params["lock_owner"])
-    while True:
+    for last in attempts(end - time.monotonic(), 0.5):
         renewal.keep()
         swarm, nodes = engine.get("/swarm"), engine.get("/nodes")
         fresh = (swarm.get("TLSInfo") or {}).get("TrustRoot") != before
         if trust.done(swarm, nodes) and fresh:
             break
-        if time.monotonic() >= end:
+        if last:
             left = trust.absent(nodes) or trust.distrusting(swarm, nodes)
             module.fail_json(
                 msg=f"after {module.params['timeout']} s the new CA has not reached "
                 f"{', '.join(left) or 'all nodes'}. The rotation goes on by itself; run this again "
                 "to wait for it, and look at the engine's log there."
             )
-        time.sleep(0.5)
     took = round(time.monotonic() - began, 1)
     text = f"{len(nodes)} nodes have certificates of the new CA, after {took} s{so_far}."
     module.exit_json(changed=True, resumed=resumed, nodes=len(nodes), seconds=took, lines=[text])

@@ -107,13 +107,13 @@ nodes:
 """
 
 import functools
-import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.specs import update
+from ..module_utils.engine.waiting import attempts
 from ..module_utils.model.nodes import (
     Desired,
     find_node,
@@ -129,13 +129,13 @@ def wait_for(
     engine: Engine, desired: list[Desired], timeout: float
 ) -> list[tuple[dict[str, Any] | None, str | None]]:
     """find_node for all, again and again until all are ready or `timeout` seconds are over."""
-    end = time.monotonic() + timeout
-    while True:
+    found: list[Any] = []
+    for _last in attempts(timeout, 1):
         nodes = engine.get("/nodes")
-        found: list[Any] = [find_node(one, nodes) for one in desired]
-        if all(problem is None for _node, problem in found) or time.monotonic() >= end:
-            return found
-        time.sleep(1)
+        found = [find_node(one, nodes) for one in desired]
+        if all(problem is None for _node, problem in found):
+            break
+    return found
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

@@ -55,13 +55,13 @@ removed:
 """
 
 import functools
-import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.specs import update
+from ..module_utils.engine.waiting import attempts
 from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.model.nodes import Heir, heirs, node_name, undecided
 
@@ -81,25 +81,23 @@ def remove(engine: Engine, twin: dict[str, Any], timeout: float) -> None:
     # and need not be.
     if twin.get("ManagerStatus"):
         update(engine, f"/nodes/{twin['ID']}", lambda spec: {**spec, "Role": "worker"})
-    end = time.monotonic() + timeout
-    while True:
+    for last in attempts(timeout, 1):
         try:
             engine.raw("DELETE", f"/nodes/{twin['ID']}", {"force": "1"})
             return
         except EngineError as error:
             if error.status == 404:
                 return
-            if time.monotonic() >= end:
+            if last:
                 raise
-            time.sleep(1)
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:
-    nodes = engine.get("/nodes")
-    end = time.monotonic() + module.params["timeout"]
-    while undecided(nodes) and time.monotonic() < end:
-        time.sleep(1)
+    nodes = []
+    for _last in attempts(module.params["timeout"], 1):
         nodes = engine.get("/nodes")
+        if not undecided(nodes):
+            break
     only = module.params.get("hostnames")
     found = [one for one in heirs(nodes) if only is None or node_name(one.node) in only]
     removed: list[dict[str, Any]] = []

@@ -70,11 +70,13 @@ gossip:
 
 import socket
 import time
+from contextlib import suppress
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.waiting import attempts
 from ..module_utils.model.deprecation import old_name
 from ..module_utils.model.ports import GOSSIP_PORT
 
@@ -87,16 +89,11 @@ def state_of(engine: Engine) -> str:
 def gossips(engine: Engine, seconds: float) -> bool:
     """Whether the swarm's gossip port answers on the node's own address within that time."""
     address = str(engine.get("/info")["Swarm"]["NodeAddr"])
-    end = time.monotonic() + seconds
-    while True:
-        try:
+    for _last in attempts(seconds, 0.5):
+        with suppress(OSError):
             socket.create_connection((address, GOSSIP_PORT), timeout=2).close()
-        except OSError:
-            if time.monotonic() > end:
-                return False
-            time.sleep(0.5)
-        else:
             return True
+    return False
 
 
 def unlock(module: AnsibleModule, engine: Engine) -> str:
@@ -122,8 +119,10 @@ def unlock(module: AnsibleModule, engine: Engine) -> str:
             "backups from before have it too, in .credentials. If nobody has it any more: "
             "docs/troubleshooting.md."
         )
-    while (state := state_of(engine)) in ("locked", "pending") and time.monotonic() < end:
-        time.sleep(0.5)
+    state = "locked"
+    for _last in attempts(end - time.monotonic(), 0.5):
+        if (state := state_of(engine)) not in ("locked", "pending"):
+            break
     return state
 
 

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.engine.waiting import wait_until
 from ..module_utils.watch.probe_files import ProbeFolder, alive, identity, this_process
 
 # How often the samples are fetched within a lease: every 5 s of 60.
@@ -78,9 +79,8 @@ class Relay:
 
     def _wait(self, owner: int) -> None:
         """Until it is time to fetch: at once when the end is wished for."""
-        due = time.monotonic() + self.lease / FETCHES
-        while time.monotonic() < due and not self.folder.is_to_end() and alive(owner):
-            time.sleep(LOOK_SECONDS)
+        seconds = self.lease / FETCHES
+        wait_until(lambda: self.folder.is_to_end() or not alive(owner), seconds, LOOK_SECONDS)
 
     def _read(
         self, place: str, offset: int, end: bool, forget: bool = False

@@ -23,6 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ..engine.lock import begun, ended, exists, runs
+from ..engine.waiting import attempts, wait_until
 from . import probe, probe_chart, probe_samples, secure
 
 RUN = re.compile(r"\d{8}T\d{6}\.\d{6}Z-\d+")
@@ -236,16 +237,14 @@ class ProbeFolder:
 
     def begun(self, timeout: float = 10) -> dict[str, Any]:
         """The head, as soon as the probe has begun. Raises ProbeError."""
-        deadline = time.monotonic() + timeout
-        while not (head := self._head()):
-            if time.monotonic() > deadline:
-                try:
-                    why = self.error_file.read_text(encoding="utf-8").strip().splitlines()[-1]
-                except (OSError, IndexError):
-                    why = f"nothing within {timeout:g} s"
-                raise ProbeError(f"{self.folder}: the probe did not begin ({why}).")
-            time.sleep(0.02)
-        return head
+        for _last in attempts(timeout, 0.02):
+            if head := self._head():
+                return head
+        try:
+            why = self.error_file.read_text(encoding="utf-8").strip().splitlines()[-1]
+        except (OSError, IndexError):
+            why = f"nothing within {timeout:g} s"
+        raise ProbeError(f"{self.folder}: the probe did not begin ({why}).")
 
     def note_failure(self, text: str) -> None:
         """Keep what ended the probe before it began, for `begun`."""
@@ -259,14 +258,11 @@ class ProbeFolder:
     def wait(self, timeout: float) -> str:
         """Wait until the probe has ended, in whatever way; what went wrong with it. Raises
         ProbeError when it was never begun or hangs."""
-        deadline = time.monotonic() + timeout
-        while not (self._done.exists() or self.has_ended()):
-            if time.monotonic() > deadline:
-                raise ProbeError(
-                    f"{self.folder}: the probe did not end within {timeout:.0f} s; its samples "
-                    "are in samples.jsonl."
-                )
-            time.sleep(0.05)
+        if not wait_until(lambda: self._done.exists() or self.has_ended(), timeout, 0.05):
+            raise ProbeError(
+                f"{self.folder}: the probe did not end within {timeout:.0f} s; its samples "
+                "are in samples.jsonl."
+            )
         return self.problem()
 
     def read_from(self, offset: int) -> tuple[str, int]:

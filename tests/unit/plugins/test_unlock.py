@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import waiting
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.modules import swarm_unlock
 
@@ -50,6 +51,7 @@ def test_an_unlocked_manager_is_waited_for(
     now = iter(range(1000))
     clock = SimpleNamespace(monotonic=lambda: next(now), sleep=lambda _seconds: None)
     monkeypatch.setattr(swarm_unlock, "time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
     module: Any = SimpleNamespace(params={"keys": ["SWMKEY-1\n"], "timeout": 120})
     engine: Any = Locked(answer, states)
     assert swarm_unlock.unlock(module, engine) == told
