@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/watch/backups.py."""
+"""The filter _backup_gaps; module_utils/watch/backups.py implements it."""
 
 from __future__ import annotations
 
@@ -16,12 +16,6 @@ options:
     description: The results of M(monsterstack.swarm._volume_backup) with V(survey), by host.
     type: dict
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Print the warnings
-  monsterstack.swarm.say:
-    lines: "{{ my_results | monsterstack.swarm._backup_gaps }}"
 """
 
 RETURN = r"""
@@ -43,7 +37,5 @@ def backup_gaps(results: Mapping[str, Mapping[str, Any]]) -> list[str]:
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_backup_gaps": backup_gaps}

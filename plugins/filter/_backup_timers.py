@@ -10,8 +10,6 @@ short_description: "[PRIVATE] What a host needs for scheduled backups"
 version_added: 0.1.0
 author: The monsterstack.swarm contributors (@monsterstack)
 description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Validates the inputs of the role C(volume_backup), and compares them with a host's files.
 positional: _input, host, wanted
 options:
@@ -29,12 +27,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Find out whether a host has work
-  ansible.builtin.debug:
-    msg: "{{ (files | monsterstack.swarm._backup_timers(inventory_hostname, inputs)).work }}"
-"""
-
 RETURN = r"""
 _value:
   description: Whether there is C(work), the C(refusals), and what the role's tasks read.
@@ -49,12 +41,9 @@ from ..module_utils.cluster import backup_timers
 
 
 def plan(files: Mapping[str, str], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
-    """See DOCUMENTATION."""
     return backup_timers.plan(host, files, backup_timers.Wanted(**wanted))
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
         return {"_backup_timers": plan}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the release plays: thin over module_utils/model/redaction.py."""
+"""The filter _docker_error; module_utils/model/redaction.py implements it."""
 
 from __future__ import annotations
 
@@ -10,8 +10,6 @@ author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: "[PRIVATE] Why a task failed, without environment values"
 description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Docker quotes values of environment variables in its errors, and they may be passwords.
 positional: _input, plan
 options:
@@ -23,12 +21,6 @@ options:
     description: What P(monsterstack.swarm.stack_release#module) said of the file that was deployed.
     type: dict
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Why a task failed, without environment values
-  ansible.builtin.debug:
-    msg: "{{ deployed | monsterstack.swarm._docker_error(stack_plan) }}"
 """
 
 RETURN = r"""
@@ -44,7 +36,5 @@ from ..module_utils.model import redaction
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_docker_error": redaction.docker_error}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role docker_engine: thin over module_utils/engine/versions.py."""
+"""The filter _engine_release; module_utils/engine/packages.py implements it."""
 
 from __future__ import annotations
 
@@ -10,8 +10,6 @@ author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: "[PRIVATE] The version of Docker Engine to install"
 description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Private to the role C(docker_engine).
   - Chooses the newest version that matches the pin and has no bug that breaks a Swarm.
 options:
@@ -40,12 +38,6 @@ options:
     type: str
 """
 
-EXAMPLES = r"""
-- name: The version of Docker Engine to install
-  ansible.builtin.debug:
-    msg: "{{ lines | monsterstack.swarm._engine_release(names=['docker-ce'], manager='apt') }}"
-"""
-
 RETURN = r"""
 _value:
   description:
@@ -54,36 +46,12 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.engine import packages, versions
-
-
-def engine_release(
-    listing: Sequence[str],
-    names: Sequence[str],
-    manager: str,
-    pin: str = "",
-    encrypted: bool = True,
-    installed: str | None = None,
-) -> dict[str, Any]:
-    """See DOCUMENTATION."""
-    try:
-        chosen = versions.choose(packages.offered(listing), str(pin), encrypted)
-    except ValueError as error:
-        return {"version": "", "packages": [], "problem": str(error), "older": False}
-    new, running = (versions.parse(text or "") or (0, 0, 0) for text in (chosen, installed))
-    return {
-        "version": versions.dotted(new),
-        "packages": packages.pinned(names, chosen, manager),
-        "problem": "",
-        "older": new < running,
-    }
+from ..module_utils.engine import packages
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_engine_release": engine_release}
+        return {"_engine_release": packages.engine_release}

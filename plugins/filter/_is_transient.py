@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role stack: thin over module_utils/engine/transient.py."""
+"""The filter _is_transient; module_utils/engine/transient.py implements it."""
 
 from __future__ import annotations
 
@@ -9,24 +9,13 @@ name: _is_transient
 author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: "[PRIVATE] Whether a failed deployment is worth another attempt"
-description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
+description: Private to the collection.
 positional: _input
 options:
   _input:
     description: The result of M(community.docker.docker_stack).
     type: dict
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Deploy the stack
-  community.docker.docker_stack:
-    name: shop
-    compose: [/srv/shop.yml]
-  register: deployed
-  until: not deployed | monsterstack.swarm._is_transient
 """
 
 RETURN = r"""
@@ -42,7 +31,5 @@ from ..module_utils.engine.transient import is_transient
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_is_transient": is_transient}

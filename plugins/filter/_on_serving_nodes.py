@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the release plays: thin over module_utils/release/ports.py."""
+"""The filter _on_serving_nodes; module_utils/release/ports.py implements it."""
 
 from __future__ import annotations
 
@@ -10,8 +10,6 @@ author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: "[PRIVATE] A smoke test or a probe for the nodes that have its port"
 description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - With a port in mode C(host), only the nodes that run a task. Otherwise all.
 positional: _input, names, hosts, ports
 options:
@@ -34,12 +32,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: A smoke test or a probe for the nodes that have its port
-  ansible.builtin.debug:
-    msg: "{{ probe | monsterstack.swarm._on_serving_nodes(nodes, by_hostname, verdict.ports) }}"
-"""
-
 RETURN = r"""
 _value:
   description: The same options.
@@ -53,7 +45,5 @@ from ..module_utils.release import ports
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_on_serving_nodes": ports.on_serving_nodes}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role registry: thin over module_utils/model/registries.py."""
+"""The filter _registry_address; module_utils/model/registries.py implements it."""
 
 from __future__ import annotations
 
@@ -26,12 +26,6 @@ options:
     default: ""
 """
 
-EXAMPLES = r"""
-- name: Gives ghcr.io
-  ansible.builtin.set_fact:
-    my_address: "{{ 'ghcr.io' | monsterstack.swarm._registry_address(443, 'acme') }}"
-"""
-
 RETURN = r"""
 _value:
   description: The address, without the namespace.
@@ -45,7 +39,5 @@ from ..module_utils.model.registries import address_of
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_registry_address": address_of}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role registry: thin over module_utils/cluster/registry.py."""
+"""The filter _registry_container; module_utils/cluster/registry.py implements it."""
 
 from __future__ import annotations
 
@@ -10,8 +10,6 @@ author: the monsterstack.swarm contributors
 version_added: 0.1.0
 short_description: "[PRIVATE] The image of the cluster's registry, and its settings"
 description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - A new registry gets the default image. One that runs an earlier default keeps it, and is not
     restarted, until another image is named.
 positional: _input, named
@@ -24,12 +22,6 @@ options:
     description: The image that the inventory names; empty for the default.
     type: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: The image of a new registry
-  ansible.builtin.debug:
-    msg: "{{ (none | monsterstack.swarm._registry_container('')).image }}"
 """
 
 RETURN = r"""
@@ -45,7 +37,5 @@ from ..module_utils.cluster.registry import container
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_registry_container": container}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/cluster/restores.py."""
+"""The filter _restore_plan; module_utils/cluster/restores.py implements it."""
 
 from __future__ import annotations
 
@@ -41,63 +41,18 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Plan the restore
-  ansible.builtin.set_fact:
-    my_plan: "{{ my_request | monsterstack.swarm._restore_plan(listed, hosts, found, taken, []) }}"
-"""
-
 RETURN = r"""
 _value:
   description: The volumes by host, the services to stop and to start, lines and errors.
   type: dict
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
 from ..module_utils.cluster import restores
-from ..module_utils.model.api import Api
-
-
-def restore_plan(
-    request: Api,
-    volumes: Api,
-    hosts: Api,
-    found: Api,
-    snapshots: Sequence[Api],
-    archives: Sequence[Api],
-) -> dict[str, Any]:
-    nodes = [
-        restores.Node(
-            name,
-            info["hostname"],
-            info["swarm"]["node_id"],
-            found[name]["volumes"],
-            found[name].get("binds", ()),
-            found[name].get("network", {}),
-        )
-        for name, info in hosts.items()
-    ]
-    sources = [
-        restores.Source(
-            one["id"],
-            one["volume"],
-            one["host"],
-            one["time"],
-            one["used"],
-            stack=one.get("stack", ""),
-            path=one.get("path", ""),
-        )
-        for one in snapshots
-    ]
-    sources += restores.archived(archives)
-    # Not asdict: it cannot copy the lists and dictionaries that Ansible passes in.
-    return vars(restores.plan(restores.Request(**request), volumes, nodes, sources))
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_restore_plan": restore_plan}
+        return {"_restore_plan": restores.plan_from_results}

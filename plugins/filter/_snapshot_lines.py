@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/watch/backups.py."""
+"""The filter _snapshot_lines; module_utils/watch/backups.py implements it."""
 
 from __future__ import annotations
 
@@ -18,12 +18,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Print the snapshots
-  monsterstack.swarm.say:
-    lines: "{{ my_repository | monsterstack.swarm._snapshot_lines }}"
-"""
-
 RETURN = r"""
 _value:
   description: The table's lines.
@@ -38,7 +32,5 @@ from ..module_utils.watch.backups import snapshot_lines
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"_snapshot_lines": snapshot_lines}

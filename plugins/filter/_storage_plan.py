@@ -10,8 +10,6 @@ short_description: "[PRIVATE] What a host needs for the shared storage"
 version_added: 0.1.0
 author: The monsterstack.swarm contributors (@monsterstack)
 description:
-  - B(This filter is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Validates the inputs of the role C(shared_storage), and compares them with a host's files.
 positional: _input, host, wanted
 options:
@@ -29,12 +27,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Plan a host without shared storage
-  ansible.builtin.debug:
-    msg: "{{ survey_host | monsterstack.swarm._storage_plan(inventory_hostname, {}) }}"
-"""
-
 RETURN = r"""
 _value:
   description: Whether there is C(work), the C(refusals), and what the role's tasks read.
@@ -48,12 +40,9 @@ from ..module_utils.cluster import storage
 
 
 def storage_plan(seen: Mapping[str, Any], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
-    """See DOCUMENTATION."""
     return storage.plan(host, seen, storage.Wanted(**wanted))
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
         return {"_storage_plan": storage_plan}

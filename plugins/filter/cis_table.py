@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A deprecated filter: thin over module_utils/watch/audit.py."""
+"""The filter cis_table; module_utils/watch/audit.py implements it."""
 
 from __future__ import annotations
 
@@ -66,7 +66,6 @@ def cis_table(
     variable: str = "__cis_checks",
     exceptions: Mapping[str, Mapping[str, str]] | None = None,
 ) -> dict[str, Any]:
-    """See DOCUMENTATION."""
     found = {name: (hostvars[name].get(variable) or {}).get("checks") for name in nodes}
     try:
         return audit.table(found, exceptions)
@@ -75,7 +74,5 @@ def cis_table(
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"cis_table": deprecated.announcing("cis_table", cis_table)}

@@ -68,7 +68,5 @@ from ..plugin_utils.documents import complete_stack as complete_stack
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"complete_stack": complete_stack}

@@ -41,7 +41,5 @@ from ..plugin_utils.documents import compose_document as compose_document
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"compose_document": compose_document}

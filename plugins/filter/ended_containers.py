@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role stack: thin over module_utils/release/ended.py."""
+"""The filter ended_containers; module_utils/release/ended.py implements it."""
 
 from __future__ import annotations
 
@@ -43,7 +43,5 @@ from ..module_utils.release.ended import explain
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., list[str]]]:
         return {"ended_containers": explain}

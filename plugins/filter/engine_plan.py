@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role docker_engine: thin over module_utils/engine/engine_plan.py."""
+"""The filter engine_plan; module_utils/engine/engine_plan.py implements it."""
 
 from __future__ import annotations
 
@@ -98,12 +98,9 @@ from ..plugin_utils.distributions import distribution
 
 
 def engine_plan(seen: Mapping[str, Any], host: str, **wanted: Any) -> dict[str, Any]:
-    """See DOCUMENTATION."""
     return vars(make_plan(seen, host, Wanted(**wanted), distribution(seen.get("os") or {})))
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
         return {"engine_plan": engine_plan}

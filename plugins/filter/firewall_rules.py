@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role docker_engine: thin over module_utils/firewall.py."""
+"""The filter firewall_rules; module_utils/engine/firewall.py implements it."""
 
 from __future__ import annotations
 
@@ -80,7 +80,5 @@ def firewall_rules(nodes: list[str], **more: Any) -> str:
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"firewall_rules": firewall_rules}

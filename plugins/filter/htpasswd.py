@@ -49,7 +49,5 @@ from ..plugin_utils.secret_values import htpasswd
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., str]]:
         return {"htpasswd": htpasswd}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role `images`: thin over module_utils/images.py."""
+"""The filter image_references; module_utils/release/images.py implements it."""
 
 from __future__ import annotations
 
@@ -57,7 +57,6 @@ from ..plugin_utils import deprecated
 def image_references(
     wanted: Iterable[Mapping[str, Any]], answers: Any = (), pushed: Any = None, found: Any = None
 ) -> dict[str, str]:
-    """See DOCUMENTATION."""
     by_name = [one for one in (found, answers, pushed) if isinstance(one, Mapping)]
     if by_name:
         deprecated.notice("Passing by_name to image_references")
@@ -66,7 +65,5 @@ def image_references(
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"image_references": image_references}

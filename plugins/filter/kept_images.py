@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A deprecated filter: thin over module_utils/release/images.py."""
+"""The filter kept_images; module_utils/release/images.py implements it."""
 
 from __future__ import annotations
 
@@ -71,7 +71,5 @@ from ..plugin_utils import deprecated
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"kept_images": deprecated.announcing("kept_images", kept_images)}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role registry: thin over module_utils/addresses.py."""
+"""The filter local_address; module_utils/model/addresses.py implements it."""
 
 from __future__ import annotations
 
@@ -44,7 +44,5 @@ from ..module_utils.model.addresses import local_address
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"local_address": local_address}

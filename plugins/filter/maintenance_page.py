@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/model/routes.py."""
+"""The filter maintenance_page; module_utils/model/routes.py implements it."""
 
 from __future__ import annotations
 
@@ -67,7 +67,5 @@ def maintenance_page(
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"maintenance_page": maintenance_page}

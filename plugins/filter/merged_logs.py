@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbook logs.yml: thin over module_utils/watch/logs.py."""
+"""The filter merged_logs; module_utils/watch/logs.py implements it."""
 
 from __future__ import annotations
 
@@ -58,14 +58,11 @@ def merged_logs(
     lines: int = 200,
     service: str = "",
 ) -> list[str]:
-    """See DOCUMENTATION."""
     told = {name: hostvars[name].get(logs.REGISTERED) for name in nodes}
     answers = {name: one if one and "lines" in one else None for name, one in told.items()}
     return logs.merged(answers, int(lines), service)
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"merged_logs": merged_logs}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/addresses.py."""
+"""The filter node_set; module_utils/model/addresses.py implements it."""
 
 from __future__ import annotations
 
@@ -47,7 +47,5 @@ from ..module_utils.model.addresses import node_set
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"node_set": node_set}

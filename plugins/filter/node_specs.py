@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the site playbook: thin over module_utils/model/hosts.py."""
+"""The filter node_specs; module_utils/model/hosts.py implements it."""
 
 from __future__ import annotations
 
@@ -60,13 +60,10 @@ from ..plugin_utils import deprecated
 
 
 def node_specs(hostvars: Any, *given: Any, info_variable: str | None = None, **named: Any) -> Any:
-    """See DOCUMENTATION."""
     found = deprecated.for_filter("node_specs", hostvars, info_variable)
     return hosts.node_specs(found, *given, **named)
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"node_specs": node_specs}

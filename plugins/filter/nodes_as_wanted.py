@@ -53,7 +53,5 @@ from ..module_utils.model.nodes import as_wanted
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., bool]]:
         return {"nodes_as_wanted": as_wanted}

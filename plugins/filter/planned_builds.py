@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role `images`: thin over module_utils/images.py."""
+"""The filter planned_builds; module_utils/release/images.py implements it."""
 
 from __future__ import annotations
 
@@ -66,7 +66,5 @@ def _planned_builds(
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"planned_builds": _planned_builds}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/watch/probe.py."""
+"""The filter probe_part; module_utils/watch/probe.py implements it."""
 
 from __future__ import annotations
 
@@ -49,7 +49,5 @@ from ..module_utils.watch.probe import part_of
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"probe_part": part_of}

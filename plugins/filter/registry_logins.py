@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role registry: thin over module_utils/model/registries.py."""
+"""The filter registry_logins; module_utils/model/registries.py implements it."""
 
 from __future__ import annotations
 
@@ -48,7 +48,6 @@ from ..module_utils.model.findings import Finding
 
 
 def registry_logins(given: Any, own: str = "") -> dict[str, Any]:
-    """See DOCUMENTATION."""
     logins, errors = registries.read_logins(given, own)
     ending = registries.check_lasting(logins, time.time())
     return {"logins": logins, "errors": _said(errors), "ending": _said(ending)}
@@ -59,7 +58,5 @@ def _said(findings: Iterable[Finding]) -> list[dict[str, str]]:
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"registry_logins": registry_logins}

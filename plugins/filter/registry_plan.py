@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the role registry: thin over module_utils/cluster/registry.py."""
+"""The filter registry_plan; module_utils/cluster/registry.py implements it."""
 
 from __future__ import annotations
 
@@ -60,7 +60,5 @@ def registry_plan(given: Mapping[str, Any]) -> dict[str, Any]:
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
         return {"registry_plan": registry_plan}

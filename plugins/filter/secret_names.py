@@ -55,7 +55,5 @@ from ..plugin_utils.secret_values import secret_names as secret_names
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., dict[str, str]]]:
         return {"secret_names": secret_names}

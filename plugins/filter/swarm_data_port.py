@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the playbooks: thin over module_utils/model/hosts.py."""
+"""The filter swarm_data_port; module_utils/model/hosts.py implements it."""
 
 from __future__ import annotations
 
@@ -46,7 +46,5 @@ from ..module_utils.model.hosts import swarm_data_port
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"swarm_data_port": swarm_data_port}

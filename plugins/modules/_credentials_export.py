@@ -41,14 +41,7 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Export the credentials
-  monsterstack.swarm._credentials_export:
-    folder: credentials
-    path: inventory/group_vars/all/00-credentials.yml
-    stacks: [{name: shop, folder: stacks/shop}]
-    secrets: {shop: [db_password]}
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 added:

@@ -9,8 +9,6 @@ module: _kernel_settings
 short_description: "[PRIVATE] Set the sysctls that a host accepts, and keep them over a reboot"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Private to the role C(docker_engine).
   - A setting that the kernel lacks or protects, as in a container, is skipped and named.
   - An upper limit that the host has set higher is not lowered.
@@ -33,11 +31,7 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Allow more inotify instances
-  monsterstack.swarm._kernel_settings:
-    settings: {fs.inotify.max_user_instances: 1024}
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 kept:

@@ -9,8 +9,6 @@ module: _preflight_report
 short_description: "[PRIVATE] Collect the findings of site.yml's preflight for the doctor"
 version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Runs the steps of M(monsterstack.swarm._survey_steps) for every stack, with the variables of the
     first manager and the facts that the nodes registered.
   - Runs on the controller and contacts no host. It prints nothing, writes nothing and never fails.
@@ -21,11 +19,7 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes.controller
 """
 
-EXAMPLES = r"""
-- name: Run the checks of site.yml
-  monsterstack.swarm._preflight_report:
-  register: __preflight_report
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 findings:

@@ -35,11 +35,7 @@ options:
     type: str
 """
 
-EXAMPLES = r"""
-- name: Create the project shop
-  monsterstack.swarm._project_files:
-    path: shop
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 created:

@@ -31,15 +31,9 @@ attributes:
     support: full
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.images_absent
 """
 
-EXAMPLES = r"""
-- name: Remove old images
-  monsterstack.swarm._registry_prune:
-    address: registry.swarm.internal:5443
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 removed:

@@ -9,8 +9,6 @@ module: _smoke_outage
 short_description: "[PRIVATE] Evaluate a failed smoke test without the nodes that are down"
 version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Runs on a manager. A node that Swarm reports as ready still has to respond.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
@@ -31,13 +29,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Leave out the nodes that went down meanwhile
-  monsterstack.swarm._smoke_outage:
-    result: "{{ smoked }}"
-    smoke: {nodes: [m1], addresses: [192.0.2.1], inside: [], port: 8000}
-    hosts: {m1: m1}
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 result:

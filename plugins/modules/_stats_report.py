@@ -9,8 +9,6 @@ module: _stats_report
 short_description: "[PRIVATE] The resource use of all nodes' tasks as one table"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Prints what M(monsterstack.swarm._task_stats_info) registered on the nodes as C(__task_stats),
     and writes it as JSON. Nodes without it are named at the end.
   - Runs on the controller and contacts no host.
@@ -32,16 +30,9 @@ options:
   report:
     description: File on the controller that the JSON is written to.
     type: path
-seealso:
-  - module: monsterstack.swarm._task_stats_info
 """
 
-EXAMPLES = r"""
-- name: Show the table
-  monsterstack.swarm._stats_report:
-    nodes: "{{ groups['managers'] + groups['workers'] }}"
-    report: artifacts/stats.json
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 lines:

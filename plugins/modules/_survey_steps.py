@@ -9,8 +9,6 @@ module: _survey_steps
 short_description: "[PRIVATE] Run steps of the role survey in one task"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Reads the inventory, the extra variables and the role's inputs, and passes them to
     M(monsterstack.swarm.preflight), M(monsterstack.swarm.cluster_plan),
     M(monsterstack.swarm.credentials_plan) and M(monsterstack.swarm.work_plan).
@@ -34,12 +32,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Resolve the stack configuration
-  monsterstack.swarm._survey_steps:
-    steps: [inputs]
-  register: survey_inputs
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 stacks:

@@ -9,8 +9,6 @@ module: _task_cause_info
 short_description: "[PRIVATE] What a node knows of a task that failed"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - A node that cannot be reached returns nothing. The run goes on, and releases its lock.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
@@ -30,11 +28,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Inspect the container
-  monsterstack.swarm._task_cause_info:
-    container: 4c00
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 container:

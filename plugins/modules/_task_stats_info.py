@@ -9,8 +9,6 @@ module: _task_stats_info
 short_description: "[PRIVATE] CPU, memory and I/O of the containers on this node, with their limits"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Samples every running container twice, two seconds apart, as C(docker stats) does.
   - Needs no manager.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -27,16 +25,9 @@ options:
     description: Short or full name of one service. Default is all.
     type: str
     default: ""
-seealso:
-  - module: monsterstack.swarm._stats_report
 """
 
-EXAMPLES = r"""
-- name: Measure the tasks of a stack on this node
-  monsterstack.swarm._task_stats_info:
-    stack: shop
-  register: __task_stats
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 tasks:

@@ -54,16 +54,9 @@ attributes:
     details: Does not contact the repository.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm._volume_restore
 """
 
-EXAMPLES = r"""
-- name: Back up this node's volumes now
-  monsterstack.swarm._volume_backup:
-    command: run
-    jobs: [backup]
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 report:

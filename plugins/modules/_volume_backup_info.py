@@ -28,15 +28,9 @@ options:
     description: Fail if the repository cannot be read. Otherwise set RV(error).
     type: bool
     default: true
-seealso:
-  - module: monsterstack.swarm._volume_backup
 """
 
-EXAMPLES = r"""
-- name: List the snapshots
-  monsterstack.swarm._volume_backup_info:
-    volumes: false
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 snapshots:

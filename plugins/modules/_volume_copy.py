@@ -9,8 +9,6 @@ module: _volume_copy
 short_description: "[PRIVATE] Copy volumes to this node or to the shared storage"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Copies into a folder beside the target. Only a verified copy takes the target's place, and data
     that was there is kept under another name. A source is never changed.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -52,12 +50,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Copy a volume to the shared storage
-  monsterstack.swarm._volume_copy:
-    state: copied
-    copies: [{source: shop_data, target: /mnt/shared/shop/data}]
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 size:

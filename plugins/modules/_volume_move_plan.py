@@ -9,8 +9,6 @@ module: _volume_move_plan
 short_description: "[PRIVATE] Plan the move of a volume to another node or to shared storage"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Runs on a manager, and reads the stack's current release.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
@@ -41,13 +39,7 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Plan a move
-  monsterstack.swarm._volume_move_plan:
-    stack: shop
-    volume: data
-    to: w2
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 move:

@@ -9,8 +9,6 @@ module: _volume_probe
 short_description: "[PRIVATE] Inspect volumes and folders on a node, and try shared storage"
 version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Tells what a node holds of the mounts of a release. A server that does not answer is a result.
   - A write test creates one temporary file and removes it, also in check mode.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -40,11 +38,7 @@ options:
     default: []
 """
 
-EXAMPLES = r"""
-- name: Inspect a volume
-  monsterstack.swarm._volume_probe:
-    volumes: [shop_data]
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 node:

@@ -66,17 +66,9 @@ attributes:
     details: Reports a change for V(replaced), and reads no backup.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm._volume_services
-  - module: monsterstack.swarm._volume_backup
 """
 
-EXAMPLES = r"""
-- name: Fetch the snapshot
-  monsterstack.swarm._volume_restore:
-    state: staged
-    volumes: [{name: shop_data, source: "{{ snapshot_id }}", aside: shop_data.before}]
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 volumes:

@@ -39,16 +39,9 @@ attributes:
     support: full
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm._volume_restore
 """
 
-EXAMPLES = r"""
-- name: Stop the database
-  monsterstack.swarm._volume_services:
-    state: stopped
-    services: [shop_db]
-"""
+EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
 
 RETURN = r"""
 services:

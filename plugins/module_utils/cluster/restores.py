@@ -413,3 +413,40 @@ def _targets(volume: Api, name: str, nodes: Sequence[Node], copies: Sequence[Sou
         ),
     )
     return ranked[-1:]
+
+
+def plan_from_results(
+    request: Api,
+    volumes: Api,
+    hosts: Api,
+    found: Api,
+    snapshots: Sequence[Api],
+    archives: Sequence[Api],
+) -> dict[str, Any]:
+    """Return the restore plan as a dictionary, from the results that the playbook registered."""
+    nodes = [
+        Node(
+            name,
+            info["hostname"],
+            info["swarm"]["node_id"],
+            found[name]["volumes"],
+            found[name].get("binds", ()),
+            found[name].get("network", {}),
+        )
+        for name, info in hosts.items()
+    ]
+    sources = [
+        Source(
+            snapshot["id"],
+            snapshot["volume"],
+            snapshot["host"],
+            snapshot["time"],
+            snapshot["used"],
+            stack=snapshot.get("stack", ""),
+            path=snapshot.get("path", ""),
+        )
+        for snapshot in snapshots
+    ]
+    sources += archived(archives)
+    # Not asdict: it cannot copy the lists and dictionaries that Ansible passes in.
+    return vars(plan(Request(**request), volumes, nodes, sources))

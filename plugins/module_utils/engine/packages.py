@@ -204,3 +204,25 @@ def upgrade(seen: Mapping[str, Any], distribution: Mapping[str, Any], request: R
 def offered(listing: Sequence[str]) -> list[str]:
     """The versions in the lines of `apt-cache madison`, or of `dnf repoquery` with one a line."""
     return [line.split("|")[1].strip() if "|" in line else line.strip() for line in listing]
+
+
+def engine_release(
+    listing: Sequence[str],
+    names: Sequence[str],
+    manager: str,
+    pin: str = "",
+    encrypted: bool = True,
+    installed: str | None = None,
+) -> dict[str, Any]:
+    """Choose the engine version to install from a repository listing, with its packages."""
+    try:
+        chosen = versions.choose(offered(listing), str(pin), encrypted)
+    except ValueError as error:
+        return {"version": "", "packages": [], "problem": str(error), "older": False}
+    new, running = (versions.parse(text or "") or (0, 0, 0) for text in (chosen, installed))
+    return {
+        "version": versions.dotted(new),
+        "packages": pinned(names, chosen, manager),
+        "problem": "",
+        "older": new < running,
+    }
