@@ -112,9 +112,11 @@ class ActionModule(ActionBase):
             stack_errors=errors + stack_inputs.as_data(conditions.check_definition(inputs)),
             from_record=flag(values, "survey_from_record"),
             errors=stack_inputs.as_data(login_errors),
-            conditions=[{**one, "holds": False} for one in stack_inputs.as_data(self._broken())],
+            conditions=[
+                {**one, "holds": False} for one in stack_inputs.as_data(self._failed_conditions())
+            ],
             edge={"addresses": run.virtual_addresses, "nodes": context.edge_env.get("NODES") or ""},
-            ignore=_ignored(inputs),
+            ignore=_ignored_rules(inputs),
             force=run.force,
             stack_folders=[
                 f"{values['playbook_dir']}/../stacks",
@@ -123,8 +125,8 @@ class ActionModule(ActionBase):
             known_variables=[*(values.get("other_variables") or ()), *inputs["scalable"]],
         )
 
-    def _broken(self) -> Iterator[Finding]:
-        """The conditions that do not hold."""
+    def _failed_conditions(self) -> Iterator[Finding]:
+        """Yield a finding for each invalid combination of variables."""
         context, now = self._context, datetime.datetime.now(datetime.UTC)
         values, inputs = context.values, context.inputs
         deploys = bool(values.get("survey_parts")) or inputs["name"] == EDGE
@@ -169,7 +171,7 @@ class ActionModule(ActionBase):
             pins=context.cluster.pins,
             address_pool=values.get("swarm_address_pool", ["10.201.0.0/16"]),
             subnet_size=values.get("swarm_subnet_size", 24),
-            ignore=_ignored(inputs),
+            ignore=_ignored_rules(inputs),
             fail=not (run.force or lints),
         )
         self._register(survey_fits=found)
@@ -198,7 +200,7 @@ class ActionModule(ActionBase):
         self._register(survey_plan=plan)
 
     def _unread_pins(self) -> list[str]:
-        """The pins of a definition that cannot be used, from the services' constraints."""
+        """Guess the pins of an unreadable definition from the services' constraints."""
         context = self._context
         if not context.inputs["unread"]:
             return []
@@ -270,7 +272,7 @@ class ActionModule(ActionBase):
         self._warnings.append(f"secrets: {text} {remedy}")
 
     def _remarks(self) -> Iterator[str]:
-        """What people have to renew or finish themselves."""
+        """Yield reminders of expiring credentials and of an unfinished rotation."""
         context = self._context
         yield from conditions.expiry_remarks(context.values, datetime.datetime.now(datetime.UTC))
         options = {"folder": context.run.folders.credentials, "outgoing": True}
@@ -332,7 +334,7 @@ class ActionModule(ActionBase):
             "together",
             stacks=services,
             pins=context.cluster.pins,
-            ignore=[rule for inputs in context.stacks.values() for rule in _ignored(inputs)],
+            ignore=[rule for inputs in context.stacks.values() for rule in _ignored_rules(inputs)],
             fail=not context.run.force,
         )
 
@@ -349,7 +351,7 @@ class ActionModule(ActionBase):
         return result
 
     def _call(self, action: ModuleType, **args: Any) -> dict[str, Any]:
-        """The result of one of our actions, with the options that are not None."""
+        """Run one of our actions with the options that are not None, and return its result."""
         name = OURS + action.__name__.rpartition(".")[2]
         given = {key: value for key, value in args.items() if value is not None}
         result = _compat.run_action(self, name, given, self._context.values.templar)
@@ -367,6 +369,5 @@ class ActionModule(ActionBase):
         return {"__run": as_variable(context.run), "__cluster": as_variable(context.cluster)}
 
 
-def _ignored(inputs: dict[str, Any]) -> list[str]:
-    """The lint rules that a stack may break."""
+def _ignored_rules(inputs: dict[str, Any]) -> list[str]:
     return list(inputs["lint"].get("ignore") or ())

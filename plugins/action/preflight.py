@@ -135,9 +135,9 @@ class ActionModule(ActionBase):
             try:
                 args["compose"] = self._evaluated(name, task_vars or {})
             except AnsibleError as problem:
-                # A mistake in what it is made of has been said.
+                # An error in this value's inputs is already reported.
                 if not findings:
-                    text = _mistake(problem, self._template(task_vars or {}))
+                    text = _template_error(problem, self._template(task_vars or {}))
                     findings.append(error(where, text, "Correct it.", "stack-files"))
         document: compose.Compose | None = None
         if args["compose"] is not None:
@@ -150,13 +150,13 @@ class ActionModule(ActionBase):
                 if args["stack"]:
                     findings += named("stack-names", check_service_names(document, args["stack"]))
             except compose.ComposeError:
-                # What its files lack has been said.
+                # Errors in the stack's files are already reported.
                 if not (args["errors"] or args["stack_errors"]):
                     texts = compose.problems(args["compose"])
                     findings += [error(where, text, "Correct it.", "stack-files") for text in texts]
         if args["from_record"]:
             document = None
-            findings[of_stack:] = [_passed_over(one) for one in findings[of_stack:]]
+            findings[of_stack:] = [_as_warning(one) for one in findings[of_stack:]]
         if args["stage"] == "inventory":
             findings += self._check_inventory(args, hosts, document, task_vars or {})
         elif args["stage"] == "together":
@@ -184,7 +184,7 @@ class ActionModule(ActionBase):
         return {**result, "services": _demands(args["compose"]), "encrypted": encrypted}
 
     def _evaluated(self, name: str, task_vars: Mapping[str, Any]) -> Any:
-        """A variable's value, evaluated here and not with the task's other words."""
+        """Evaluate a variable now, separately from the task's arguments."""
         lookup = lookup_loader.get(
             "ansible.builtin.vars", loader=self._loader, templar=self._templar
         )
@@ -271,8 +271,8 @@ class ActionModule(ActionBase):
         ]
 
 
-def _passed_over(finding: Finding) -> Finding:
-    """An error in a stack's files, for a run that does not deploy them."""
+def _as_warning(finding: Finding) -> Finding:
+    """Turn an error in a stack's files into a warning, for a run that does not deploy them."""
     if finding.level != Level.ERROR:
         return finding
     remedy = f"{finding.remedy} This run uses the cluster's record instead, and may have "
@@ -280,8 +280,8 @@ def _passed_over(finding: Finding) -> Finding:
     return dataclasses.replace(finding, level=Level.WARNING, remedy=remedy)
 
 
-def _mistake(problem: BaseException, template: str) -> str:
-    """What Ansible found in a template, with the line where it knows that."""
+def _template_error(problem: BaseException, template: str) -> str:
+    """Return Ansible's error for a template, with the line number if it is known."""
     text, line = "", None
     reason: BaseException | None = problem
     while reason:
@@ -294,8 +294,7 @@ def _mistake(problem: BaseException, template: str) -> str:
 
 
 def _demands(document: Mapping[str, Any] | None) -> dict[str, Any]:
-    """What the stage `together` needs of a compose file's services; no environment, which may
-    have passwords."""
+    """Return the services for the stage `together`, without their secret environments."""
     services = (document or {}).get("services")
     if not isinstance(services, Mapping):
         return {}
@@ -309,19 +308,19 @@ def _demands(document: Mapping[str, Any] | None) -> dict[str, Any]:
 def _inputs(
     hosts: Iterable[InventoryHost], names: Collection[str], hostvars: Mapping[str, Any]
 ) -> dict[str, dict[str, Any]]:
-    """{host: {input of a role: value}} of what the inventory sets and can be evaluated now."""
+    """Return {host: {role input: value}} for the inventory's inputs that can be evaluated now."""
     found: dict[str, dict[str, Any]] = {}
     for host in hosts:
         found[host.name] = {}
         for name in host.variables.intersection(names):
-            # What is made of a role's own variables is judged by that role.
+            # The role itself validates a value that depends on the role's own variables.
             with suppress(AnsibleError):
                 found[host.name][name] = hostvars[host.name][name]
     return found
 
 
 def _result(action: ActionBase, findings: list[Finding], fail: bool) -> dict[str, Any]:
-    """The findings by level; a refusal has nothing but its errors: people read it."""
+    """Return the task's result: the findings by level, or only the errors if the task fails."""
     by_level = {
         level: [str(finding) for finding in findings if finding.level == level]
         for level in (Level.ERROR, Level.NOTICE)

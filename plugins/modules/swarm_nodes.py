@@ -128,11 +128,11 @@ from ..module_utils.model.nodes import (
 def wait_for(
     engine: Engine, desired: list[Desired], timeout: float
 ) -> list[tuple[dict[str, Any] | None, str | None]]:
-    """find_node for all, again and again until all are ready or `timeout` seconds are over."""
+    """Return find_node's result for each node, once all are ready or `timeout` seconds are over."""
     found: list[Any] = []
     for _last in attempts(timeout, 1):
         nodes = engine.get("/nodes")
-        found = [find_node(one, nodes) for one in desired]
+        found = [find_node(wanted, nodes) for wanted in desired]
         if all(problem is None for _node, problem in found):
             break
     return found
@@ -154,18 +154,19 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     there = [node for node, _problem in found]
     desired = place_pins(inherit(desired, there, nodes), there, nodes, module.params["given_up"])
     results: list[dict[str, Any]] = []
-    for one, (node, _problem) in zip(desired, found):
+    for entry, (node, _problem) in zip(desired, found):
         before = node["Spec"] if node else {}
-        after = wanted_spec(before, one, purge, protected)
+        after = wanted_spec(before, entry, purge, protected)
         changed = node is None or visible(after) != visible(before)
         if node and changed and not module.check_mode:
             wanted = functools.partial(
-                wanted_spec, desired=one, purge_labels=purge, protected=protected
+                wanted_spec, desired=entry, purge_labels=purge, protected=protected
             )
             after = update(engine, f"/nodes/{node['ID']}", wanted)
         results.append(
             {
-                "hostname": one.hostname or ((node or {}).get("Description") or {}).get("Hostname"),
+                "hostname": entry.hostname
+                or ((node or {}).get("Description") or {}).get("Hostname"),
                 "id": node["ID"] if node else None,
                 "status": node["Status"]["State"] if node else "unknown",
                 "changed": changed,

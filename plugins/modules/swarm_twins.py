@@ -67,7 +67,7 @@ from ..module_utils.model.nodes import Heir, heirs, node_name, undecided
 
 
 def with_labels(heir: Heir, spec: dict[str, Any]) -> dict[str, Any]:
-    """The heir's Spec with what its twins leave to it; what it says itself by now counts more."""
+    """Return a new node's Spec with the labels of its stale nodes; its own labels win."""
     return {
         **spec,
         "Labels": {**heir.spec["Labels"], **(spec.get("Labels") or {})},
@@ -99,7 +99,9 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         if not undecided(nodes):
             break
     only = module.params.get("hostnames")
-    found = [one for one in heirs(nodes) if only is None or node_name(one.node) in only]
+    found = [
+        candidate for candidate in heirs(nodes) if only is None or node_name(candidate.node) in only
+    ]
     removed: list[dict[str, Any]] = []
     before, after = {}, {}
     for heir in found:

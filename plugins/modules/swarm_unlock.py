@@ -97,7 +97,7 @@ def gossips(engine: Engine, seconds: float) -> bool:
 
 
 def unlock(module: AnsibleModule, engine: Engine) -> str:
-    """Gives the keys to a locked engine, until one fits; its state afterwards."""
+    """Try the keys on a locked engine until one fits, and return the engine's new state."""
     end = time.monotonic() + module.params["timeout"]
     for key in module.params["keys"]:
         try:
@@ -127,7 +127,7 @@ def unlock(module: AnsibleModule, engine: Engine) -> str:
 
 
 def restart(module: AnsibleModule, engine: Engine) -> str:
-    """Starts the engine again and unlocks it; its state afterwards."""
+    """Restart and unlock the engine, and return its new state."""
     # Docker's unit may start three times a minute, and counts these.
     commands.run(["systemctl", "reset-failed", "docker.service"])
     code, _output, errors = commands.run(["systemctl", "restart", "docker.service"])
@@ -144,7 +144,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         module.exit_json(changed=changed, state=state)
     if changed:
         state = unlock(module, engine)
-    # Whoever was active before has had its time.
+    # An engine that was already active has had time to open its port.
     while state == "active" and not (is_open := gossips(engine, 15 if changed else 0)) and restarts:
         state, changed, restarts = restart(module, engine), True, restarts - 1
     if state != "active":

@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The controller's side of a probe that runs on a host: writes what it saw to a folder here.
+"""Copy the samples of a probe on a host to a folder on the controller.
 
-From then on nobody needs to know where it ran: whoever watches, stops and reports reads the folder.
+Readers of that folder need not know where the probe runs.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ LOOK_SECONDS = 0.1
 
 @dataclass(frozen=True)
 class Relay:
-    """Fetches from the host `name`, whose probe has begun, until that has ended.
+    """Fetches samples from the host `name` until its probe ends.
 
-    `ask` runs the module there: `read` with the options given beside. It may raise AnsibleError
-    while the host cannot be reached, and that is no end: what the probe sees meanwhile is kept.
+    `ask` runs the module there. If it raises AnsibleError for an unreachable host, the relay
+    retries, and the host keeps the samples meanwhile.
     """
 
     folder: ProbeFolder
@@ -37,8 +37,10 @@ class Relay:
     ask: Callable[[Mapping[str, Any]], Mapping[str, Any]]
 
     def work(self, owner: int, begun: Mapping[str, Any], began_at: float) -> None:
-        """Until the end, or until the process `owner` is gone: then nobody wants the rest, and the
-        probe ends by itself. `begun` is what the module said, at `began_at` of this clock."""
+        """Relay samples until the probe ends or the process `owner` exits.
+
+        `begun` is the module's first result, received at `began_at` by the controller's clock.
+        """
         head = {
             "started": began_at - float(begun["age"]),
             **this_process(),
@@ -57,7 +59,7 @@ class Relay:
             self.folder.end(problem)
 
     def _fetch(self, owner: int, begun: Mapping[str, Any], write: Callable[[str], Any]) -> str:
-        """What went wrong; empty for nothing."""
+        """Copy samples until the probe ends, and return its error or ""."""
         place, offset = str(begun["place"]), int(begun["offset"])
         give_up: float | None = None
         while True:
@@ -65,34 +67,34 @@ class Relay:
             if not alive(owner):
                 return "its playbook is gone"
             end = self.folder.is_to_end()
-            said, why = self._read(place, offset, end)
+            response, why = self._read(place, offset, end)
             if why is None:
-                write(str(said["text"]))
-                offset, give_up = int(said["offset"]), None
-                if said["ended"]:
+                write(str(response["text"]))
+                offset, give_up = int(response["offset"]), None
+                if response["ended"]:
                     self._read(place, offset, end, forget=True)
-                    return str(said["problem"])
+                    return str(response["problem"])
             elif end:
                 give_up = give_up or time.monotonic() + self.lease
                 if time.monotonic() > give_up:
                     return f"{why}; its last samples were not fetched"
 
     def _wait(self, owner: int) -> None:
-        """Until it is time to fetch: at once when the end is wished for."""
+        """Wait until the next fetch is due, or the probe is asked to stop."""
         seconds = self.lease / FETCHES
         wait_until(lambda: self.folder.is_to_end() or not alive(owner), seconds, LOOK_SECONDS)
 
     def _read(
         self, place: str, offset: int, end: bool, forget: bool = False
     ) -> tuple[Mapping[str, Any], str | None]:
-        """(the answer, None), or (nothing, why there is none)."""
+        """Return (response, None), or ({}, the reason why the request failed)."""
         asked = {"state": "read", "place": place, "offset": offset, "end": end, "forget": forget}
         try:
-            said = self.ask(asked)
+            response = self.ask(asked)
         except AnsibleError as error:
             time.sleep(LOOK_SECONDS)
             return {}, f"the host does not respond ({error})"
-        if said.get("failed") or "ended" not in said:
+        if response.get("failed") or "ended" not in response:
             time.sleep(LOOK_SECONDS)
-            return {}, f"the host did not send its samples ({said.get('msg') or 'no reason'})"
-        return said, None
+            return {}, f"the host did not send its samples ({response.get('msg') or 'no reason'})"
+        return response, None

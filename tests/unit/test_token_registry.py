@@ -27,7 +27,7 @@ from tests.unit import real_registry
 from tests.unit.stand_ins import OURS, Played, Stage, role
 
 WHY_NOT = real_registry.why_not()
-pytestmark = pytest.mark.skipif(bool(WHY_NOT), reason=WHY_NOT)
+pytestmark = [pytest.mark.waits, pytest.mark.skipif(bool(WHY_NOT), reason=WHY_NOT)]
 
 READS = {"username": "deploy", "password": "may-only-pull"}
 

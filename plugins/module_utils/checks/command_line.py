@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What was typed: words of the command line, --limit, --tags; judged before any of it is used."""
+"""Validate extra variables, --limit and --tags before a run uses them."""
 
 from __future__ import annotations
 
@@ -23,24 +23,23 @@ SYNONYMS = {
 
 
 def has_braces(value: Any) -> bool:
-    """Whether Ansible would take any text in a value for a template."""
+    """Return whether a value contains text that Ansible would evaluate as a template."""
     if isinstance(value, str):
         return any(brace in value for brace in BRACES)
     if isinstance(value, Mapping):
-        return any(has_braces(one) for pair in value.items() for one in pair)
+        return any(has_braces(item) for pair in value.items() for item in pair)
     if isinstance(value, (list, tuple)):
-        return any(has_braces(one) for one in value)
+        return any(has_braces(item) for item in value)
     return False
 
 
 def check_typed_words(
     typed: Mapping[str, Any], words: Mapping[str, Word], others: Collection[str] = ()
 ) -> list[Finding]:
-    """Typed words that are templates, or are not what they must be.
+    """Reject extra variables that contain a template or have an invalid value.
 
-    `others` are typed names that are words too, of a kind that is not known here. Ansible evaluates
-    a template wherever it meets it, so a word that a pipeline hands on would be run as a program. A
-    phrase is read by a lookup that keeps Ansible from that.
+    Ansible would run a template in a value that a pipeline passes on. Phrases are safe, because a
+    lookup reads them as plain text. `others` names further extra variables of unknown kind.
     """
     findings = [
         error(
@@ -57,7 +56,7 @@ def check_typed_words(
 
 
 def check_phrases(taken: Mapping[str, Collection[str]]) -> list[Finding]:
-    """Phrases of which Ansible took a part for variables of the run: {phrase: their names}."""
+    """Report phrases of which Ansible read a part as variables; the input is {phrase: names}."""
     return [
         error(
             name,
@@ -69,7 +68,7 @@ def check_phrases(taken: Mapping[str, Collection[str]]) -> list[Finding]:
 
 
 def check_dropped(dropped: Iterable[tuple[Sequence[str], str]]) -> list[Finding]:
-    """Parts of the command line that Ansible gives to nobody: (the words beside it, the text)."""
+    """Report text after -e that Ansible ignores, given as (neighbouring variables, text)."""
     return [
         error(
             ", ".join(words) or f"-e {text}",
@@ -89,10 +88,9 @@ def check_inherited(
     variables: Mapping[str, Collection[str]],
     around: Collection[str] = (),
 ) -> list[Finding]:
-    """Words that somebody set where nobody types them: one that destroys must not lie in wait.
+    """Reject extra variables that are set elsewhere, where a destructive one would go unnoticed.
 
-    `variables` are the names that each host of the inventory has, `around` those that playbooks
-    around this one have given it.
+    `variables` has each inventory host's names, and `around` those from importing playbooks.
     """
     findings: list[Finding] = []
     for name in sorted(word for word, kind in words.items() if not kind.inventory):
@@ -118,10 +116,9 @@ def check_inherited(
 def check_readers(
     typed: Collection[str], words: Mapping[str, Word], run: Collection[str]
 ) -> list[Finding]:
-    """Typed words that none of the playbooks `run` reads (their files' names): whoever typed one
-    meant something that would not happen.
+    """Reject extra variables that none of the playbooks in `run` reads.
 
-    Nothing is said where one of them is in no word's table, a part for example: nobody knows then.
+    The check is skipped if the table of extra variables does not know one of these playbooks.
     """
     if not run or not set(run) <= {name for word in words.values() for name in word.playbooks}:
         return []
@@ -144,10 +141,10 @@ def check_readers(
 def check_synonyms(
     unknown: Mapping[str, Any], unused: Collection[str], own_tasks: bool, nodes: Collection[str]
 ) -> list[Finding]:
-    """Typed variables that nothing here knows, with another tool's name for one that limits a run.
+    """Reject unknown extra variables that other tools use to limit a run.
 
-    `unused` are the words that the playbook reads and that were not typed. With `own_tasks` the
-    user's task file may read any variable, so the value must name nodes too.
+    `unused` lists the extra variables that the playbook reads and that were not passed. With
+    `own_tasks` the user's task file may read any variable, so the value must name nodes too.
     """
     return [
         error(
@@ -159,16 +156,17 @@ def check_synonyms(
         for word, pattern in SYNONYMS.items()
         if word in unused
         and re.fullmatch(pattern, name, re.IGNORECASE)
-        and (not own_tasks or {one.strip() for one in str(value).split(",")} <= set(nodes))
+        and (not own_tasks or {part.strip() for part in str(value).split(",")} <= set(nodes))
     ]
 
 
 def check_limit(
     limit: str, nodes: Sequence[str], played: Collection[str], by_node: bool = False
 ) -> list[Finding]:
-    """A --limit that keeps nodes, or the plays that judge them, out of the run.
+    """Reject a --limit that excludes nodes or localhost.
 
-    `by_node`: the playbook reads the word `node`."""
+    `by_node` means that the playbook accepts the extra variable `node` instead.
+    """
     missing = [name for name in nodes if name not in played]
     if missing:
         text = (
@@ -188,10 +186,10 @@ def check_limit(
 def check_tags_typed(
     run: Iterable[str], skip: Iterable[str], known: Collection[str]
 ) -> list[Finding]:
-    """Tags of the command line: only those that a playbook has, and none that leaves half of it.
+    """Reject tags that the playbook lacks, or that would skip half a release.
 
-    A tag to skip that nothing here has leaves nothing out, so it is refused only where it looks
-    misspelt: molecule skips its own tags in every run.
+    An unknown tag in --skip-tags is rejected only if it looks misspelt, because molecule skips its
+    own tags in every run.
     """
     findings: list[Finding] = []
     for tag in sorted(set(run) - set(known) - {"all"}):

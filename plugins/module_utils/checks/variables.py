@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names of variables that nothing here reads, and the ones that were meant."""
+"""Find misspelt and invalid variables, and suggest the intended names."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..model.hosts import InventoryHost
 from ..model.text import closest, did_you_mean
 from .stack_folders import stack_files_in
 
-# What an inventory may say beside the words of the command line and the inputs of the roles.
+# The inventory variables that are neither extra variables nor role inputs.
 INVENTORY_VARIABLES = (
     "backup_identity",
     "backup_key",
@@ -40,9 +40,9 @@ INVENTORY_VARIABLES = (
     "virtual_address",
     "zone",
 )
-# What it lays over a stack's own values: NAME_settings and so on.
+# The suffixes of variables that override a stack's values, as in NAME_settings.
 STACK_VARIABLES = ("settings", "images", "build_args", "secrets", "env")
-# What the roles leave on a host before its variables are judged; their READMEs explain them.
+# Results that roles register before variables are validated; see the roles' READMEs.
 RESULTS = (
     "archive_opened",
     "archive_plan",
@@ -85,12 +85,12 @@ def stack_names(folders: Iterable[str], pattern: str = "*") -> set[str]:
 
 
 def stack_variables(stacks: Iterable[str]) -> set[str]:
-    """What an inventory may say of these stacks, whichever of them a run is about."""
+    """Return the inventory variables of these stacks."""
     return {inventory_variable(stack, part) for stack in stacks for part in STACK_VARIABLES}
 
 
 def check_stack_names(stacks: Iterable[str], inputs: Collection[str]) -> list[Finding]:
-    """Stacks for whose variables the inventory has no names of their own."""
+    """Reject stacks whose inventory variables would collide with other variables."""
     findings: list[Finding] = []
     owners: dict[str, str] = {}
     for stack in sorted(stacks):
@@ -106,47 +106,49 @@ def check_stack_names(stacks: Iterable[str], inputs: Collection[str]) -> list[Fi
 
 
 def check_typed(typed: Iterable[str], known: Iterable[str]) -> list[Finding]:
-    """Names of the command line that nothing reads and that look like one of ours: a release that
-    was meant to begin with a canary must not run without one."""
+    """Reject misspelt extra variables: a typo must not turn a canary into a full release."""
     known = set(known)
     findings: list[Finding] = []
     for name in sorted(set(typed) - known):
         if name.lower() in DRY_RUN:
             text = "nothing here reads this variable, so this would not be a dry run"
             findings.append(error(name, text, "For a dry run write --check instead."))
-        elif meant := _meant(name, known, 0.75):
+        elif meant := _intended_name(name, known, 0.75):
             text = "nothing here reads this extra variable"
             findings.append(error(name, text, f"Did you mean {meant}?"))
     return findings
 
 
 def check_inputs(role: str, given: Iterable[str], inputs: Iterable[str]) -> list[Finding]:
-    """Names that begin with a role's name and are none of its inputs."""
+    """Report names that have a role's prefix, but are not among its inputs."""
     known = sorted(inputs)
     findings: list[Finding] = []
     for name in sorted(set(given) - set(known)):
         if name.startswith(f"{role}_"):
-            meant = _meant(name, known, 0.8)
+            meant = _intended_name(name, known, 0.8)
             remedy = f"Did you mean {meant}?" if meant else f"It takes {', '.join(known)}."
             findings.append(error(name, f"the role {role} has no such input", remedy))
     return findings
 
 
-def _meant(name: str, known: Collection[str], likeness: float) -> str | None:
-    """The known name of which this is a slip, else the closest one; `likeness` is from 0 to 1."""
-    return min(_slips(name).intersection(known), default=None) or closest(name, known, likeness)
+def _intended_name(name: str, known: Collection[str], likeness: float) -> str | None:
+    """Return the known name that `name` misspells; `likeness` is a cutoff from 0 to 1."""
+    return min(_typo_corrections(name).intersection(known), default=None) or closest(
+        name, known, likeness
+    )
 
 
-def _slips(name: str) -> set[str]:
-    """What was meant if two neighbours changed places, or a capital was typed: in words as short as
-    `tag` that is too much for difflib."""
+def _typo_corrections(name: str) -> set[str]:
+    """Return corrections for swapped letters and capitals, which difflib misses in short names."""
     low = name.lower()
     return {low, *(low[:n] + low[n + 1] + low[n] + low[n + 2 :] for n in range(len(low) - 1))}
 
 
 def check_own(typed: Iterable[str], inputs: Iterable[str]) -> list[Finding]:
-    """Names that the playbooks give to their own roles: typed, they would hold in every one, and
-    `survey_operation` would take the place of what has to be confirmed."""
+    """Reject extra variables that the playbooks pass to their own roles.
+
+    They would override every call, and `survey_operation` would bypass a confirmation.
+    """
     text = "the playbooks set this themselves"
     return [error(name, text, "Leave it out.") for name in sorted(set(typed) & set(inputs))]
 
@@ -159,9 +161,9 @@ def is_result(name: str) -> bool:
 def check_variables(
     hosts: Sequence[InventoryHost], known: Iterable[str], prefixes: Sequence[str]
 ) -> list[Finding]:
-    """Near misses of our own names, and variables that only begin like ours.
+    """Report misspelt inventory variables, and unknown ones with one of our prefixes.
 
-    An inventory serves other playbooks too, so a prefix alone refuses nothing.
+    A prefix alone gives only a warning, because an inventory serves other playbooks too.
     """
     known = set(known)
     users: dict[str, list[str]] = {}
@@ -197,9 +199,9 @@ def check_variables(
 def check_values(
     values: Mapping[str, Mapping[str, Any]], specs: Mapping[str, Mapping[str, Any]]
 ) -> list[Finding]:
-    """Inputs that are not what their specification asks for, of {host: {input: value}}.
+    """Validate role inputs, given as {host: {input: value}}, against their argument specs.
 
-    The roles judge them too, but a role without anything to do does not run.
+    The roles validate them too, but a role without work does not run.
     """
     users: dict[tuple[str, str], list[str]] = {}
     for host, given in values.items():
@@ -218,7 +220,7 @@ def check_values(
 
 
 def check_services(named: Mapping[str, Iterable[str]], services: Collection[str]) -> list[Finding]:
-    """Names that no service of the stack file has, of {place: names}."""
+    """Reject names, given as {place: names}, that are not services of the stack file."""
     return [
         error(
             place,
@@ -232,7 +234,7 @@ def check_services(named: Mapping[str, Iterable[str]], services: Collection[str]
 
 
 def check_overrides(name: str, given: Any, defaults: Mapping[str, Any]) -> list[Finding]:
-    """Keys of an inventory's dictionary that its default lacks; `name` has dots for the depth."""
+    """Reject keys that a dictionary's default lacks; `name` is the dictionary's dotted path."""
     if not isinstance(given, Mapping):
         return [error(name, f"{given!r} is not a dictionary", f"Give some of {_words(defaults)}.")]
     findings: list[Finding] = []
@@ -244,14 +246,17 @@ def check_overrides(name: str, given: Any, defaults: Mapping[str, Any]) -> list[
             findings.append(error(f"{name}.{key}", "nothing here has such a key", hint))
         elif isinstance(default, Mapping):
             findings += check_overrides(f"{name}.{key}", value, default)
-        elif problem := _no_such_number(key, value, default):
+        elif problem := _number_problem(key, value, default):
             findings.append(error(f"{name}.{key}", problem, "Use a higher number."))
     return findings
 
 
-def _no_such_number(key: str, value: Any, default: Any) -> str:
-    """Why a number cannot be meant, where the stack's own one is right."""
-    if any(isinstance(one, bool) or not isinstance(one, (int, float)) for one in (value, default)):
+def _number_problem(key: str, value: Any, default: Any) -> str:
+    """Return why a number is too low for a setting, or ""."""
+    if any(
+        isinstance(number, bool) or not isinstance(number, (int, float))
+        for number in (value, default)
+    ):
         return ""
     if value < 0 <= default:
         return f"{value} is below 0"
@@ -259,7 +264,7 @@ def _no_such_number(key: str, value: Any, default: Any) -> str:
 
 
 def check_texts(variables: Mapping[str, Any]) -> list[Finding]:
-    """Variables of the inventory that must be texts: YAML reads 0123 and true as something else.
+    """Reject variables that must be strings, but that YAML read otherwise, like 0123 or true.
 
     Values are never shown: these are secrets.
     """

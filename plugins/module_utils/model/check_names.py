@@ -64,7 +64,7 @@ CHECKS: dict[str, Check] = {
         Subject.CLUSTER,
         {
             "node-unresponsive": "a host or an engine that does not respond",
-            "node-paths": "a port or protocol that does not pass between two nodes",
+            "node-paths": "a port or protocol that is blocked between two nodes",
             "node-mtu": "a path that loses large packets",
             "node-disk": "a disk without space or inodes",
             "firewall-rules": "an engine that has lost its iptables rules",
@@ -73,7 +73,7 @@ CHECKS: dict[str, Check] = {
             "service-drift": "nothing; it warns of a service that was changed since its release",
             "service-discovery": "a service whose name or addresses do not work on a node",
             "routing-mesh": "a published port that does not respond",
-            "cluster-certificates": "an expired node certificate, two CAs, or a registry's TLS",
+            "cluster-certificates": "an expired node certificate, two CAs, or a registry's TLS error",
             "edge-certificates": "an expired or invalid certificate of the edge",
             "virtual-ip": "a virtual IP that no node has, or several",
             "shared-storage": "shared storage that a node cannot write to",
@@ -86,12 +86,12 @@ CHECKS: dict[str, Check] = {
         {
             "command-line": "an extra variable, tag or limit that the playbook cannot use",
             "inventory-groups": "no managers or too many, or an ambiguous or misspelt group",
-            "inventory-hosts": "a host's address, zone, labels or networks",
+            "inventory-hosts": "a host with an invalid address, zone, label or network",
             "inventory-variables": "a misspelt variable, or an invalid or contradictory value",
             "inventory-edge": "a virtual IP or a group `edge` that does not fit the edge",
             "stack-choice": "several stacks where the run needs one",
             "stack-files": "a stack file or definition.yml that is missing or invalid",
-            "stack-names": "a name of a stack, service, network, secret or config",
+            "stack-names": "an invalid name of a stack, service, network, secret or config",
             "stack-stopped": "a stopped stack where the run needs a running one",
             "cluster-plan": "nodes whose state does not allow the run, as without a quorum",
             "credentials": "credentials that are missing or belong to another cluster",
@@ -108,24 +108,26 @@ SKIPPABLE = frozenset(
 def named(name: str, *groups: Iterable[Finding]) -> list[Finding]:
     """Return the findings, with this name on each error that has none."""
     return [
-        replace(one, rule=name) if one.level == Level.ERROR and not one.rule else one
+        replace(finding, rule=name)
+        if finding.level == Level.ERROR and not finding.rule
+        else finding
         for findings in groups
-        for one in findings
+        for finding in findings
     ]
 
 
 def rejections(name: str, reasons: Iterable[Finding | str]) -> list[str]:
     """Return a line for each reason, which ends with its own name or else with this one."""
-    return [f"{one} [{getattr(one, 'rule', '') or name}]" for one in reasons]
+    return [f"{reason} [{getattr(reason, 'rule', '') or name}]" for reason in reasons]
 
 
 def skipped(findings: Iterable[Finding], names: Collection[str]) -> list[Finding]:
     """Return the findings, with the errors of the named checks as warnings."""
     return [
-        replace(one, level=Level.WARNING, remedy=f"{one.remedy} {SKIPPED}".strip())
-        if one.level == Level.ERROR and one.rule in names and one.rule in SKIPPABLE
-        else one
-        for one in findings
+        replace(finding, level=Level.WARNING, remedy=f"{finding.remedy} {SKIPPED}".strip())
+        if finding.level == Level.ERROR and finding.rule in names and finding.rule in SKIPPABLE
+        else finding
+        for finding in findings
     ]
 
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A compose file as typed services; takes what `docker stack config` prints, and short forms."""
+"""Parse a compose file into typed services, in long or short syntax."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])(?:i?b)?|b)?", re.IGNORECASE)
 _BETWEEN = re.compile(r"(?<!^[a-zA-Z])(?<!:[a-zA-Z]):")
 
 
-# What stands in JSON as it is and is a control character or the end of a line to YAML.
+# JSON leaves these characters unescaped, but YAML reads them as controls or line breaks.
 _NOT_PLAIN = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 
 
@@ -35,14 +35,14 @@ MOST_REPLICAS = 9999  # of one service, as scale.yml takes them
 
 
 class ComposeError(ValueError):
-    """A compose file that cannot be understood; says where and what."""
+    """A compose file is invalid; the message names the place and the problem."""
 
 
 @dataclass(frozen=True)
 class Port:
-    """A published port; `published` is 0 when Swarm is to choose, `mode` is ingress or host.
+    """A published port; `published` is 0 if Swarm chooses it, and `mode` is ingress or host.
 
-    `address` is the one that the file wishes for, as in 127.0.0.1:80:80. Swarm takes no notice.
+    `address` is the host address in 127.0.0.1:80:80, which Swarm ignores.
     """
 
     published: int
@@ -64,7 +64,7 @@ class Volume:
 
 @dataclass(frozen=True)
 class Healthcheck:
-    """Durations in seconds; Docker's own defaults where the file says nothing."""
+    """A health check, with durations in seconds and Docker's defaults."""
 
     test: tuple[str, ...] = ()
     interval: float = 30.0
@@ -144,11 +144,10 @@ class Compose:
 
 
 def load(text: str) -> dict[str, Any]:
-    """A compose file's text as the Docker client reads it, without its `version`.
+    """Parse a compose file's text as Docker's client does, and drop its `version`.
 
-    That line says nothing any more, and it would forbid keys that `docker stack config` itself
-    prints, and files without it that are to lie over this one. Raises ComposeError, and ImportError
-    where there is no PyYAML.
+    That obsolete key would forbid keys that `docker stack config` prints, and override files
+    without a version. Raises ComposeError, and ImportError without PyYAML.
     """
     try:
         document = stack_yaml.load(text)
@@ -160,14 +159,14 @@ def load(text: str) -> dict[str, Any]:
 
 
 def dump(document: Mapping[str, Any]) -> str:
-    """A compose file's text, in which every value keeps its type: JSON, which is YAML too."""
+    """Serialise a compose file as JSON, which is valid YAML and keeps every value's type."""
     text = json.dumps(document, indent=2, ensure_ascii=False)
-    # These stand inside of texts only.
+    # These characters occur only inside strings.
     return _NOT_PLAIN.sub(lambda found: f"\\u{ord(found[0]):04x}", text) + "\n"
 
 
 def escaped(value: Any) -> Any:
-    """What is to be deployed as it is: Docker's client takes two dollars for one."""
+    """Double every dollar sign, so that Docker's client does not interpolate the value."""
     if isinstance(value, str):
         return value.replace("$", "$$")
     if isinstance(value, Mapping):
@@ -176,18 +175,18 @@ def escaped(value: Any) -> Any:
 
 
 def without_version(document: Mapping[str, Any]) -> dict[str, Any]:
-    """A compose file without its `version`."""
     return {key: value for key, value in document.items() if key != "version"}
 
 
 def parse(document: Mapping[str, Any]) -> Compose:
-    """Raises ComposeError."""
+    """Return the typed form of a compose file. Raises ComposeError."""
     services = document.get("services")
     if not isinstance(services, Mapping) or not services:
         raise ComposeError("the compose file has no services.")
     return Compose(
         services={
-            name: _in_order(_service(name, body), document) for name, body in services.items()
+            name: _with_start_order(_service(name, body), document)
+            for name, body in services.items()
         },
         secrets=_externals(_section(document, "secrets")),
         configs=_externals(_section(document, "configs")),
@@ -197,7 +196,7 @@ def parse(document: Mapping[str, Any]) -> Compose:
 
 
 def problems(document: Mapping[str, Any]) -> list[str]:
-    """What `parse` refuses: the first problem of each service, and of all the rest."""
+    """Return the first error that `parse` finds in each service, and in the rest of the file."""
     services = document.get("services")
     one_by_one = services if isinstance(services, Mapping) else {}
     parts = [{"services": {name: body}} for name, body in one_by_one.items()]
@@ -212,12 +211,12 @@ def problems(document: Mapping[str, Any]) -> list[str]:
 
 
 def _kind(value: Any) -> str:
-    """What a value is, without the value: it may be a password."""
+    """Name a value's type without showing the value, which may be a password."""
     return "a text" if isinstance(value, str) else "one value"
 
 
 def _mapping(value: Any, where: str) -> Mapping[str, Any]:
-    """A mapping, or an empty one where nothing is said. Raises ComposeError."""
+    """Return the value as a mapping, empty if it is not set. Raises ComposeError."""
     if isinstance(value, Mapping):
         return value
     if value:
@@ -226,7 +225,7 @@ def _mapping(value: Any, where: str) -> Mapping[str, Any]:
 
 
 def _items(value: Any, where: str) -> Sequence[Any]:
-    """The items of a list, or the names of a mapping. Raises ComposeError."""
+    """Return the items of a list, or the keys of a mapping. Raises ComposeError."""
     if isinstance(value, (list, tuple, Mapping)):
         return tuple(value)
     if value:
@@ -240,7 +239,7 @@ def _section(document: Mapping[str, Any], name: str) -> dict[str, Mapping[str, A
 
 
 def seconds(value: Any, where: str = "duration") -> float:
-    """'1m30s' as 90.0; a bare number counts as seconds. Raises ComposeError."""
+    """Convert '1m30s' to 90.0; a bare number counts as seconds. Raises ComposeError."""
     if isinstance(value, (int, float)):
         return _number(value, where)
     text = str(value).strip()
@@ -251,7 +250,7 @@ def seconds(value: Any, where: str = "duration") -> float:
 
 
 def size(value: Any, where: str = "memory") -> int:
-    """'256M' as bytes, units of 1024 as Docker counts them. Raises ComposeError."""
+    """Convert '256M' to bytes, in Docker's units of 1024. Raises ComposeError."""
     if isinstance(value, (int, float)):
         return int(_number(value, where))
     match = SIZE.fullmatch(str(value).strip())
@@ -262,18 +261,18 @@ def size(value: Any, where: str = "memory") -> int:
 
 
 def _number(value: Any, where: str) -> float:
-    """A number of 0 or more that is finite: no other is meant anywhere. Raises ComposeError."""
+    """Return a finite, non-negative number. Raises ComposeError."""
     try:
         number = float(value)
     except (TypeError, ValueError, OverflowError):
         raise ComposeError(f"{where}: {value!r} is not a number.") from None
-    # Whoever counts with it later expects a number as the engine has them: 64 bits.
+    # The number must fit the engine's 64 bits.
     if not (math.isfinite(number) and 0 <= number < 2**63):
         raise ComposeError(f"{where}: {value!r} is not a number of 0 or more that can be counted.")
     return number
 
 
-def _whole(value: Any, where: str) -> int:
+def _integer(value: Any, where: str) -> int:
     number = _number(value, where)
     if not number.is_integer():
         raise ComposeError(f"{where}: {value!r} is not a whole number.")
@@ -281,7 +280,7 @@ def _whole(value: Any, where: str) -> int:
 
 
 def _replicas(value: Any, where: str) -> int:
-    number = _whole(value, where)
+    number = _integer(value, where)
     if number > MOST_REPLICAS:
         raise ComposeError(f"{where}: {number} is too many; write at most {MOST_REPLICAS}.")
     return number
@@ -296,7 +295,7 @@ def _service(name: str, given: Any) -> Service:
     reserved = _mapping(resources.get("reservations"), f"{where}, reservations")
     limits = _mapping(resources.get("limits"), f"{where}, limits")
     replicas, mode = deploy.get("replicas"), str(deploy.get("mode") or "replicated")
-    # Docker's client says it when the services before this one have changed already.
+    # Docker's client would report this only after it has changed the earlier services.
     if replicas is not None and mode.startswith("global"):
         raise ComposeError(f"{where}: with mode {mode} it runs on every node; take replicas out.")
     return Service(
@@ -316,7 +315,7 @@ def _service(name: str, given: Any) -> Service:
             for item in _items(placement.get("preferences"), f"{where}, preferences")
             if isinstance(item, Mapping) and item.get("spread")
         ),
-        max_replicas_per_node=_whole(
+        max_replicas_per_node=_integer(
             placement.get("max_replicas_per_node") or 0, f"{where}, max_replicas_per_node"
         ),
         ports=tuple(
@@ -326,7 +325,9 @@ def _service(name: str, given: Any) -> Service:
         ),
         secrets=_sources(body.get("secrets"), f"{where}, secrets"),
         configs=_sources(body.get("configs"), f"{where}, configs"),
-        networks=tuple(str(one) for one in _items(body.get("networks"), f"{where}, networks")),
+        networks=tuple(
+            str(network) for network in _items(body.get("networks"), f"{where}, networks")
+        ),
         volumes=tuple(_volume(item) for item in _items(body.get("volumes"), f"{where}, volumes")),
         healthcheck=_healthcheck(body.get("healthcheck"), where),
         update=rollout(deploy.get("update_config"), f"{where}, update_config"),
@@ -341,22 +342,22 @@ def _service(name: str, given: Any) -> Service:
         limits_files="nofile" in _mapping(body.get("ulimits"), f"{where}, ulimits"),
         labels=_environment(deploy.get("labels"), f"{where}, labels"),
         labels_inside=_environment(body.get("labels"), f"{where}, labels"),
-        command=" ".join(_words(body.get(key)) for key in ("entrypoint", "command")).strip(),
+        command=" ".join(_command_text(body.get(key)) for key in ("entrypoint", "command")).strip(),
         ignored=tuple(
             key for key in IGNORED if body.get(key) and not (key == "restart" and restarts_by(body))
         ),
     )
 
 
-def _in_order(service: Service, document: Mapping[str, Any]) -> Service:
-    """A service with what `depends_on` and `restart` mean for it in this document."""
+def _with_start_order(service: Service, document: Mapping[str, Any]) -> Service:
+    """Return the service with the effects of `depends_on` and `restart` applied."""
     body = document["services"][service.name] or {}
     is_awaited = service.name in start_order.jobs_of(document)
     policy = (body.get("deploy") or {}).get("restart_policy") or {}
     may_end = (
         body.get("restart") == "no"
         and policy.get("condition") in (None, "on-failure")
-        and not (is_awaited or service.mode.endswith("-job") or _serves(service, document))
+        and not (is_awaited or service.mode.endswith("-job") or _is_server(service, document))
     )
     used = {
         "restart": is_awaited or may_end,
@@ -366,8 +367,8 @@ def _in_order(service: Service, document: Mapping[str, Any]) -> Service:
     return replace(service, is_awaited=is_awaited, may_end=may_end, ignored=ignored)
 
 
-def _serves(service: Service, document: Mapping[str, Any]) -> bool:
-    """Servers end with 0 when their engine restarts, and must come back then."""
+def _is_server(service: Service, document: Mapping[str, Any]) -> bool:
+    """Return whether a service is a server, which must restart even after exit code 0."""
     return bool(
         service.ports
         or (service.healthcheck and service.healthcheck.test and not service.healthcheck.disabled)
@@ -378,14 +379,16 @@ def _serves(service: Service, document: Mapping[str, Any]) -> bool:
 
 
 def restarts_by(service: Mapping[str, Any]) -> bool:
-    """Whether `restart` says more than Swarm's default: Docker's client makes on-failure a
-    restart_policy where there is none (docker/cli, convertRestartPolicy)."""
+    """Return whether Docker's client turns the service's `restart` into a restart_policy.
+
+    It does so for on-failure, if there is no policy (docker/cli, convertRestartPolicy).
+    """
     policy = (service.get("deploy") or {}).get("restart_policy")
     return not policy and str(service.get("restart") or "").startswith("on-failure")
 
 
 def _policy(restart: Any, where: str) -> dict[str, Any]:
-    """The restart_policy that Docker's client makes of `restart`. Raises ComposeError."""
+    """Convert `restart` to a restart_policy as Docker's client does. Raises ComposeError."""
     name, _colon, attempts = str(restart or "no").partition(":")
     if name not in RESTARTS or (attempts and not (name == "on-failure" and attempts.isdecimal())):
         words = ", ".join(RESTARTS)
@@ -393,8 +396,8 @@ def _policy(restart: Any, where: str) -> dict[str, Any]:
     return {"condition": name, "max_attempts": int(attempts or 0)} if name == "on-failure" else {}
 
 
-def _words(value: Any) -> str:
-    """A command, which may be a text or a list, as one text."""
+def _command_text(value: Any) -> str:
+    """Return a command, given as a string or a list, as one string."""
     return " ".join(map(str, value)) if isinstance(value, (list, tuple)) else str(value or "")
 
 
@@ -415,7 +418,7 @@ def _environment(items: Any, where: str) -> dict[str, str]:
 
 
 def ports_of(item: Any, where: str) -> Iterable[Port]:
-    """The ports of one entry under `ports`. Raises ComposeError."""
+    """Parse one entry of `ports`. Raises ComposeError."""
     if isinstance(item, Mapping):
         published = _port_numbers(item.get("published") or 0, where)
         (target, *more) = _port_numbers(item.get("target"), where)
@@ -458,7 +461,7 @@ def _volume(item: Any) -> Volume:
 
 
 def mount(text: str) -> tuple[str, str, str]:
-    """(source, target, options) of SOURCE:TARGET:OPTIONS; the first and the last may be empty."""
+    """Split SOURCE:TARGET:OPTIONS; the source and the options may be empty."""
     first, *rest = _BETWEEN.split(text, maxsplit=2)
     return (first, rest[0], "".join(rest[1:])) if rest else ("", first, "")
 
@@ -482,7 +485,7 @@ def _healthcheck(body: Any, where: str) -> Healthcheck | None:
 
 
 def rollout(body: Any, where: str = "update_config") -> Rollout:
-    """An update_config or rollback_config. Raises ComposeError."""
+    """Parse an update_config or rollback_config. Raises ComposeError."""
     body = _mapping(body, where)
     # 0 means "all at once" in a file, but "not set" for the monitor (swarmkit then takes 5 s).
     return Rollout(

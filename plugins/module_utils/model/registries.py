@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The inventory's logins at registries (`registries`), and how long a password holds."""
+"""Validate the inventory's registry logins, and find out when their passwords expire."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ KEYS = ("address", "username", "password")
 DAY = 86400
 # Names of Docker Hub that people write, since `docker login` and the Hub's own pages show them.
 HUB_NAMES = (HUB, "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com")
-# Users and beginnings of passwords that stand for tokens of hours. The tokens themselves do not say
-# when they end; their makers' documentation does.
+# User names and password prefixes of tokens that expire within hours, according to their providers'
+# documentation. These tokens encode no expiry time.
 SHORT_USERS = {
     "gitlab-ci-token": "it is the token of a GitLab job and expires with the job",
     "oauth2accesstoken": "it is an access token of Google and expires after an hour",
@@ -62,7 +62,7 @@ def image_in(registry: str, repository: str) -> str:
 
 
 def check_own_registry(given: Mapping[str, Any]) -> list[Finding]:
-    """What is wrong with the inventory's registry_* variables and images_mode, of those it sets."""
+    """Validate images_mode and the registry_* variables that the inventory sets."""
     external = given.get("registry_mode") == "external"
     host, path = host_of(str(given.get("registry_host") or "")), given.get("registry_path") or ""
     findings: list[Finding] = []
@@ -102,11 +102,11 @@ def host_of(address: str) -> str:
 
 
 def read_logins(given: Any, own: str = "") -> tuple[list[dict[str, str]], list[Finding]]:
-    """([{address, username, password}], errors) of the inventory's `registries`.
+    """Parse the inventory's `registries` into ([{address, username, password}], errors).
 
-    The addresses are as images have them, and in their order, so that the same logins are equal.
-    `own` is the address of the cluster's registry, whose login has variables of its own. What has
-    an error is left out. Values are never part of an error.
+    Addresses are normalised and sorted, so that equal logins compare equal. `own` is the cluster's
+    registry, whose login has its own variables. Invalid entries are left out, and errors never
+    contain values.
     """
     if not isinstance(given, (list, tuple)):
         text = "it is not a list"
@@ -135,7 +135,7 @@ def read_logins(given: Any, own: str = "") -> tuple[list[dict[str, str]], list[F
 
 
 def _problem(entry: Any) -> tuple[str, str] | None:
-    """What is wrong with one entry, and what to do."""
+    """Return (problem, remedy) if an entry is invalid."""
     keys = ", ".join(KEYS)
     if not isinstance(entry, Mapping):
         return "it is not a dictionary", f"Give {keys}."
@@ -153,10 +153,10 @@ def _problem(entry: Any) -> tuple[str, str] | None:
 
 
 def ends_at(password: str) -> float | None:
-    """When a password ends that says so itself, in seconds since 1970; None where it does not.
+    """Return the expiry time encoded in a token, in seconds since 1970, or None.
 
-    JSON Web Tokens do with `exp` (RFC 7519, 4.1.4), and those of Amazon's registry with
-    `expiration`. Nothing is verified: the registry does that.
+    JSON Web Tokens have `exp` (RFC 7519, 4.1.4), and Amazon's tokens `expiration`. The token is not
+    verified.
     """
     parts = password.split(".")
     payload, key = (parts[1], "exp") if len(parts) == 3 else (password, "expiration")
@@ -168,7 +168,7 @@ def ends_at(password: str) -> float | None:
 
 
 def ending(username: str, password: str, now: float, within: float = DAY) -> str:
-    """Why a login does not last, or "" where nothing says so.
+    """Return why a login will expire, or "" if it seems permanent.
 
     A node pulls with the login that the service was deployed with, also when a task moves in weeks.
     """
@@ -182,7 +182,7 @@ def ending(username: str, password: str, now: float, within: float = DAY) -> str
 
 
 def check_lasting(logins: Iterable[Mapping[str, str]], now: float) -> list[Finding]:
-    """Logins that services must not get: their nodes could not pull any more in a day."""
+    """Reject short-lived logins, with which nodes could soon no longer pull."""
     remedy = "Give one that lasts, such as a deploy token or a robot account that may only read."
     ecr = "Amazon ECR has no lasting password: copy these images to another registry."
     return [

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules that a stack file is judged by: their names, how bad a breach is, what they say."""
+"""The lint rules' names, levels and descriptions."""
 
 from __future__ import annotations
 
@@ -69,24 +69,24 @@ def is_forceable(rule: str) -> bool:
 def excused(
     findings: Iterable[Finding], ignore: Collection[str], force: bool = False
 ) -> list[Finding]:
-    """The findings without those of ignored rules; `force` turns rules' errors into warnings."""
+    """Drop the findings of ignored rules; `force` turns the rules' errors into warnings."""
     return [
-        replace(one, level=Level.WARNING)
-        if force and one.level == Level.ERROR and is_forceable(one.rule)
-        else one
-        for one in findings
-        if one.rule not in ignore or one.rule not in RULES
+        replace(finding, level=Level.WARNING)
+        if force and finding.level == Level.ERROR and is_forceable(finding.rule)
+        else finding
+        for finding in findings
+        if finding.rule not in ignore or finding.rule not in RULES
     ]
 
 
 # A name never changes: people's definition.yml have them.
 RULES: dict[str, Rule] = {
     # Images
-    "image-name": _error("a service without an image, or with a name that cannot be one"),
+    "image-name": _error("a service without an image, or with an invalid image name"),
     "image-missing": _error("an image that its registry does not have"),
     "image-registry": _error("an image whose registry rejects the login or does not respond"),
-    "image-platform": _error("an image that is made for none of the nodes that may run it"),
-    "image-platform-some": _warning("an image that is not made for some of these nodes"),
+    "image-platform": _error("an image that supports no eligible node's platform"),
+    "image-platform-some": _warning("an image that lacks the platform of some eligible nodes"),
     # What must be there before the deployment
     "object-undefined": _error(
         "a secret, config, volume or network that the file uses and does not define"
@@ -110,9 +110,9 @@ RULES: dict[str, Rule] = {
         "or limit, a sysctl of the node, a limit above the node's CPUs"
     ),
     # Ports
-    "port-reserved": _error("a published port that SSH or Swarm itself needs, or that is none"),
+    "port-reserved": _error("a published port that is invalid, or that SSH or Swarm needs"),
     "port-taken": _error("a published port that another service, a container or a program has"),
-    "port-address": _warning("a port for one address, which Swarm opens on every one"),
+    "port-address": _warning("a port bound to one address: Swarm opens it on all"),
     "port-host-full": _error("more tasks with a port in mode `host` than nodes for them"),
     "port-dnsrr": _error("a port in mode `ingress` beside `endpoint_mode: dnsrr`"),
     "port-start-first": _error(
@@ -148,8 +148,8 @@ RULES: dict[str, Rule] = {
     "volume-external": _warning("an external volume that no node has"),
     "volume-unwritable": _error("shared storage or NFS that an eligible node cannot write to"),
     "volume-unknown": _warning("a volume in definition.yml that the stack file does not have"),
-    "volume-moves": _warning("a volume of one node, for a service that can move to another"),
-    "volume-unnamed": _notice("a volume without a name, which is new in every task"),
+    "volume-moves": _warning("a local volume of a service that can move to another node"),
+    "volume-unnamed": _notice("an anonymous volume, which is new in every task"),
     "bind-relative": _error("a relative path of a folder: on a node there is no such folder"),
     "bind-carried": _notice(
         "a file or folder beside the stack file, which the nodes get as read-only configs"
@@ -177,7 +177,7 @@ RULES: dict[str, Rule] = {
     # Health and restarts
     "health-missing": _warning("no health check"),
     "health-command": _error("a health check without `CMD` or `CMD-SHELL`, or without a command"),
-    "health-redis": _warning("a health check that takes an error of Redis for health"),
+    "health-redis": _warning("a health check that passes when Redis returns an error"),
     "restart-on-failure": _warning(
         "`condition: on-failure`: nothing replaces a task that ends with 0"
     ),
@@ -214,6 +214,6 @@ RULES: dict[str, Rule] = {
         "a Compose override file that is not read, or a file that is not where Docker looks"
     ),
     "definition-unknown": _warning("a name in definition.yml that nothing in the stack has"),
-    "client": _warning("what Docker's own client warns of"),
+    "client": _warning("a warning from the Docker CLI"),
     "ignore-unused": _notice("an entry of `lint.ignore` that no finding needs"),
 }

@@ -19,7 +19,7 @@ LEFT_OUT = "backup-status"  # the name of the check
 
 
 def span(seconds: float) -> str:
-    """Such as 3 min, 27 h or 4 d."""
+    """Format a duration, such as 3 min, 27 h or 4 d."""
     for unit, length in (("d", 86400), ("h", 3600)):
         if seconds >= 2 * length:
             return f"{seconds // length:.0f} {unit}"
@@ -27,11 +27,11 @@ def span(seconds: float) -> str:
 
 
 def check_gaps(gaps: Mapping[str, Sequence[Api] | None]) -> list[Finding]:
-    """A warning for each piece of data that no backup takes, from the nodes' lists by host."""
+    """Warn of data that no backup covers, from the nodes' lists by host."""
     hosts: dict[tuple[str, str, str], list[str]] = {}
     for host, listed in gaps.items():
-        for one in listed or ():
-            hosts.setdefault((one["name"], one["problem"], one["remedy"]), []).append(host)
+        for gap in listed or ():
+            hosts.setdefault((gap["name"], gap["problem"], gap["remedy"]), []).append(host)
     findings = [
         warning(", ".join(names), f"{name}: {problem}", remedy, LEFT_OUT)
         for (name, problem, remedy), names in sorted(hosts.items())
@@ -44,7 +44,7 @@ def check_gaps(gaps: Mapping[str, Sequence[Api] | None]) -> list[Finding]:
 
 
 def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
-    """Findings from the results of host_info, by host. Each node's own clock counts."""
+    """Check each host's backups by its own clock, from the results of host_info."""
     findings: list[Finding] = []
     fresh: dict[str, float] = {}
     with_backups = [name for name, info in hosts.items() if info.get("backups")]
@@ -57,7 +57,9 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
         for job, status in jobs.items():
             remedy = f"When that is fixed: {BY_HAND} -e do={job}"
             failures = status.get("errors") or ()
-            findings += [error(name, f"the last {job} failed: {one}", remedy) for one in failures]
+            findings += [
+                error(name, f"the last {job} failed: {failure}", remedy) for failure in failures
+            ]
         backup = jobs["backup"]
         good = backup.get("succeeded")
         age = now - (good or backup.get("configured", now))
@@ -122,10 +124,18 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
 
 
 def snapshot_lines(repository: Api) -> list[str]:
-    """The snapshots as a table, by volume and then oldest first."""
+    """Format the snapshots as a table, by volume and then oldest first."""
     rows = [
-        (one["id"][:8], shown_time(one["time"]), one["stack"], one["volume"], one["host"])
-        for one in sorted(repository["snapshots"], key=lambda one: (one["stack"], one["volume"]))
+        (
+            snapshot["id"][:8],
+            shown_time(snapshot["time"]),
+            snapshot["stack"],
+            snapshot["volume"],
+            snapshot["host"],
+        )
+        for snapshot in sorted(
+            repository["snapshots"], key=lambda snapshot: (snapshot["stack"], snapshot["volume"])
+        )
     ]
     if not rows:
         return [f"The repository has no snapshots yet. To back up now: {BY_HAND}"]

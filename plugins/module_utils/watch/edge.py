@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The stack `edge` from outside: which certificates visitors are shown, and until when."""
+"""Read the certificates that the stack `edge` serves to clients, and check their expiry."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ ACME = "edge_acme"  # the one that gets certificates by ACME
 PATIENCE = 2.0  # seconds for one handshake
 MAX_PARALLEL = 16
 DAY = 86400
-# Who renews does so when a third of the life is left. This much later somebody has to look.
+# Renewal starts when a third of the lifetime is left. This limit marks it as overdue.
 SPARE = 1 / 4
 SPARE_MOST = 21 * DAY
 
 
 def proxies(status: Mapping[str, Any]) -> dict[str, str]:
-    """{host name: address} of the nodes with a running proxy; `status` is what swarm_info has."""
-    # By name, so that two looks say the same.
+    """Return {host name: address} of the nodes with a running proxy, from swarm_info's status."""
+    # Sort by name, so that the result is stable.
     nodes = sorted(status["nodes"], key=lambda node: str(node["hostname"]))
     on = {t["node"] for t in status["tasks"] if t["service"] == PROXY and t["state"] == "running"}
     return {node["hostname"]: node["addr"] for node in nodes if node["id"] in on}
 
 
 def shown(address: str, host: str, port: int = PORT) -> dict[str, str | None]:
-    """What a visitor of `host` gets at an address: {not_before, not_after, error}.
+    """Return {not_before, not_after, error} of the certificate for `host` at an address.
 
     The times are ISO 8601 in UTC, and None where there was no certificate. `error` says why a
     browser would refuse it, whoever signed it.
@@ -47,7 +47,7 @@ def shown(address: str, host: str, port: int = PORT) -> dict[str, str | None]:
         pem = ssl.DER_cert_to_PEM_cert(_certificate(blind, address, host, port))
         read = parse_certificate(pem)
         found |= {key: read[key] for key in ("not_before", "not_after")}
-        # Trusting this certificate and no other leaves its names and its time to be judged.
+        # Trust only this certificate, so the handshake checks just host name and validity.
         strict = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         strict.verify_flags |= PARTIAL_CHAIN
         strict.load_verify_locations(cadata=pem)
@@ -68,7 +68,7 @@ def _certificate(context: ssl.SSLContext, address: str, host: str, port: int) ->
 
 
 def look(status: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Every proxy asked for every routed name, as `shown`: [{host, node, …}]."""
+    """Read every proxy's certificate for every routed name: [{host, node, …}], as in `shown`."""
     hosts = sorted({host for service in status["services"] for host in service["hosts"]})
     pairs = [(host, node, at) for node, at in proxies(status).items() for host in hosts]
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
@@ -80,7 +80,7 @@ def look(status: Mapping[str, Any]) -> list[dict[str, Any]]:
 
 
 def refusals(log: Iterable[str]) -> dict[str, str]:
-    """{host: why it has no new certificate}, from the lines of the service ACME, oldest first."""
+    """Return {host: why it has no new certificate} from the ACME service's log, oldest first."""
     found: dict[str, str] = {}
     for line in log:
         if refused := re.match(r"(\S+): no certificate: (.+)", line):
@@ -91,17 +91,23 @@ def refusals(log: Iterable[str]) -> dict[str, str]:
 
 
 def judge(certificates: Iterable[Mapping[str, Any]], now: float) -> list[dict[str, Any]]:
-    """One entry for each name and what is shown for it, the nodes that agree together.
+    """Group the nodes that serve the same certificate for a name.
 
-    [{host, nodes, until, left, late, problem, refused}]: `until` is ISO 8601 or None, `left`
-    seconds. `problem` is empty where all is well; with `late` it is that nobody renews it.
+    Returns [{host, nodes, until, left, late, problem, refused}]. `until` is ISO 8601 or None,
+    `left` is in seconds, and `late` means that the renewal is overdue.
     """
     agreed: dict[tuple[str, str | None, str, bool, str], list[str]] = {}
-    for one in certificates:
-        late = not one["error"] and is_late(one, now)
-        problem = one["error"] or ("it should have been renewed by now" if late else "")
-        key = (one["host"], one["not_after"], problem, late, one["refused"] if problem else "")
-        agreed.setdefault(key, []).append(one["node"])
+    for served in certificates:
+        late = not served["error"] and is_late(served, now)
+        problem = served["error"] or ("it should have been renewed by now" if late else "")
+        key = (
+            served["host"],
+            served["not_after"],
+            problem,
+            late,
+            served["refused"] if problem else "",
+        )
+        agreed.setdefault(key, []).append(served["node"])
     return [
         {
             "host": host,
@@ -117,12 +123,12 @@ def judge(certificates: Iterable[Mapping[str, Any]], now: float) -> list[dict[st
 
 
 def in_words(one: Mapping[str, Any], ending: str = "") -> str:
-    """The problem of an entry of `judge` with what the authority said; empty where all is well."""
+    """Return an entry's problem with the CA's error, or "" for a healthy certificate."""
     said = f". The authority said: {one['refused']}" if one["refused"] else ""
     return f"{one['problem']}{ending}{said}"
 
 
 def is_late(one: Mapping[str, Any], now: float) -> bool:
-    """Whether a certificate {not_before, not_after} ends soon, although somebody renews it."""
+    """Return whether the renewal of a certificate {not_before, not_after} is overdue."""
     begin, end = epoch(one["not_before"] or ""), epoch(one["not_after"] or "")
     return end - now < min(SPARE * (end - begin), SPARE_MOST)

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a stack's containers wrote, read on each node and merged by time.
+"""Read a stack's container logs on each node, and merge them by time.
 
-A manager could collect the same from all nodes (`docker service logs`), line by line: seen with
-Docker 20.10 on a busy machine, 50 lines of a task in a second, where its node gave 500 at once.
+`docker service logs` is slower: on a busy Docker 20.10 it delivered 50 lines a second, while the
+task's node returned 500 at once.
 """
 
 from __future__ import annotations
@@ -31,14 +31,14 @@ Line = dict[str, str]
 
 
 def task_name(stack: str, labels: Mapping[str, str]) -> str:
-    """`frontend.2` of a container's labels; a global service has no slots: `agent`."""
+    """Return a task's name from its labels: `frontend.2`, or `agent` for a global service."""
     service = labels.get("com.docker.swarm.service.name", "")
     slot = labels.get("com.docker.swarm.task.name", "").removeprefix(f"{service}.").split(".")[0]
     return short_name(stack, service) + (f".{slot}" if slot.isdecimal() else "")
 
 
 def read_lines(pieces: Iterable[bytes], task: str) -> Iterator[Line]:
-    """{when, task, text} of each line of a container's log stream with time stamps."""
+    """Yield {when, task, text} for each line of a container's timestamped log stream."""
     when = ""
     for stream, data in frames(pieces):
         if found := STAMP.match(data):
@@ -58,41 +58,39 @@ def _utc(time: str, zone: str) -> str:
 
 
 def plain(data: bytes) -> str:
-    """Bytes as one line of text that does nothing to a terminal: no colours, and whatever else
-    prints nothing in the way Python writes it."""
+    """Decode one log line, without colours and with unprintable characters escaped."""
     text = TERMINAL.sub("", data.decode("utf-8", "replace").rstrip("\r\n"))
     return "".join(c if c.isprintable() or c == "\t" else repr(c)[1:-1] for c in text)
 
 
 def newest(lines: Iterable[Line], count: int, text: str = "") -> list[Line]:
-    """The newest lines that have a text in them, in the order of time."""
-    numbered = ((one["when"], at, one) for at, one in enumerate(lines) if text in one["text"])
-    return [one for _when, _at, one in heapq.nlargest(count, numbered)][::-1]
+    """Return the newest lines that contain `text`, oldest first."""
+    numbered = ((line["when"], at, line) for at, line in enumerate(lines) if text in line["text"])
+    return [line for _when, _at, line in heapq.nlargest(count, numbered)][::-1]
 
 
 def merged(
     nodes: Mapping[str, Mapping[str, Any] | None], count: int, service: str = ""
 ) -> list[str]:
-    """What nodes told, for people: `2026-12-18T16:25:41.012Z frontend.2 w1 | text`, by time.
+    """Merge the nodes' logs by time, as `2026-12-18T16:25:41.012Z frontend.2 w1 | text`.
 
-    `nodes` has what stack_logs_info returned, by the node's name, and None of a node that did not
-    answer. Notes stand at the end, where they are seen.
+    `nodes` has stack_logs_info's result by node, or None for an unreachable node. Notes come last.
     """
-    told = {name: one for name, one in nodes.items() if one}
+    responses = {name: result for name, result in nodes.items() if result}
     every = [
         {**line, "task": f"{line['task']} {name}"}
-        for name, one in told.items()
-        for line in one["lines"]
+        for name, result in responses.items()
+        for line in result["lines"]
     ]
     lines = newest(every, count)
     width = max((len(line["task"]) for line in lines), default=0)
     said = [f"{line['when'][:23]}Z {line['task']:{width}} | {line['text']}" for line in lines]
-    services = sorted({name for one in told.values() for name in one["services"]})
+    services = sorted({name for result in responses.values() for name in result["services"]})
     if service and service not in services:
         said = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
     elif not lines:
         said = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
-    notes = [f"{name}: {note}" for name, one in told.items() for note in one["notes"]]
-    if silent := [name for name in nodes if name not in told]:
+    notes = [f"{name}: {note}" for name, result in responses.items() for note in result["notes"]]
+    if silent := [name for name in nodes if name not in responses]:
         notes.append(f"Skipped, because they do not respond: {', '.join(silent)}.")
     return said + notes

@@ -1,13 +1,12 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The folder of a probe that runs beside a playbook: what it saw, its end, its report.
+"""The folder through which a playbook controls a background probe and reads its samples.
 
-samples.jsonl grows while it runs (first line: the head), `stop` asks it to end, `done` tells that
-it did and what went wrong, if anything; report.json and timeline.svg are written by whoever asks
-for the report.
+The probe appends to samples.jsonl, whose first line is the head. The file `stop` asks it to end,
+and `done` holds its error, if any. `report` writes report.json and timeline.svg.
 
-A probe on a host has such a folder there, with a lease beside: whoever reads what it saw renews it.
-What was read stands in a folder on the controller, from which it is judged.
+A probe on a host also has a lease there. The controller renews the lease whenever it copies the
+samples to its own folder.
 """
 
 from __future__ import annotations
@@ -35,7 +34,7 @@ SPARE_SECONDS = 15.0
 # the controller is gone. What it saw is kept for a while, for a controller that comes back.
 LEASE_SECONDS = 60.0
 KEPT_SECONDS = 600.0
-# Where visitors ask from.
+# The places from which a probe can send requests.
 CONTROLLER, HOST = "controller", "host"
 
 # The options of the module and of its action plugin.
@@ -99,8 +98,7 @@ class ProbeFolder:
         self._lease = folder / "lease"
 
     def prepare(self) -> None:
-        """Make the folder and forget what the probe before left. Raises ProbeError while one is at
-        work here: its samples would be lost."""
+        """Create or clear the folder. Raises ProbeError while another probe runs in it."""
         self.folder.mkdir(parents=True, exist_ok=True)
         if self.is_working():
             raise ProbeError(
@@ -121,15 +119,15 @@ class ProbeFolder:
         return pid > 0 and runs(pid, since) and not self._done.exists()
 
     def has_ended(self) -> bool:
-        """Whether a probe was here and is no more."""
+        """Return whether a probe ran in this folder and has exited."""
         return self.samples_file.exists() and not self.is_working()
 
     def belongs_to(self, owner: str) -> bool:
-        """Whether the probe of here was started by that process, see `identity`."""
+        """Return whether the process with this `identity` started the probe."""
         return bool(self._head().get("owner") == owner)
 
     def _head(self) -> dict[str, Any]:
-        """The first line alone; empty where there is none."""
+        """Return the first line of the samples, or an empty dictionary."""
         try:
             with self.samples_file.open(encoding="utf-8") as file:
                 line = file.readline()
@@ -148,7 +146,7 @@ class ProbeFolder:
         self._work(options, head, lambda: "" if alive(owner) else text)
 
     def work_on_lease(self, options: Mapping[str, Any]) -> None:
-        """The same on a host, where the playbook cannot be seen: until nobody renews the lease."""
+        """Send the requests from a host, for as long as the controller renews the lease."""
         lease = float(options["lease"])
         text = f"it stopped, because its results were not fetched for {lease:g} s"
         self.renew(lease)
@@ -195,21 +193,21 @@ class ProbeFolder:
             self.end(problem)
 
     def renew(self, seconds: float) -> None:
-        """Let the probe of this host go on for so long. By a clock that nobody sets."""
+        """Extend the lease, by a clock that cannot be set."""
         new = self._lease.with_suffix(".new")
         new.write_text(f"{time.monotonic() + seconds}", encoding="utf-8")
         new.replace(self._lease)
 
     def lease_is_over(self, more: float = 0.0) -> bool:
-        """Whether nobody has renewed it, `more` seconds after its end; so without a folder."""
+        """Return whether the lease expired at least `more` seconds ago, or is missing."""
         try:
             return time.monotonic() > float(self._lease.read_text(encoding="utf-8")) + more
         except (OSError, ValueError):
             return True
 
     def forget(self) -> None:
-        """Remove the folder: what it holds stands somewhere else."""
-        # The probe at its end and whoever read its last do this at once: each may find parts gone.
+        """Remove the folder."""
+        # The probe and its last reader may remove the folder at the same time.
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def ask_to_end(self) -> None:
@@ -219,24 +217,24 @@ class ProbeFolder:
         self._stop.touch()
 
     def is_to_end(self) -> bool:
-        """Whether somebody asked it to end."""
+        """Return whether the probe was asked to stop."""
         return self._stop.exists()
 
     def end(self, problem: str = "") -> None:
-        """Say that it has ended, and what went wrong."""
+        """Record that the probe has ended, with its error if any."""
         new = self._done.with_suffix(".new")
         new.write_text(problem, encoding="utf-8")
         new.replace(self._done)
 
     def problem(self) -> str:
-        """What went wrong with a probe that has ended; empty for nothing."""
+        """Return the error of a probe that has ended, or ""."""
         try:
             return self._done.read_text(encoding="utf-8")
         except OSError:
             return "its process was killed"
 
     def begun(self, timeout: float = 10) -> dict[str, Any]:
-        """The head, as soon as the probe has begun. Raises ProbeError."""
+        """Wait until the probe has started, and return its head. Raises ProbeError."""
         for _last in attempts(timeout, 0.02):
             if head := self._head():
                 return head
@@ -247,7 +245,7 @@ class ProbeFolder:
         raise ProbeError(f"{self.folder}: the probe did not begin ({why}).")
 
     def note_failure(self, text: str) -> None:
-        """Keep what ended the probe before it began, for `begun`."""
+        """Record why the probe failed to start, for `begun`."""
         self.error_file.write_text(text, encoding="utf-8")
 
     def stop(self, timeout: float) -> str:
@@ -256,8 +254,7 @@ class ProbeFolder:
         return self.wait(timeout)
 
     def wait(self, timeout: float) -> str:
-        """Wait until the probe has ended, in whatever way; what went wrong with it. Raises
-        ProbeError when it was never begun or hangs."""
+        """Wait for the probe's end and return its error. Raises ProbeError after the timeout."""
         if not wait_until(lambda: self._done.exists() or self.has_ended(), timeout, 0.05):
             raise ProbeError(
                 f"{self.folder}: the probe did not end within {timeout:.0f} s; its samples "
@@ -266,7 +263,7 @@ class ProbeFolder:
         return self.problem()
 
     def read_from(self, offset: int) -> tuple[str, int]:
-        """(the whole lines behind that many bytes of the samples, where the next ones begin)."""
+        """Return the samples' complete lines after a byte offset, and the next offset."""
         with self.samples_file.open("rb") as file:
             file.seek(offset)
             data = file.read()
@@ -274,7 +271,7 @@ class ProbeFolder:
         return data.decode("utf-8"), offset + len(data)
 
     def read(self) -> tuple[dict[str, Any], list[probe.Sample]]:
-        """(the head, the samples so far). Raises ProbeError when nothing was begun."""
+        """Return the head and the samples so far. Raises ProbeError if no probe was started."""
         try:
             text = self.samples_file.read_text(encoding="utf-8")
         except OSError as error:
@@ -285,7 +282,7 @@ class ProbeFolder:
         return rows[0], [probe.Sample(**row) for row in rows[1:]]
 
     def report(self, title: str) -> dict[str, Any]:
-        """The report, written as JSON and as a picture. Raises ProbeError."""
+        """Write the report as JSON and SVG, and return it. Raises ProbeError."""
         head, samples = self.read()
         report = probe_samples.summarise(samples, head["started"])
         report["asked_from"] = head.get("asked_from", CONTROLLER)
@@ -297,8 +294,10 @@ class ProbeFolder:
 
 
 def new_run(base: Path, pid: int) -> ProbeFolder:
-    """A folder of its own for a probe of the process `pid`, which `latest` leads to. The oldest
-    folders go as soon as there are more than KEPT_RUNS, but none that a probe is at work in."""
+    """Create a probe folder for the process `pid`, and link `latest` to it.
+
+    The oldest folders beyond KEPT_RUNS are removed, unless a probe runs in them.
+    """
     now = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%S", time.gmtime(now)) + f".{int(now % 1 * 1e6):06d}Z"
     folder = base / f"{stamp}-{pid}"
@@ -325,12 +324,12 @@ def _runs(base: Path) -> list[Path]:
 
 
 def this_process() -> dict[str, Any]:
-    """What the head says of the process that writes the samples."""
+    """Return the head's entries about the process that writes the samples."""
     return {"pid": os.getpid(), "begun": begun(os.getpid())}
 
 
 def identity(pid: int) -> str:
-    """A process by more than its id, which another one gets later."""
+    """Return an identifier of a process that stays unique when its pid is reused."""
     return f"{pid} {begun(pid)}"
 
 

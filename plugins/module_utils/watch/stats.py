@@ -36,7 +36,7 @@ HEAD = (
 
 
 def identity(container: Api) -> dict[str, str]:
-    """{stack, service, task} of an entry of /containers/json; a plain container keeps its name."""
+    """Return {stack, service, task} of a listed container; a standalone one keeps its name."""
     labels = container.get("Labels") or {}
     service = labels.get(SERVICE_LABEL, "")
     name = task_name("", labels) if service else container["Names"][0].lstrip("/")
@@ -50,7 +50,7 @@ def is_wanted(one: Mapping[str, str], stack: str, service: str) -> bool:
 
 
 def measure(first: Api, second: Api, host_config: Api) -> dict[str, Any] | None:
-    """Two samples of /containers/ID/stats as numbers; None if the container ended meanwhile."""
+    """Compute the usage between two samples of /containers/ID/stats; None if the container ended."""
     begin, end = epoch(first.get("read", "")), epoch(second.get("read", ""))
     if not 0 < begin < end:
         return None
@@ -70,15 +70,17 @@ def measure(first: Api, second: Api, host_config: Api) -> dict[str, Any] | None:
         "memory_limit": host_config.get("Memory") or None,
         "pids": (second.get("pids_stats") or {}).get("current", 0),
         "pids_limit": max(0, host_config.get("PidsLimit") or 0) or None,
-        "net_in": sum(one["rx_bytes"] for one in networks),
-        "net_out": sum(one["tx_bytes"] for one in networks),
-        "disk_read": sum(one["value"] for one in disk if one["op"].lower() == "read"),
-        "disk_written": sum(one["value"] for one in disk if one["op"].lower() == "write"),
+        "net_in": sum(counter["rx_bytes"] for counter in networks),
+        "net_out": sum(counter["tx_bytes"] for counter in networks),
+        "disk_read": sum(counter["value"] for counter in disk if counter["op"].lower() == "read"),
+        "disk_written": sum(
+            counter["value"] for counter in disk if counter["op"].lower() == "write"
+        ),
     }
 
 
 def report(answers: Mapping[str, Sequence[Api] | None]) -> dict[str, Any]:
-    """{tasks, missing} of each node's tasks; None stands for a node that gave no answer."""
+    """Merge the nodes' tasks into {tasks, missing}; None marks an unreachable node."""
     tasks = [
         {**task, "node": node, "near_limit": _near(task)}
         for node, own in answers.items()
@@ -95,7 +97,7 @@ def _near(task: Api) -> list[str]:
 
 
 def size(count: float) -> str:
-    """Bytes in binary units, with three digits."""
+    """Format bytes in binary units, with three digits."""
     for unit in ("B", "KiB", "MiB", "GiB"):
         if count < 999.5:
             return f"{count:.3g} {unit}"
@@ -104,7 +106,7 @@ def size(count: float) -> str:
 
 
 def lines(found: Api, wanted: str = "") -> list[str]:
-    """A `report` as a table; `wanted` says what was asked for, if not everything."""
+    """Format a `report` as a table; `wanted` names the requested stack or service, if any."""
     tasks = found["tasks"]
     notes = [f"! {node} did not respond, so its tasks are missing." for node in found["missing"]]
     if not tasks:

@@ -1,6 +1,6 @@
 ---
 # Called by name, for a node that was worked on. What the swarm lists may be some seconds old: the node itself is asked.
-- name: Wait for its engine
+- name: Wait for the engine
   monsterstack.swarm.host_info:
     services: true
     member_within: 180

@@ -5,7 +5,7 @@
   register: __survey_made
   no_log: true  # the answer holds the join tokens
 
-- name: Note it beside the credentials
+- name: Save the cluster's ID in the credentials folder
   ansible.builtin.copy:
     content: "{{ item.lines | join('\n') }}\n"
     dest: "{{ credentials_folder }}/{{ item.file }}"

@@ -1,7 +1,7 @@
 ---
 # Called by name, with the cluster's lock: the group in_turn has those of wants_turn, in the order of their turns.
 # A manager that restarts waits for it, and the only one would be lost without it.
-- name: Have the key of locked managers before one restarts
+- name: Save the unlock key before a manager restarts
   ansible.builtin.include_role:
     name: monsterstack.swarm.swarm
     tasks_from: unlock_key.yml
@@ -13,7 +13,7 @@
   when: survey_plan.autolock and not ansible_check_mode
 
 # The leader as the last manager, so that it changes once; without the hosts that the look left out.
-- name: Managers first, the leader as the last of them
+- name: Order the nodes as followers, leader, workers
   ansible.builtin.add_host:
     name: "{{ item }}"
     groups: [in_turn]

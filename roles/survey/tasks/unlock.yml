@@ -1,5 +1,5 @@
 ---
-- name: Unlock it
+- name: Unlock the manager
   ansible.builtin.include_role:
     name: monsterstack.swarm.swarm
     tasks_from: unlock.yml

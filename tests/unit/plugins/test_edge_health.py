@@ -58,6 +58,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("own", "other", "spare", "healthy"), CASES.values(), ids=CASES)
+@pytest.mark.waits
 def test_who_gives_the_address_up(
     program: Any,
     monkeypatch: pytest.MonkeyPatch,
@@ -71,6 +72,7 @@ def test_who_gives_the_address_up(
         assert program.is_healthy("edge.invalid", mine, [others]) is healthy
 
 
+@pytest.mark.waits
 def test_a_short_burst_of_work_does_not_excuse_a_hung_proxy(
     program: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -92,6 +94,7 @@ def test_whether_the_processors_had_time(program: Any, monkeypatch: pytest.Monke
 
 
 @pytest.mark.parametrize("seconds", [1.0, 3.0])
+@pytest.mark.waits
 def test_a_machine_that_stood_still_for_a_moment_keeps_it(program: Any, seconds: float) -> None:
     """Seen: while an image was pushed to a registry beside it a proxy was silent for a second. The
     address moved four times within four seconds, and 60 answers were lost."""
