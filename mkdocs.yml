@@ -73,6 +73,7 @@ nav:
   - Reference:
       - command-line.md
       - stack-file.md
+      - plugins.md
       - known-faults.md
       - measurements.md
       - architecture.md

@@ -683,3 +683,28 @@ def test_the_data_port_has_one_owner() -> None:
         "roles/swarm/defaults/main.yml",
         "roles/swarm/meta/argument_specs.yml",
     }
+
+
+def test_guides_examples_and_stacks_use_only_the_listed_plugins() -> None:
+    """docs/plugins.md lists the plugins that are meant for users."""
+    rows = re.findall(r"^\| `(\w+)` \| (\w+) \|", text_of(Path("docs/plugins.md")), re.M)
+    plugins = {
+        (path.stem, folder.removesuffix("s"))
+        for folder in ("callback", "filter", "lookup", "modules")
+        for path in ROOT.glob(f"plugins/{folder}/*.py")
+    }
+    assert set(rows) <= plugins
+    assert not [name for name, _kind in rows if name.startswith("_")]
+    unlisted = {name for name, _kind in plugins} - {name for name, _kind in rows}
+    # A playbook can have the name of a module, as doctor.yml does.
+    reference = re.compile(
+        r"(ansible-playbook [^`\n]*?|import_playbook: )?monsterstack\.swarm\.(\w+)"
+    )
+    used = [
+        f"{path}: {name}"
+        for path in FILES
+        if path.parts[0] in ("README.md", "docs", "examples", "inventory", "stacks")
+        for as_playbook, name in reference.findall(text_of(path))
+        if name in unlisted and not as_playbook
+    ]
+    assert not used
