@@ -59,7 +59,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
 def remove(engine: Engine, names: list[str]) -> str:
-    """Remove an image by all of its names; why it stays, or ""."""
+    """Remove an image by all of its names; why it stays, or an empty string."""
     for name in names:
         try:
             engine.delete(f"/images/{name}")

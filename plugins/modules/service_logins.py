@@ -68,7 +68,7 @@ from ..module_utils.release import logins
 
 
 def hand_over(engine: Engine, service_id: str, registry: str, header: dict[str, str]) -> str:
-    """Give a service a login; why it was left alone, or ""."""
+    """Give a service a login; why it was left alone, or an empty string."""
 
     def why_not(service: dict[str, Any]) -> str:
         # What has begun since the list was made counts.

@@ -59,7 +59,7 @@ class Relay:
             self.folder.end(problem)
 
     def _fetch(self, owner: int, begun: Mapping[str, Any], write: Callable[[str], Any]) -> str:
-        """Copy samples until the probe ends, and return its error or ""."""
+        """Copy samples until the probe ends, and return its error or an empty string."""
         place, offset = str(begun["place"]), int(begun["offset"])
         give_up: float | None = None
         while True:

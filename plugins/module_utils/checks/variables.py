@@ -252,7 +252,7 @@ def check_overrides(name: str, given: Any, defaults: Mapping[str, Any]) -> list[
 
 
 def _number_problem(key: str, value: Any, default: Any) -> str:
-    """Return why a number is too low for a setting, or ""."""
+    """Return why a number is too low for a setting, or an empty string."""
     if any(
         isinstance(number, bool) or not isinstance(number, (int, float))
         for number in (value, default)

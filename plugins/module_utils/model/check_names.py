@@ -73,7 +73,9 @@ CHECKS: dict[str, Check] = {
             "service-drift": "nothing; it warns of a service that was changed since its release",
             "service-discovery": "a service whose name or addresses do not work on a node",
             "routing-mesh": "a published port that does not respond",
-            "cluster-certificates": "an expired node certificate, two CAs, or a registry's TLS error",
+            "cluster-certificates": (
+                "an expired node certificate, two CAs, or a registry's TLS error"
+            ),
             "edge-certificates": "an expired or invalid certificate of the edge",
             "virtual-ip": "a virtual IP that no node has, or several",
             "shared-storage": "shared storage that a node cannot write to",

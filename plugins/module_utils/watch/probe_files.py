@@ -227,7 +227,7 @@ class ProbeFolder:
         new.replace(self._done)
 
     def problem(self) -> str:
-        """Return the error of a probe that has ended, or ""."""
+        """Return the error of a probe that has ended, or an empty string."""
         try:
             return self._done.read_text(encoding="utf-8")
         except OSError:

@@ -50,7 +50,7 @@ def is_wanted(one: Mapping[str, str], stack: str, service: str) -> bool:
 
 
 def measure(first: Api, second: Api, host_config: Api) -> dict[str, Any] | None:
-    """Compute the usage between two samples of /containers/ID/stats; None if the container ended."""
+    """Return the usage from two samples of /containers/ID/stats; None if the container ended."""
     begin, end = epoch(first.get("read", "")), epoch(second.get("read", ""))
     if not 0 < begin < end:
         return None
