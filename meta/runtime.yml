@@ -48,68 +48,68 @@ action_groups:
     - swarm_twins
     - swarm_unlock
 
-# Modules without an action of their own take the one that prints why a module fails, as lines, or the one
-# that also renews the run's locks and prints the lines of the result.
+# Modules without an action of their own share one. _print_failure prints why the module fails. _volume_restore also
+# prints its events. service_spread also renews the run's locks, and prints the lines of the result.
 plugin_routing:
   modules:
     cis_checks:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     engine_start:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     image_info:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     images_absent:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     registry_login_info:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     job_absent:
       action_plugin: monsterstack.swarm.service_spread
     _kernel_settings:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     private_file:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     service_logins:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     _stack_spread:
       action_plugin: monsterstack.swarm.service_spread
     service_restart:
       action_plugin: monsterstack.swarm.service_spread
     stack_adoption:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     stack_logs_info:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     stack_secrets:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     stack_state:
       action_plugin: monsterstack.swarm.service_spread
     swarm_info:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     swarm_nodes:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     swarm_settings:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     swarm_twins:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     swarm_unlock:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     _task_stats_info:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     _registry_prune:
       action_plugin: monsterstack.swarm.service_spread
     _volume_backup:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_backup_info:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     _volume_services:
       action_plugin: monsterstack.swarm.service_spread
     _stack_obstacles:
       action_plugin: monsterstack.swarm.service_spread
     _stack_data:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     _volume_copy:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_move_plan:
-      action_plugin: monsterstack.swarm.stack_absent
+      action_plugin: monsterstack.swarm._print_failure
     # Old names; docs/upgrading.md lists them.
     image_digests:
       redirect: monsterstack.swarm.image_info

@@ -45,7 +45,7 @@
       ansible.builtin.meta: end_host
       when: survey_host.left_out is defined
   tasks:
-    - name: Remove its data from this node
+    - name: Remove the stack's data from this node
       ansible.builtin.import_role:
         name: monsterstack.swarm.stack
         tasks_from: remove_data.yml
@@ -57,7 +57,7 @@
         stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
 
     # Else keepalived would go on with it, and find a later web server healthy.
-    - name: Give the shared address up
+    - name: Remove the virtual IP
       ansible.builtin.include_role:
         name: monsterstack.swarm.virtual_address
         tasks_from: leave.yml

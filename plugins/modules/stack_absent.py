@@ -13,6 +13,7 @@ description:
     secrets and configs, its lock and its recorded releases among them. C(docker stack rm) does not
     wait, which leaks addresses of the ingress network (moby#37338).
   - Objects belong to a stack by the label that C(docker stack deploy) gives them.
+  - The stack's maintenance page is removed too.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.engine
@@ -99,8 +100,7 @@ left:
 """
 
 import platform
-import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable
 from functools import partial
 from typing import Any
 
@@ -111,22 +111,31 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, st
 from ..module_utils.engine.host import STACK_LABEL, named_volumes, summarise_services
 from ..module_utils.engine.lock import config_name
 from ..module_utils.engine.specs import update
+from ..module_utils.engine.waiting import wait_until
 from ..module_utils.model import mounts
+from ..module_utils.model.api import Api
 from ..module_utils.release import history
 
-PAUSE = 0.5  # seconds between two looks
-# HTTP statuses by which the engine says that something is in use still.
+PAUSE = 0.25  # seconds between two attempts
+# The engine responds with these HTTP statuses while an object is in use.
 BUSY = (400, 403, 409)
 
 
 class AbsentError(Exception):
-    """What forbids to remove anything, in the user's words."""
+    """The reason why nothing may be removed, worded for the user."""
 
 
-def refuse_others(engine: Engine, stack: str) -> None:
-    """Raise AbsentError where the swarm has services of others: their secrets would go with it, and
-    nobody has confirmed that."""
-    others = sorted(set(summarise_services(engine.get("/services"))) - {stack, "registry"})
+def is_maintenance_page(stack: str, service: Api) -> bool:
+    """Return whether maintenance_page.yml made the service, which has no stack label."""
+    spec = service["Spec"]
+    return spec["Name"] == f"{stack}-maintenance" and bool(
+        spec["TaskTemplate"]["ContainerSpec"]["Image"].partition(":")[0] == "maintenance-page"
+    )
+
+
+def reject_other_stacks(stack: str, other_services: Iterable[Api]) -> None:
+    """Raise AbsentError if the end of the swarm would also destroy other stacks."""
+    others = sorted(set(summarise_services(other_services)) - {"registry"})
     if others:
         named = ", ".join(name or "services without a stack" for name in others)
         raise AbsentError(
@@ -135,39 +144,29 @@ def refuse_others(engine: Engine, stack: str) -> None:
         )
 
 
-def refuse_guests(engine: Engine, stack: str, networks: Iterable[Mapping[str, Any]]) -> None:
-    """Raise AbsentError where a service of others is in one of the stack's networks: it would be
-    found when the stack's own services are gone already."""
-    mine = {one.get("Id"): one.get("Name") for one in networks}
-    for service in engine.get("/services") if mine else ():
+def reject_shared_networks(
+    stack: str, networks: Iterable[Api], other_services: Iterable[Api]
+) -> None:
+    """Raise AbsentError if another stack's service uses one of the stack's networks."""
+    names = {network.get("Id"): network.get("Name") for network in networks}
+    for service in other_services:
         spec = service["Spec"]
-        own = (spec.get("Labels") or {}).get(STACK_LABEL) == stack
-        for used in () if own else (spec.get("TaskTemplate") or {}).get("Networks") or ():
-            if used.get("Target") in mine:
+        for used in (spec.get("TaskTemplate") or {}).get("Networks") or ():
+            if used.get("Target") in names:
                 raise AbsentError(
-                    f"The service {spec['Name']} uses the network {mine[used['Target']]} of the "
+                    f"The service {spec['Name']} uses the network {names[used['Target']]} of the "
                     f"stack {stack}. Nothing was changed. Take it out of that network, or remove "
                     "its stack first."
                 )
 
 
-def running(engine: Engine, services: set[str]) -> int:
-    """How many of their tasks have containers; no filter finds those of a service that is gone."""
-    return len(still_there(engine.get("/tasks"), engine.get("/nodes"), services))
-
-
-def wait(condition: Callable[[], bool], timeout: float) -> bool:
-    """Whether the condition came true in time."""
-    deadline = time.monotonic() + timeout
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(PAUSE)
-    return True
+def count_containers(engine: Engine, service_ids: set[str]) -> int:
+    """Return how many tasks of removed services have containers. No API filter finds them."""
+    return len(still_there(engine.get("/tasks"), engine.get("/nodes"), service_ids))
 
 
 def delete(engine: Engine, path: str) -> bool:
-    """Delete; False while it is in use. What is gone already is deleted."""
+    """Delete an object, and return whether it is gone. An object in use stays."""
     try:
         engine.delete(path)
     except EngineError as error:
@@ -179,34 +178,41 @@ def delete(engine: Engine, path: str) -> bool:
 
 
 def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Everything that the swarm has of the stack."""
+    """Remove the stack's services, and then its networks, secrets and configs."""
     stack, timeout = module.params["stack"], module.params["timeout"]
+    services, pages, others = [], [], []
+    for service in engine.get("/services"):
+        if (service["Spec"].get("Labels") or {}).get(STACK_LABEL) == stack:
+            services.append(service)
+        elif is_maintenance_page(stack, service):
+            pages.append(service)
+        else:
+            others.append(service)
     if module.params["alone"]:
-        refuse_others(engine, stack)
+        reject_other_stacks(stack, others)
     mine = stack_filter(stack)
-    services = engine.get("/services", filters=mine)
     rest = {
         "network": engine.get("/networks", filters=mine),
         "secret": [] if module.params.get("keep_secrets") else engine.get("/secrets", filters=mine),
         "config": engine.get("/configs", filters=mine),
     }
-    refuse_guests(engine, stack, rest["network"])
-    removed = [f"service {service['Spec']['Name']}" for service in services]
+    reject_shared_networks(stack, rest["network"], others)
+    removed = [f"service {service['Spec']['Name']}" for service in pages + services]
     for kind, objects in rest.items():
         removed += [f"{kind} {item.get('Name') or item['Spec']['Name']}" for item in objects]
     good = history.current_record(history.read_records(rest["config"])) or {}
     tag = good["tag_from"]["value"] if good.get("tag_from") else good.get("tag")
-    # The lock goes, too, but whoever removes the stack has just made it.
+    # The lock is removed too, but that is no change: this run has just created it.
     removed = [name for name in removed if name != f"config {config_name(stack)}"]
     result = {"changed": bool(removed), "removed": removed, "tag": tag}
     result["volume_nodes"] = volume_nodes(engine, services) if services else None
     if module.check_mode:
         return result
-    for service in services:
+    for service in pages + services:
         delete(engine, f"/services/{service['ID']}")
     ids = {service["ID"] for service in services}
-    if not wait(lambda: not running(engine, ids), timeout):
-        left = running(engine, ids)
+    if ids and not wait_until(lambda: not count_containers(engine, ids), timeout, PAUSE):
+        left = count_containers(engine, ids)
         module.fail_json(
             msg=f"{left} tasks of the stack {stack} still run after {timeout} s: nothing else was "
             "removed. See 'docker ps' on their nodes, then run this again."
@@ -214,7 +220,7 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     for kind, objects in rest.items():
         for item in objects:
             path = f"/{kind}s/{item.get('Id') or item['ID']}"
-            if not wait(partial(delete, engine, path), timeout):
+            if not wait_until(partial(delete, engine, path), timeout, PAUSE):
                 name = item.get("Name") or item["Spec"]["Name"]
                 module.fail_json(
                     msg=f"the {kind} {name} is still in use after {timeout} s. See what uses it "
@@ -227,8 +233,10 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 def volume_nodes(engine: Engine, services: list[dict[str, Any]]) -> list[str]:
     """Return the IDs of the nodes that may hold data in the volumes of these services."""
-    used = (mount for one in services for mount in mounts.of_spec(one["Spec"]))
-    pins = {mounts.PIN + one.name for one in used if one.kind == "volume" and not one.is_remote}
+    used = (mount for service in services for mount in mounts.of_spec(service["Spec"]))
+    pins = {
+        mounts.PIN + mount.name for mount in used if mount.kind == "volume" and not mount.is_remote
+    }
     nodes = engine.get("/nodes") if pins else []
     labels = {node["ID"]: node["Spec"].get("Labels") or {} for node in nodes}
     found: set[str] = set()
@@ -238,9 +246,13 @@ def volume_nodes(engine: Engine, services: list[dict[str, Any]]) -> list[str]:
 
 
 def unpin(engine: Engine, removed: list[dict[str, Any]]) -> None:
-    """Take the pins of the volumes off the nodes that only these services had."""
+    """Remove the node labels that pin volumes which only the removed services used."""
     had, have = (
-        {mounts.PIN + mount.name for one in services for mount in mounts.of_spec(one["Spec"])}
+        {
+            mounts.PIN + mount.name
+            for service in services
+            for mount in mounts.of_spec(service["Spec"])
+        }
         for services in (removed, engine.get("/services") if removed else ())
     )
 
@@ -254,7 +266,7 @@ def unpin(engine: Engine, removed: list[dict[str, Any]]) -> None:
 
 
 def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """The stack's volumes on this node."""
+    """Remove the stack's volumes from this node, and list the volumes that are left."""
     stack, keep, node = module.params["stack"], module.params["keep"], platform.node()
     if not module.params["gone"]:
         raise AbsentError(
@@ -266,7 +278,7 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         volume["Name"]
         for volume in (engine.get("/volumes", filters=stack_filter(stack)).get("Volumes") or [])
     ]
-    # Those of stacks that went earlier and of the registry, too: nothing else tells of them.
+    # The volumes of earlier stacks and of the registry are listed too, as nothing else shows them.
     kept = [name for name in named_volumes(every) if keep or name not in names]
     left = [f"{name} on {node}" for name in kept]
     if keep:
@@ -275,7 +287,7 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         for name in names:
             # A container that has just ended may hold it for a moment.
             path = f"/volumes/{name}"
-            if not wait(partial(delete, engine, path), module.params["timeout"]):
+            if not wait_until(partial(delete, engine, path), module.params["timeout"], PAUSE):
                 module.fail_json(
                     msg=f"the volume {name} on {node} is in use. Remove the stack first, and what "
                     "else uses it, then run this again."

@@ -52,7 +52,7 @@ class Outage:
     def route(self, module, answer):
         """Give a module its action, as meta/runtime.yml does outside of a stage, and an answer."""
         plugins = self.stage.swarm / "plugins"
-        (plugins / f"action/{module}.py").symlink_to(plugins / "action/stack_absent.py")
+        (plugins / f"action/{module}.py").symlink_to(plugins / "action/_print_failure.py")
         (plugins / f"modules/{module}.py").unlink()  # a link into the checkout
         (plugins / f"modules/{module}.py").write_text(MODULE.format(json.dumps(answer)))
 

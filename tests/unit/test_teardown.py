@@ -12,7 +12,10 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
+from tests.unit import test_deprecated
 from tests.unit.stand_ins import OURS, PROJECT, Stage
+
+mock_engine, run_tasks = test_deprecated.engine, test_deprecated.play
 
 
 class Listed:
@@ -84,11 +87,7 @@ def test_a_network_that_others_use_is_found_before_anything_goes() -> None:
 def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: Path) -> None:
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove the stack"]
-    modules = (
-        f"{OURS}.stack_lock",
-        f"{OURS}.stack_absent",
-        "community.docker.docker_swarm_service",
-    )
+    modules = (f"{OURS}.stack_lock", f"{OURS}.stack_absent")
     stage = Stage(tmp_path, {module: [({}, {})] for module in modules})
     done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="map")
     assert done.code == 0, done.output
@@ -215,3 +214,38 @@ def test_no_input_of_the_role_leads_past_the_confirmation(tmp_path: Path) -> Non
     for word in typed:
         assert f"{word.partition('=')[0]}: the playbooks set this themselves" in done.output
     assert done.output.count("PLAY [") == 1, "the run went on after its first play"
+
+
+@pytest.mark.parametrize(
+    ("name", "image", "goes"),
+    [
+        pytest.param("mine-maintenance", "maintenance-page", True, id="its page"),
+        pytest.param("mine-maintenance", "maintenance-page:latest", True, id="with a tag"),
+        pytest.param("shop-maintenance", "maintenance-page", False, id="another stack's page"),
+        pytest.param("mine-maintenance", "cron:1", False, id="a user's service"),
+    ],
+)
+def test_the_maintenance_page_goes_with_its_stack(name: str, image: str, goes: bool) -> None:
+    page = {"ID": "p", "Spec": {"Name": name, "TaskTemplate": {"ContainerSpec": {"Image": image}}}}
+    deleted: list[str] = []
+    engine: Any = SimpleNamespace(
+        get=lambda path, **_query: [page] if path == "/services" else [], delete=deleted.append
+    )
+    params = {"stack": "mine", "alone": goes, "timeout": 1, "keep": True}
+    module: Any = SimpleNamespace(check_mode=False, params=params)
+    assert stack_absent.remove_stack(module, engine)["changed"] is goes
+    assert deleted == (["/services/p"] if goes else [])
+
+
+def test_only_a_removed_stack_needs_no_call_to_unlock(mock_engine, run_tasks):
+    other = {"ID": "s", "Spec": {"Name": "blog_web", "Labels": {LABEL: "blog"}}}
+    mock_engine.routes = {"GET /services": lambda call: [] if call.query else [other]}
+    tasks = {}
+    for stack in ("rejected", "removed"):
+        tasks[f"lock_{stack}"] = ("stack_lock", {"stack": stack, "state": "taken"})
+        tasks[stack] = ("stack_absent", {"stack": stack, "alone": stack == "rejected"})
+        tasks[f"unlock_{stack}"] = ("stack_lock", {"stack": stack, "state": "released"})
+    run = run_tasks(tasks)
+    assert (run.rejected["failed"], run.removed["failed"]) == (True, False)
+    assert not run.unlock_rejected.get("skipped")
+    assert run.unlock_removed["skipped"]

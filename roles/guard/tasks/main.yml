@@ -42,7 +42,7 @@
           when: guard_stack | length > 0
           tags: [always]
 
-        - name: What comes before the probe
+        - name: Prepare the operation
           ansible.builtin.import_tasks: "{{ 'role.yml' if guard_prepare is mapping else guard_prepare }}"
           vars:
             __guard_part: "{{ guard_prepare }}"
@@ -60,13 +60,13 @@
               tags: [always]
 
             # Required by the role's specification; the default is for who checks the role's syntax alone.
-            - name: The work
+            - name: Run the operation
               ansible.builtin.import_tasks: "{{ 'role.yml' if guard_work | default('') is mapping else guard_work | default('nothing.yml') }}"
               vars:
                 __guard_part: "{{ guard_work }}"
 
           always:
-            - name: End the probe
+            - name: Stop the probe
               monsterstack.swarm.availability_probe:
                 state: stopped
                 probe: "{{ guard_probe }}"

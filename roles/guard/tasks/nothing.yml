@@ -1,3 +1,3 @@
 ---
-- name: Nothing before it
+- name: Skip the preparation
   ansible.builtin.meta: noop

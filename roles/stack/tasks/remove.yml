@@ -1,11 +1,6 @@
 ---
 # Called by name, on a manager.
-- name: Remove | Its maintenance page
-  community.docker.docker_swarm_service:
-    name: "{{ stack_name }}-maintenance"
-    state: absent
-
-- name: Remove | The stack, services first
+- name: Remove | Remove the stack and its maintenance page
   monsterstack.swarm.stack_absent:
     stack: "{{ stack_name }}"
     alone: "{{ stack_alone }}"

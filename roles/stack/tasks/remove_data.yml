@@ -1,6 +1,6 @@
 ---
 # Called by name, on every node after remove.yml.
-- name: Remove data | Volumes of the stack on this node
+- name: Remove data | Remove the stack's volumes
   monsterstack.swarm.stack_absent:
     stack: "{{ stack_name }}"
     scope: volumes

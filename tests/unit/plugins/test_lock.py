@@ -694,6 +694,7 @@ def test_a_run_that_ends_in_the_middle_of_an_update_says_so(
 
 
 @pytest.mark.fault("A4")
+@pytest.mark.waits
 def test_the_keeper_is_a_process_of_its_own(tmp_path: Path) -> None:
     """It renews while its starter does other things, in another session, and ends when told."""
     renewed = tmp_path / "renewed"
