@@ -31,7 +31,9 @@ attributes:
     support: full
 """
 
-EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
+EXAMPLES = r"""
+# Private: only the roles and playbooks of this collection may use it.
+"""
 
 RETURN = r"""
 kept:

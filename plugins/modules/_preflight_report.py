@@ -19,7 +19,9 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes.controller
 """
 
-EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
+EXAMPLES = r"""
+# Private: only the roles and playbooks of this collection may use it.
+"""
 
 RETURN = r"""
 findings:

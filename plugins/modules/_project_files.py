@@ -35,7 +35,9 @@ options:
     type: str
 """
 
-EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
+EXAMPLES = r"""
+# Private: only the roles and playbooks of this collection may use it.
+"""
 
 RETURN = r"""
 created:

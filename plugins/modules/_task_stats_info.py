@@ -27,7 +27,9 @@ options:
     default: ""
 """
 
-EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
+EXAMPLES = r"""
+# Private: only the roles and playbooks of this collection may use it.
+"""
 
 RETURN = r"""
 tasks:

@@ -56,7 +56,9 @@ attributes:
     support: none
 """
 
-EXAMPLES = "# Private: only the roles and playbooks of this collection may use it."
+EXAMPLES = r"""
+# Private: only the roles and playbooks of this collection may use it.
+"""
 
 RETURN = r"""
 report:

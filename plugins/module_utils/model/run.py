@@ -94,7 +94,7 @@ def folders(values: Values, here: str, inventory_dir: str) -> Folders:
 def run_context(
     values: Values, here: str, kept: Folders, stack: str, listed: int, probe_from: str
 ) -> RunContext:
-    """`listed` counts the inventory's stacks; `probe_from` is the managers' value or an empty string."""
+    """`listed` counts the inventory's stacks; `probe_from` is the managers' value or ""."""
     managers, workers = (list(values["groups"].get(name, ())) for name in ("managers", "workers"))
     port, namespace = values.get("registry_port"), values.get("registry_path") or ""
     registry = address_of(values.get("registry_host", REGISTRY_HOST), port, namespace)
