@@ -133,8 +133,8 @@ from ..module_utils.engine.specs import same_node, update
 from ..module_utils.model import quorum
 from ..module_utils.model.nodes import MAINTENANCE, node_name
 from ..module_utils.release import timing
-from ..module_utils.release.services import look, roll, wait
-from ..module_utils.release.verdict import Snapshot
+from ..module_utils.release.services import roll, wait
+from ..module_utils.release.snapshot import Snapshot
 
 
 class DrainError(Exception):
@@ -184,7 +184,7 @@ def overlays(engine: Engine) -> list[dict[str, Any]]:
 def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
     """Move the work off."""
     force, name = module.params["force"], node_name(node)
-    snapshot = look(engine)
+    snapshot = Snapshot.read(engine)
     nodes = [summarise_node(entry) for entry in snapshot.nodes]
     refuse = quorum.refuse_demotion if module.params["demoted"] else quorum.refuse_away
     if refusal := refuse(nodes, summarise_node(node)):
@@ -286,7 +286,7 @@ def still_here(
     engine: Engine, node_id: str, names: Sequence[str], ids: Sequence[str] | None = None
 ) -> str:
     """What is not moved yet: containers on the node, services that are not whole."""
-    snapshot = look(engine)
+    snapshot = Snapshot.read(engine)
     left = [
         task
         for task in drain.left_on(node_id, snapshot.tasks)
@@ -300,7 +300,7 @@ def still_here(
 
 def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
     """Give the work back."""
-    name, timeout = node_name(node), seconds(module, [], snapshot := look(engine))
+    name, timeout = node_name(node), seconds(module, [], snapshot := Snapshot.read(engine))
     label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
     was = label or availability(node)
     keep = Renewal(engine, module.params["lock_owner"]).keep
@@ -335,7 +335,7 @@ def not_ready(engine: Engine, node_id: str) -> str:
 
 def not_back(engine: Engine, node_id: str) -> str:
     """Which services that may run there only, or run on every node, do not run yet."""
-    snapshot = look(engine)
+    snapshot = Snapshot.read(engine)
     node = next(entry for entry in snapshot.nodes if entry["ID"] == node_id)
     if availability(node) == "drain":
         return ""

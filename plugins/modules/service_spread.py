@@ -68,7 +68,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.cluster import drain
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
-from ..module_utils.release.services import ServiceError, choose, look, roll_over
+from ..module_utils.release.services import ServiceError, choose, roll_over
+from ..module_utils.release.snapshot import Snapshot
 
 # Where two nodes are equal Swarm takes the one with less work of other services, so both of two
 # tasks may end on the new node (seen in one of three runs). Then the same again.
@@ -78,7 +79,7 @@ ROUNDS = 3
 def run(module: AnsibleModule, engine: Engine) -> None:
     stack, wanted = module.params["stack"], module.params["services"]
     renewal = Renewal(engine, module.params["lock_owner"])
-    snapshot = look(engine, stack_filter(stack))
+    snapshot = Snapshot.read(engine, stack_filter(stack))
     lines: list[str] = []
     done: list[str] = []
     for name, service in choose(stack, wanted, snapshot).items():
@@ -100,7 +101,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         while rounds < ROUNDS and drain.is_uneven(service, snapshot):
             timeout = module.params["timeout"]
             roll_over(engine, stack, service, name, timeout, renewal.keep)
-            snapshot = look(engine, stack_filter(stack))
+            snapshot = Snapshot.read(engine, stack_filter(stack))
             rounds += 1
         line = f"{name}: {before} -> {drain.places_line(service, snapshot)}"
         if drain.is_uneven(service, snapshot):

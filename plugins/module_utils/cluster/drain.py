@@ -28,7 +28,8 @@ from ..model.placement import (
     read_constraints,
     satisfies,
 )
-from ..release.verdict import GONE, Snapshot, judge
+from ..release.convergence import evaluate_strength
+from ..release.snapshot import GONE, Snapshot
 
 SPREAD = "node.labels."
 
@@ -313,14 +314,13 @@ def left_on(node_id: str, tasks: Sequence[Api]) -> list[Api]:
 def not_whole(names: Sequence[str], snapshot: Snapshot, settle: float = 3.0) -> list[str]:
     """Which of these services do not have all of their tasks running and healthy, each with why.
 
-    Whatever spec the tasks have: whether an update is through is not asked here.
+    Tasks of any spec count, so an update need not be complete.
     """
     found: list[str] = []
     for service in snapshot.services:
         if name_of(service) not in names:
             continue
-        tasks = [task for task in snapshot.tasks if task["ServiceID"] == service["ID"]]
-        result = judge(service, tasks, [], snapshot, unchanged=True, settle=settle)
+        result = evaluate_strength(service, snapshot, settle)
         if result.verdict != "converged":
             error = f" ({result.last_error})" if result.last_error else ""
             found.append(
