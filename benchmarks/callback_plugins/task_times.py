@@ -20,7 +20,7 @@ def read_clocks() -> tuple[float, float, float]:
     return time.monotonic(), used.user + used.system, used.children_user + used.children_system
 
 
-class CallbackModule(CallbackBase):
+class CallbackModule(CallbackBase):  # type: ignore[misc]  # ansible-core has no types
     """Appends a row when a task ends, so an interrupted run has a profile too."""
 
     CALLBACK_VERSION = 2.0

@@ -146,8 +146,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import async_job, host
+from ..module_utils.engine import async_job
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host_parsers import parse_sockets
+from ..module_utils.engine.node_certificate import parse_certificate
 from ..module_utils.engine.system import read
 from ..module_utils.model.networks import parse_services
 from ..module_utils.model.ports import CLUSTER_PORT, GOSSIP_PORT
@@ -271,7 +273,7 @@ def listening(engine: Engine) -> dict[str, list[int]]:
             found.setdefault(container["Labels"][SERVICE_LABEL], set()).update(
                 port
                 for table in tables
-                for port, address, _inode in host.parse_sockets(table or "", "tcp")
+                for port, address, _inode in parse_sockets(table or "", "tcp")
                 if not address.startswith(("127.", "::1", "::ffff:127."))
             )
     return {service: sorted(ports) for service, ports in found.items()}
@@ -319,7 +321,7 @@ def read_registry_certificates() -> dict[str, dict[str, str | None]]:
                 context.wrap_socket(plain, server_hostname=registry) as secure,
             ):
                 der = secure.getpeercert(binary_form=True) or b""
-            not_after = host.parse_certificate(ssl.DER_cert_to_PEM_cert(der))["not_after"]
+            not_after = parse_certificate(ssl.DER_cert_to_PEM_cert(der))["not_after"]
             found[name] = {"not_after": not_after, "error": None}
         except (OSError, ValueError) as error:
             found[name] = {"not_after": None, "error": str(error)}
@@ -407,7 +409,7 @@ def main() -> None:
             for name, peer in peers.items()
         },
         **engine_facts,
-        root_certificate_not_after=host.parse_certificate(pem)["not_after"],
+        root_certificate_not_after=parse_certificate(pem)["not_after"],
         registries=registries.result(),
         disks=disks(params["data_root"], params["containerd_root"]),
         memory=memory(),

@@ -11,7 +11,8 @@ from typing import Any
 from ..checks import servers
 from ..checks.hosts import DISK_MIN
 from ..checks.nodes import Wanted, check_nodes
-from ..cluster import plan as cluster
+from ..cluster.plan import make_plan
+from ..cluster.plan_types import Host
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.placement import mebibytes
 from ..model.quorum import votes
@@ -109,10 +110,9 @@ def check_storage(case: Case) -> list[Finding]:
 def check_cluster(case: Case, explained: Explained) -> list[Finding]:
     """Report problems with membership, node states, the quorum and engine versions."""
     hosts = [
-        cluster.Host(host.name, host.group, host.address or host.name, host.info)
-        for host in case.hosts
+        Host(host.name, host.group, host.address or host.name, host.info) for host in case.hosts
     ]
-    plan = cluster.make_plan(hosts)
+    plan = make_plan(hosts)
     findings = [error("swarm", _sentence(text), "") for text in plan.errors]
     findings += [
         warning("swarm", _sentence(text), "")

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..model.findings import Finding, error, notice, warning
 from ..model.networks import task_ids
-from ..release.verdict import UNDER_WAY
+from ..release.snapshot import UNDER_WAY
 from . import status
 from .diagnosis_case import Case, Explained
 

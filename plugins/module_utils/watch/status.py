@@ -16,7 +16,7 @@ from ..model.networks import MTU_OPTION
 from ..model.references import parse_reference
 from ..model.stopped import is_stopped
 from ..release import deferred, history, restarts
-from ..release.verdict import WORK_SECONDS
+from ..release.replicas import WORK_SECONDS
 
 # The variable in which the playbooks register each manager's swarm_info.
 REGISTERED = "__swarm_status"
