@@ -9,12 +9,12 @@
     survey_credentials: true
     survey_roles: [docker_engine]  # it names the engines that keep other settings
 
-- name: Prepare the hosts that somebody else set up
+- name: Prepare the hosts of the existing cluster
   hosts: managers:workers
   become: true
   gather_facts: false
   tasks:
-    - name: Install what reads stack files, and what deploys them
+    - name: Install the packages that a deployment needs
       ansible.builtin.import_role:
         name: monsterstack.swarm.docker_engine
         tasks_from: install.yml
@@ -22,7 +22,7 @@
         docker_engine_host: "{{ survey_host }}"
       when: not survey_host.python_libraries.values() | min
 
-- name: Take the stack over
+- name: Adopt the stack
   ansible.builtin.import_playbook: release.yml
   vars:
     release_do: adopt

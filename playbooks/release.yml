@@ -27,41 +27,17 @@
     images_known: "{{ __inputs.known }}"
     images_build_missing: "{{ build | default(true) | bool }}"
     stack_name: "{{ __stack }}"
-    stack_template: "{{ __inputs.template }}"
-    stack_document: "{{ __plain_stack.document | default({}) }}"
-    stack_configs: "{{ __plain_stack.configs | default({}) }}"
-    stack_settings: "{{ __inputs.settings }}"
-    stack_images: "{{ images_resolved | default(__inputs.known) }}"
-    stack_release_tag: "{{ __inputs.tag }}"
-    stack_recorded: "{{ __inputs.recorded.number if release_recorded else 0 }}"
-    stack_cluster: "{{ __stack_cluster }}"
-    stack_secrets: "{{ __stack_secrets }}"
-    stack_secrets_kept: "{{ __stack_kept }}"
+    stack_resolved_config: "{{ lookup('monsterstack.swarm._context', 'stack_config') }}"
+    # The cluster's state is no part of the configuration.
     stack_host_info: "{{ survey_host }}"
     stack_running: "{{ __stack_running }}"
+    # These may hold secrets, so only the tasks that need them evaluate them.
+    stack_secrets: "{{ __stack_secrets }}"
     stack_secret_key: "{{ __secret_key }}"
-    stack_volumes: "{{ __inputs.volumes }}"
-    stack_before: "{{ __inputs.before }}"
-    stack_hooks: "{{ __inputs.hook_files }}"
-    stack_scale: "{{ __inputs.scale }}"
-    stack_tag_from: "{{ __inputs.tag_from }}"
-    stack_canary: "{{ __endpoint.canary }}"
-    stack_serial: "{{ serial | default(0) | int }}"
-    stack_pipeline: "{{ pipeline_number | default(0) | int }}"
-    stack_keep_images: "{{ release_keeps_images }}"
-    stack_defer: "{{ __run.services | length > 0 or not pull | default(release_pull | default(false)) | bool }}"
-    stack_recreate: "{{ recreate | default('') | string | split(',') | map('trim') | select | list }}"
-    stack_force: "{{ __force }}"
-    stack_lint_remarks: "{{ [] if release_recorded else __inputs.remarks | default([]) }}"
-    stack_image_info: "{{ images_found | default([]) }}"
-    stack_lint_rules: "{{ __inputs.lint }}"
-    # With the addresses that earlier releases have, from before a change to a hosted registry.
-    stack_registries: "{{ (__registries.logins | map(attribute='address') + [__run.registry, __run.registry ~ ':443', 'registry.swarm.internal:5443'])
-      | map('regex_replace', '/.*', '') | list }}"
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
-    stack_nodes: "{{ __cluster.by_hostname }}"
+    stack_canary: "{{ __endpoint.canary if canary is defined else {} }}"
   tasks:
-    # What a playbook means with it are inputs of the role, given where it imports this one.
+    # A playbook passes the role's inputs where it imports this file.
     - name: Release the stack
       ansible.builtin.import_role:
         name: monsterstack.swarm.release

@@ -12,7 +12,7 @@
     survey_started: true
 
 # Chosen under the stack's lock, so that nobody else comes between; what is not recorded is refused there.
-- name: Release it again
+- name: Deploy the earlier release
   ansible.builtin.import_playbook: release.yml
   vars:
     release_probe: true

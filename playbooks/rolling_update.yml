@@ -12,7 +12,7 @@
     release_pull: "{{ tag is not defined }}"
     survey_started: true
 
-- name: Release it
+- name: Release the stack
   ansible.builtin.import_playbook: release.yml
   vars:
     release_probe: true

@@ -11,7 +11,7 @@
     survey_started: true
     release_scaled: true
 
-- name: Scale it
+- name: Scale the services
   ansible.builtin.import_playbook: release.yml
   vars:
     release_scaled: true

@@ -5,19 +5,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import asdict, replace
+from dataclasses import replace
 from typing import Any
 
 from ..module_utils.engine import lock
 from ..module_utils.release import ended
-from ..module_utils.release.outcome import (
-    KEEP_SPREAD,
-    LEFTOVER_JOBS,
-    USUAL_PACE,
-    ReleaseOutcome,
-    hook_failure,
-)
-from ..module_utils.release.release_plan import ReleasePlan, file_head
+from ..module_utils.release.codec import decode, encode
+from ..module_utils.release.comparison import Comparison
+from ..module_utils.release.config import ReleaseRequest
+from ..module_utils.release.finishing import FinishCall
+from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults, hook_failure
+from ..module_utils.release.plan import ReleasePlan, file_head
+from ..module_utils.release.verdict import Verdict
 from ..plugin_utils import printing, progress
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.run_locks import RunLocks
@@ -25,105 +24,92 @@ from ..plugin_utils.stack_role import StackAction
 
 
 class ActionModule(StackAction):
-    """Makes the outcome, and lets the manager do what follows from it."""
+    """Decides the outcome, and lets the manager record, prune and unlock accordingly."""
 
     def work(self) -> dict[str, Any]:
-        after = self._task.args.get("after", "smoke")
-        plan, compared = self.planned()
-        if after in ("verdict", "smoke"):
-            results = ("__stack_deployed", "__stack_watched", "stack_result")
-            deployed, canary, judged = map(self.registered, results)
-            smoke = self.registered("__stack_smoked") if after == "smoke" else {}
-            outcome = ReleaseOutcome.of(plan, compared, deployed, canary, judged, smoke)
+        after, results = self._task.args.get("after", "verify"), self._task.args.get("results", {})
+        planned = self.registered("stack_plan")
+        self._plan = plan = decode(ReleasePlan, planned["work"])
+        self._request = decode(ReleaseRequest, planned["request"])
+        self._comparison = decode(Comparison, planned)
+        self._secret_names = list(self._request.secret_names.values())
+        if after == "verify":
+            outcome = ReleaseOutcome.of(plan, self._comparison, decode(TaskResults, results))
             printing.say(self._display, outcome.remarks)
-            return self._finish(plan, compared, outcome, "", {})
+            return self._finish(outcome, FollowUp.NONE)
         if after == "step":
-            step, result = map(self.registered, ("__stack_step", "ansible_failed_result"))
-            outcome = ReleaseOutcome.of_step(plan, compared, step, result, _secrets(compared))
-            return {
-                "changed": False,
-                "outcome": asdict(outcome),
-                "to_explain": [*result.get("ended", ()), *result.get("unpulled", ())],
-                **self._rollback(plan, outcome),
-            }
+            return self._failed_step(**results)
         earlier = self.registered("stack_record")
         if after == "hook":
-            hook = self._templar.template(self.variables["__stack_hook"])
-            # Not evaluated: its arguments may be what failed.
+            # The failed task is not an argument, because evaluating it may be what failed.
             task = (self.variables.get("ansible_failed_task") or {}).get("name") or "an include"
-            why = self.registered("ansible_failed_result").get("msg", "")
-            verdict = earlier.get("outcome", {}).get("verdict", "failed")
-            return printing.refuse(self, hook_failure(plan, hook, task, why, verdict))
-        outcome = ReleaseOutcome(**earlier["outcome"])
+            verdict = Verdict(earlier.get("outcome", {}).get("verdict", Verdict.FAILED))
+            lines = hook_failure(plan, results["hook"], task, results["error"], verdict)
+            return printing.refuse(self, lines)
+        outcome = decode(ReleaseOutcome, earlier["outcome"])
         if after == "rollback":
-            causes = ended.explain(self.registered("__stack_ended").get("results", ()))
-            last, restored = map(self.registered, ("__stack_last", "__stack_restored"))
-            outcome = outcome.explained(plan, causes, last, restored)
-            return {**earlier, "changed": False, "outcome": asdict(outcome)}
-        if after == KEEP_SPREAD:
-            outcome = outcome.respread(plan, self.registered("__stack_spread"))
-        return self._finish(plan, compared, outcome, after, earlier)
+            causes = ended.explain(results["causes"])
+            outcome = outcome.explained(plan, causes, results["record"], results["restored"])
+            return {**earlier, "changed": False, "outcome": encode(outcome)}
+        if after == FollowUp.KEEP_SPREAD:
+            outcome = outcome.respread(plan, results["spread"])
+        result = self._finish(outcome, FollowUp(after))
+        return result if result.get("failed") else {**earlier, **result}
 
-    def _finish(
-        self,
-        plan: ReleasePlan,
-        compared: Mapping[str, Any],
-        outcome: ReleaseOutcome,
-        after: str,
-        earlier: Mapping[str, Any],
+    def _failed_step(
+        self, step: Mapping[str, Any], failure: Mapping[str, Any], early: Mapping[str, Any]
     ) -> dict[str, Any]:
-        following = outcome.next_step(plan, after)
-        call: dict[str, Any] = {}
+        outcome = ReleaseOutcome.of_step(
+            self._plan, self._comparison, step, failure, self._secret_names, early
+        )
+        tasks = [*failure.get("ended", ()), *failure.get("unpulled", ())]
+        return {"changed": False, "to_explain": tasks, **self._report(outcome)}
+
+    def _finish(self, outcome: ReleaseOutcome, after: FollowUp) -> dict[str, Any]:
+        plan, following = self._plan, outcome.next_step(self._plan, after)
+        call = FinishCall(plan.stack, self._request.folder)
+        is_good = plan.dry or outcome.good
         # The record has the services' specs, so it waits until they are final.
-        if following not in (KEEP_SPREAD, USUAL_PACE) and after != LEFTOVER_JOBS:
-            if plan.deploys:
-                call["record"] = self._record(compared, outcome)
-                call["folder"] = compared["request"]["folder"]
-            # Also when there was nothing to deploy: an older pipeline would bring other files.
-            if plan.pipeline and (plan.dry or outcome.good):
-                call["pipeline"] = plan.pipeline
-        # Only after convergence: until then the old release may come back and need what it used.
-        if (
-            plan.prunes
-            and (plan.dry or outcome.good)
-            and following not in (KEEP_SPREAD, USUAL_PACE, LEFTOVER_JOBS)
-        ):
-            call |= {"leaving": plan.leaving, "keep": _secrets(compared)}
+        is_final = following not in (FollowUp.KEEP_SPREAD, FollowUp.USUAL_PACE)
+        if is_final and after is not FollowUp.LEFTOVER_JOBS:
+            call.record = self._record_options(outcome) if plan.deploys else None
+            # A pipeline counts without a deployment too: an older one would bring other files.
+            call.pipeline = plan.finish.pipeline if is_good else 0
+        # Until convergence the old release may come back and need its secrets and configs.
+        if plan.finish.prunes and is_good and is_final and following is not FollowUp.LEFTOVER_JOBS:
+            call.leaving, call.keep = plan.finish.leaving, self._secret_names
         locks, name = RunLocks(controller_pid()), lock.config_name(plan.stack)
-        if plan.unlocks and not following and name in locks.names:
-            call["lock_owner"] = locks.owner()
+        if plan.finish.unlocks and following is FollowUp.NONE and name in locks.names:
+            call.lock_owner = locks.owner()
 
-        answer = self.call({**call, "stack": plan.stack}) if call else {"changed": False}
-        if answer.get("failed"):
-            return printing.told(self, answer, self.variables)
-        if answer.pop("unlocked", False):
+        response = self.call(call=encode(call)) if call.has_work else {"changed": False}
+        if response.get("failed"):
+            return printing.told(self, response, self.variables)
+        if response.pop("unlocked", False):
             locks.released(name)
-        if "number" in answer:
-            outcome = replace(outcome, record={**outcome.record, "number": answer["number"]})
-        more = self._rollback(plan, outcome)
-        return {**earlier, **answer, **more, "next": following, "outcome": asdict(outcome)}
+        if "number" in response:
+            outcome = replace(outcome, record=replace(outcome.record, number=response["number"]))
+        return {**response, "next": following.value, **self._report(outcome)}
 
-    def _rollback(self, plan: ReleasePlan, outcome: ReleaseOutcome) -> dict[str, Any]:
-        """For rollback.yml: whether it runs, and the first lines of the file that it leaves."""
-        if plan.current and outcome.rolls_back(plan):
-            progress.event(self._display, f"rolling back to release {plan.current['number']}")
-        return {"rolls_back": outcome.rolls_back(plan), "head": file_head(plan.stack)}
+    def _report(self, outcome: ReleaseOutcome) -> dict[str, Any]:
+        """Announce a rollback, and return the outcome with the values that rollback.yml needs."""
+        plan, rolls_back = self._plan, outcome.rolls_back(self._plan)
+        if plan.current and rolls_back:
+            progress.event(self._display, f"rolling back to release {plan.current.number}")
+        return {"outcome": encode(outcome), "rolls_back": rolls_back, "head": file_head(plan.stack)}
 
-    def _record(self, compared: Mapping[str, Any], outcome: ReleaseOutcome) -> dict[str, Any]:
-        """The options of stack_release."""
+    def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
+        request = self._request
         return {
             "stack": outcome.stack,
             "tag": outcome.tag,
-            "verdict": outcome.verdict,
-            "compose": compared["compose"],
-            "given_sha256": compared["given_sha256"],
-            "secrets": _secrets(compared),
-            "restores": compared["request"]["recorded"],
-            "who": str(self.given("who")),
-            "keep": self.number("releases_kept"),
-            **{name: self.given(name) for name in ("tag_from", "scale")},
+            "verdict": outcome.verdict.value,
+            "compose": self._comparison.compose,
+            "given_sha256": self._comparison.given_sha256,
+            "secrets": self._secret_names,
+            "restores": request.config.recorded,
+            "who": request.who,
+            "keep": request.releases_kept,
+            "tag_from": request.config.tag_from,
+            "scale": request.config.scale,
         }
-
-
-def _secrets(compared: Mapping[str, Any]) -> list[str]:
-    return list(compared["request"]["secret_names"].values())

@@ -5,179 +5,192 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import asdict, replace
+from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
-from ansible.template import trust_as_template
-
-from ..filter.complete_stack import complete_stack
-from ..filter.secret_names import secret_names
 from ..module_utils.model import definition, objects
-from ..module_utils.model.routes import EDGE
+from ..module_utils.release.codec import decode, encode
+from ..module_utils.release.comparison import Comparison
+from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
 from ..module_utils.release.history import given_sha256
-from ..module_utils.release.release_plan import FILES, OBJECTS, ReleasePlan, Request, file_head
-from ..plugin_utils import lint_report, printing
+from ..module_utils.release.plan import (
+    FILES,
+    OBJECTS,
+    PlanCall,
+    ReleasePlan,
+    file_head,
+    lint_options,
+)
+from ..plugin_utils import _compat, lint_report, printing
+from ..plugin_utils.documents import complete_stack
+from ..plugin_utils.release_inputs import RoleInputs
+from ..plugin_utils.secret_values import secret_names
 from ..plugin_utils.skip_checks import skip_checks
 from ..plugin_utils.stack_role import StackAction
 
-TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_seen)"
-# What the plan reads of stack_running.
-RUNNING = ("current", "running", "versions", "secrets", "own_secrets")
+TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_variables)"
+SSH_PORTS = "stack_host_info.ssh.ports | default([], true)"
 
 
 class ActionModule(StackAction):
-    """Renders the stack file once, lets the manager compare, lint and stage, prints the plan."""
+    """Renders the stack file once, lets the manager plan and stage, and prints the plan."""
 
     def work(self) -> dict[str, Any]:
         step = self._task.args.get("step", "release")
         if step in (OBJECTS, FILES, "inspected"):
-            compared = self.registered("stack_plan")
-            return self._ask(step, Request(**compared["request"]), compared=compared)
-        running, cluster = self.given("running"), self.given("cluster")
-        request = replace(self._request(step, running), edge=cluster.get("edge"))
-        text = "" if request.recorded else self._rendered(request, cluster)
+            earlier = self.registered("stack_plan")
+            return self._call_manager(step, decode(ReleaseRequest, earlier["request"]), "", earlier)
+        config = self._inputs.config
+        if step == "config":
+            return {"changed": False, **encode(config), "_ansible_no_log": True}
+        running = self._inputs.value("running")
+        request = self._request(Purpose.EVALUATE if step == "render" else Purpose(step), running)
+        text = "" if config.recorded else self._render(request)
         if step == "render":
             return {"changed": False, "text": text, "_ansible_no_log": True}
-        if step == "judge":
-            standing = running.get("standing") or {}
-            ignored = request.lint_rules.get("ignore") or ()
-            made_of = given_sha256(text, request.before, request.volumes, ignored)
-            placed = standing.get("relay_nodes", "") in ("", (request.edge or {}).get("nodes"))
-            if placed and standing.get("given_sha256") == made_of:  # host_info has told it all
-                return self._result(request, {"compared": standing, "lint": None})
+        if request.purpose is Purpose.EVALUATE:
+            if result := _plan_from_facts(request, text, running.get("standing")):
+                return result
         else:
-            request = self._whole(request, cluster)
-            rules = {"strict": False, "ignore": {}, **request.lint_rules}
-            if wrong := definition.check_lint("lint", rules):
-                return printing.refuse(self, [str(one) for one in wrong])
-        return self._ask(step, request, text=text)
+            rules = {"strict": False, "ignore": {}, **config.lint_rules}
+            if findings := definition.check_lint("lint", rules):
+                return printing.refuse(self, [str(finding) for finding in findings])
+        return self._call_manager(step, request, text, {})
 
     @cached_property
-    def _secrets(self) -> dict[str, Any]:
-        """Read once: each value may come from a password manager."""
-        return dict(self.given("secrets"))
+    def _inputs(self) -> RoleInputs:
+        resolved = self._templar.template(self.variables.get("stack_resolved_config", {}))
+        overrides = {
+            *self._task.get_play().vars,
+            *_compat.role_call_variables(self._task),
+            *_compat.extra_variables(),
+        }
+        return RoleInputs(self._templar, resolved, overrides)
 
-    @cached_property
-    def _configs(self) -> dict[str, Any]:
-        return dict(self.given("configs"))
-
-    def _request(self, purpose: str, running: Mapping[str, Any]) -> Request:
-        """As much as it takes to render the file and to evaluate what runs."""
-        stack, key, adopted = self.given("name"), self.given("secret_key"), running.get("adopted")
-        smoke = dict(self.given("smoke")) if not self._task.check_mode else {}
-        checks, recorded = smoke.pop("checks", None), self.number("recorded")
-        return Request(
-            stack=stack,
-            tag=str(self.given("release_tag")),
-            running={name: running[name] for name in RUNNING if name in running},
+    def _request(self, purpose: Purpose, running: Mapping[str, Any]) -> ReleaseRequest:
+        inputs, config = self._inputs, self._inputs.config
+        naming = (config.name, inputs.value("secret_key"), running.get("adopted"))
+        smoke = {} if self._task.check_mode else dict(inputs.value("smoke"))
+        has_checks = bool(smoke.pop("checks", None))
+        request = ReleaseRequest(
+            config=config.without_contents(),
+            state=decode(StackState, {**running, "current": running.get("current") or None}),
             purpose=purpose,
             dry=bool(self._task.check_mode),
-            recorded=recorded,
-            scale=self.given("scale") if recorded else {},
-            secret_names=secret_names(self._secrets, stack, key, adopted)
-            | self.given("secrets_kept"),
-            config_names=secret_names(self._configs, stack, key, adopted, "config"),
-            smoke=smoke if checks else {},
-            nodes=self.given("nodes") if checks else {},
-            **{name: self.given(name) for name in ("before", "volumes", "lint_rules")},
+            secret_names=secret_names(inputs.secrets, *naming) | config.secrets_kept,
+            config_names=secret_names(config.configs, *naming, "config"),
+            smoke=smoke if has_checks else {},
         )
-
-    def _whole(self, request: Request, cluster: Mapping[str, Any]) -> Request:
-        """With what only a lint or a deployment needs."""
-        built = self.given("built")
-        images = self.given("images") if built else {}
-        # The labels of routes name this network.
-        routed = [EDGE] if cluster.get("routes") is not None else []
-        numbers: dict[str, Any] = {n: self.number(n) for n in ("serial", "timeout", "pipeline")}
-        flags: dict[str, Any] = {
-            name: self.flag(name) for name in ("keep_images", "force", "locked", "login", "lint")
-        }
+        if purpose is Purpose.EVALUATE:
+            # A deferred change alone is no reason for a release.
+            return replace(request, config=replace(request.config, defer=True))
         return replace(
             request,
-            folder=f"{self.given('dir')}/{request.stack}",
-            canary_seconds=float(self.given("canary").get("seconds", 0)),
-            networks=sorted({*cluster.get("shared_networks", ()), *routed}),
-            encryption=cluster.get("encryption", True),
-            nodes=request.nodes or self.given("nodes"),
-            built=[images[name] for name in built if name in images],
-            ssh_ports=(self.given("host_info").get("ssh") or {}).get("ports") or [],
-            defer=self.flag("defer"),
-            **numbers,
-            **flags,
-            **{n: self.given(n) for n in ("recreate", "hooks", "registries", "lint_remarks")},
+            folder=f"{inputs.value('dir')}/{config.name}",
+            canary_seconds=float(inputs.value("canary").get("seconds", 0)),
+            timeout=inputs.number("timeout"),
+            locked=inputs.flag("locked"),
+            login=inputs.flag("login"),
+            lint=inputs.flag("lint"),
+            built=[config.images[name] for name in inputs.value("built") if name in config.images],
+            ssh_ports=inputs.evaluate(SSH_PORTS),
+            who=str(inputs.value("who")) if purpose is Purpose.RELEASE and not request.dry else "",
+            releases_kept=inputs.number("releases_kept"),
         )
 
-    def _rendered(self, request: Request, cluster: Mapping[str, Any]) -> str:
-        images, settings = self.given("images"), self.given("settings")
-        if document := self.given("document"):
-            names, routes = (request.secret_names, request.config_names), cluster.get("routes")
-            encryption = cluster.get("encryption", True)
-            text = complete_stack(document, images, settings, *names, routes, True, encryption)
-            return f"{file_head(request.stack, request.tag)}{text}"
-        seen = {
-            "stack_name": request.stack,
-            "settings": settings,
-            "image": images,
-            "cluster": cluster,
-            "release": {"tag": self.given("release_tag")},
+    def _render(self, request: ReleaseRequest) -> str:
+        config = self._inputs.config
+        if config.document:
+            text = complete_stack(
+                config.document,
+                config.images,
+                config.settings,
+                request.secret_names,
+                request.config_names,
+                config.cluster.get("routes"),
+                as_text=True,
+                encryption=config.encryption,
+            )
+            return f"{file_head(config.name, config.tag)}{text}"
+        variables = {
+            "stack_name": config.name,
+            "settings": config.settings,
+            "image": config.images,
+            "cluster": config.cluster,
+            "release": {"tag": config.release_tag},
             "secret_names": request.secret_names,
         }
-        local = {"__stack_path": self.given("template"), "__stack_seen": seen}
-        expression = trust_as_template(TEMPLATE)
-        return str(self._templar.evaluate_expression(expression, local_variables=local))
+        local = {"__stack_path": config.template, "__stack_variables": variables}
+        return str(self._inputs.evaluate(TEMPLATE, **local))
 
-    def _ask(
-        self, step: str, request: Request, text: str = "", compared: Any = None
+    def _call_manager(
+        self, step: str, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]
     ) -> dict[str, Any]:
-        stages = request.purpose == "release" and not request.dry and step != FILES
-        inspected = {"probes": [], "images": [], **self._task.args.get("inspected", {})}
-        if request.purpose != "judge" and not inspected["images"]:
-            inspected["images"] = self.given("image_info")
-        answer = self.call(
-            {
-                "request": asdict(request),
-                "text": text,
-                "compared": compared,
-                "inspected": inspected,
-                "skip_checks": skip_checks(self._templar, self.variables),
-                "contents": self._contents(request) if stages else {},
-            }
+        """Run the module and report its plan. `earlier` is the result of the previous step."""
+        releases = request.purpose is Purpose.RELEASE
+        stages_objects = releases and not request.dry and step != FILES
+        inspected = self._task.args.get("inspected", {})
+        options = {name: facts for name, facts in inspected.items() if facts}
+        call = PlanCall(
+            request=request,
+            text=text,
+            comparison=decode(Comparison, earlier) if earlier else None,
+            lint_options={**options, "skip_checks": skip_checks(self._templar, self.variables)},
+            contents=self._contents(request) if stages_objects else {},
         )
-        if answer.get("failed"):
-            return printing.told(self, answer, self.variables)
+        response = self.call(step=step, call=encode(call))
+        if response.get("failed"):
+            return printing.told(self, response, self.variables)
         if step in (OBJECTS, FILES):
-            return {"changed": answer["changed"]}
-        return self._result(request, answer)
+            return {"changed": response["changed"]}
 
-    def _contents(self, request: Request) -> dict[str, dict[str, objects.Content]]:
-        """What may have to be stored. Secrets that Swarm has already do not travel."""
-        missing = request.missing_secrets
-        secrets = {n: v for n, v in self._secrets.items() if n in missing} if missing else {}
-        return {
-            kind: {
-                name: objects.content_of(objects.content_bytes(one), objects.template_driver(one))
-                for name, one in values.items()
-            }
-            for kind, values in (
-                ("secret", secrets),
-                ("config", {} if request.recorded else self._configs),
-            )
-        }
-
-    def _result(self, request: Request, answer: Mapping[str, Any]) -> dict[str, Any]:
-        compared, lint = answer["compared"], answer["lint"]
-        plan = ReleasePlan.of(request, compared, lint)
-        if lint:
-            options = {**request.lint_options(compared), "report": self.given("lint_report")}
+        plan = decode(ReleasePlan, response["work"])
+        if lint := response["lint"]:
+            options = lint_options(request, decode(Comparison, response["compared"]))
+            options["report"] = self._inputs.value("lint_report")
             if problem := lint_report.publish(self._display, options, False, lint):
                 return printing.refuse(self, problem)
             for warning in lint["warnings"]:
                 self._display.warning(warning)
         printing.say(self._display, plan.lines)
         # plan.yml rejects in a task of its own, so that its caller still gets the file's text.
-        if plan.rejections and request.purpose == "release":
+        if plan.rejections and releases:
             return printing.refuse(self, plan.rejections)
-        would_change = request.dry and request.purpose == "release" and plan.changes
-        changed = bool(answer.get("changed") or would_change)
-        return {**compared, "request": asdict(request), "work": asdict(plan), "changed": changed}
+        changed = bool(response["changed"] or (request.dry and releases and plan.changes))
+        return _result({**earlier, **response["compared"]}, request, plan, changed)
+
+    def _contents(self, request: ReleaseRequest) -> dict[str, dict[str, objects.Content]]:
+        """Return the secrets and configs to store. Secrets that Swarm has already are not sent."""
+        missing = request.missing_secrets
+        secrets = self._inputs.secrets if missing else {}
+        configs = {} if request.config.recorded else self._inputs.config.configs
+        return {
+            "secret": {name: _content(secrets[name]) for name in secrets if name in missing},
+            "config": {name: _content(value) for name, value in configs.items()},
+        }
+
+
+def _content(value: Any) -> objects.Content:
+    return objects.content_of(objects.content_bytes(value), objects.template_driver(value))
+
+
+def _plan_from_facts(
+    request: ReleaseRequest, text: str, standing: Mapping[str, Any] | None
+) -> dict[str, Any] | None:
+    """Return the task's result if host_info has already compared this stack file, else None."""
+    if not standing:
+        return None
+    config, comparison = request.config, decode(Comparison, standing)
+    digest = given_sha256(text, config.before, config.volumes, config.ignored_rules)
+    relay_moves = comparison.relay_nodes not in ("", (config.edge or {}).get("nodes"))
+    if relay_moves or comparison.given_sha256 != digest:
+        return None
+    return _result(standing, request, ReleasePlan.of(request, comparison), False)
+
+
+def _result(
+    compared: Mapping[str, Any], request: ReleaseRequest, plan: ReleasePlan, changed: bool
+) -> dict[str, Any]:
+    """Return `stack_plan`. Its public keys are the results of stack_release."""
+    return {**compared, "request": encode(request), "work": encode(plan), "changed": changed}

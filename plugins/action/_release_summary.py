@@ -9,10 +9,10 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..filter.release_summary import summary
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.release.images import changed_sources
 from ..plugin_utils import left_out, printing
+from ..plugin_utils.release_summary import summary
 
 SPEC: dict[str, Any] = {
     **{name: {"type": "dict", "required": True} for name in ("record", "inputs", "summary")},
@@ -58,16 +58,16 @@ class ActionModule(ActionBase):
             return printing.refuse(self, text)
         retired = record.get("retired") or ()
         old = {
-            name: [image for image in retired if image in one.get("images", ())]
-            for name, one in facts.items()
+            name: [image for image in retired if image in host.get("images", ())]
+            for name, host in facts.items()
         }
         return {**result, "old_images": {name: found for name, found in old.items() if found}}
 
 
 def _stale_sources(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) -> list[str]:
-    """A tag never moves, so an edit of the sources alone releases nothing."""
+    """Return a warning for edited sources: a tag is built once, so they were not released."""
     inputs = args["inputs"]
-    seeds = [one["sources"] for one in facts if "sources" in one]
+    seeds = [host["sources"] for host in facts if "sources" in host]
     build = inputs["build"] if args["sources"] else {}
     changed = changed_sources(build, args["images"], seeds, args["sources"], inputs["build_args"])
     if not changed:

@@ -88,36 +88,10 @@ _value:
   elements: str
 """
 
-import os
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.cluster.credentials import file_of
-from ..module_utils.model.definition import inventory_variable
-from ..module_utils.release.summary import release_summary
-
-
-def summary(
-    result: Mapping[str, Any],
-    stack: str,
-    *others: Any,
-    credentials: str = "",
-    given: Collection[str] = (),
-    is_instance: bool = False,
-    **named: Any,
-) -> list[str]:
-    """The summary, with the places of the passwords on this controller."""
-    passwords: dict[str, str] = {}
-    for link in (named.get("files") or {}).get("links") or ():
-        if not (name := link["secret"]):
-            continue
-        file = os.path.join(credentials, file_of(credentials, name, stack, is_instance))
-        if name in given:
-            passwords[name] = f"{inventory_variable(stack, 'secrets')}.{name} of the inventory"
-        else:
-            # A definition.yml may take it from a vault instead.
-            passwords[name] = file if os.path.exists(file) else f"the stack's secret {name}"
-    return release_summary(result, stack, *others, **named | {"passwords": passwords})
+from ..plugin_utils.release_summary import summary
 
 
 class FilterModule:

@@ -20,12 +20,12 @@ extends_documentation_fragment:
 options:
   step:
     description:
-      - V(release) plans, lints and stages. V(lint) stages nothing, V(judge) only compares, and
-        V(render) only returns the stack file as C(text).
+      - V(release) plans, lints and stages. V(lint) stages nothing, and V(evaluate) only
+        compares. V(config) returns the C(StackConfig), and V(render) the stack file as C(text).
       - The others continue with C(stack_plan). V(inspected) lints and stages after the nodes were
         inspected, V(objects) and V(files) stage what was postponed.
     type: str
-    choices: [release, lint, judge, render, inspected, objects, files]
+    choices: [release, lint, evaluate, config, render, inspected, objects, files]
     default: release
   inspected:
     description: For V(inspected), the options C(probes) and C(images) of the lint.
@@ -55,7 +55,7 @@ work:
   type: dict
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -63,82 +63,105 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.checks import cluster_lint, comparison
 from ..module_utils.engine import private_files
+from ..module_utils.engine.cached import CachedEngine
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
 from ..module_utils.model.compose import ComposeError
 from ..module_utils.release import pipelines, staging
-from ..module_utils.release.release_plan import FILES, OBJECTS, ReleasePlan, Request, file_head
+from ..module_utils.release.codec import decode, encode
+from ..module_utils.release.comparison import Comparison
+from ..module_utils.release.config import ReleaseRequest
+from ..module_utils.release.isolation import Move
+from ..module_utils.release.plan import (
+    FILES,
+    OBJECTS,
+    Inspect,
+    LintResult,
+    PlanCall,
+    ReleasePlan,
+    file_head,
+    lint_options,
+)
 
-Api = Mapping[str, Any]
-STEPS = ["release", "lint", "judge", "render", "inspected", "objects", "files"]
+STEPS = ["release", "lint", "evaluate", "config", "render", "inspected", "objects", "files"]
 
 
-def compare(engine: Engine, request: Request, text: str, docker: str) -> dict[str, Any]:
-    """The rendered file, or the recorded release, against the cluster."""
-    stack, jobs = request.stack, request.before
-    if request.recorded:
-        then = {"secret_names": request.secret_names, "replicas": request.replicas}
-        recorded = comparison.read(engine, {"stack": stack, "release": request.recorded, **then})
+def comparison_options(engine: Engine, request: ReleaseRequest, text: str) -> comparison.Options:
+    """Return the options that compare the rendered `text`, or a recorded release."""
+    config = request.config
+    stack, jobs = config.name, config.before
+    if config.recorded:
+        today = {"secret_names": request.secret_names, "replicas": request.replicas}
+        recorded = comparison.read(engine, {"stack": stack, "release": config.recorded, **today})
         text = file_head(stack) + recorded["redeployable_text"]
-        # They are no part of a recorded release, unless they were services then.
+        # Jobs are no part of a recorded release, unless they were services then.
         jobs = [name for name in jobs if name in recorded["services"]]
-    options = {
-        "stack": stack,
-        "compose_text": text,
-        "jobs": jobs,
-        "volumes": request.volumes,
-        "ignore": list(request.lint_rules.get("ignore") or ()),
-        "defer": request.defer and not request.recorded,
-        "edge": request.edge,
-        "move": request.move,
-        "restores": bool(request.recorded),
-        "recreate": request.recreate,
-        "canary_seconds": request.canary_seconds,
-        "serial": request.serial,
-        "before": request.running["versions"],
-    }
-    return comparison.read(engine, options, docker)
+    # The first task that leaves the network `edge` gets all requests, so it cannot be a canary.
+    if config.recorded or request.canary_seconds:
+        move = Move.NONE
+    else:
+        move = Move.SAFE if config.defer else Move.ALL
+    return comparison.Options(
+        stack=stack,
+        compose_text=text,
+        jobs=jobs,
+        volumes=config.volumes,
+        ignore=config.ignored_rules,
+        recreate=config.recreate,
+        canary_seconds=request.canary_seconds,
+        serial=config.serial,
+        before=request.state.versions,
+        defer=config.defer and not config.recorded,
+        edge=config.edge,
+        move=move,
+        restores=bool(config.recorded),
+    )
 
 
-def stage(
-    engine: Engine, request: Request, compared: Api, contents: Api, parts: Sequence[str]
-) -> bool:
-    """Whether anything changed. `contents` has the values of secrets and configs, by kind."""
-    done: list[Any] = []
+def stage(engine: Engine, call: PlanCall, compared: Comparison, parts: Sequence[str]) -> bool:
+    """Create the objects and files that `parts` names, and return whether anything changed."""
+    request, config = call.request, call.request.config
+    done: list[object] = []
     if OBJECTS in parts:
-        if request.networks:
-            done += staging.create_networks(engine, request.networks, request.encryption)
+        if config.networks:
+            done += staging.create_networks(engine, config.networks, config.encryption)
         for kind, names in (("secret", request.secret_names), ("config", request.config_names)):
-            if contents[kind]:
-                done += staging.create_objects(engine, request.stack, kind, names, contents[kind])
+            if contents := call.contents[kind]:
+                done += staging.create_objects(engine, config.name, kind, names, contents)
     if FILES in parts:
-        texts = {"compose.yml": compared["text"], "rollout.json": compared["handed_over"]}
-        for name, text in texts.items():
+        for name, text in (("compose.yml", compared.text), ("rollout.json", compared.handed_over)):
             if text is not None:
                 done.append(private_files.ensure(Path(request.folder, name), text))
     return any(done)
 
 
-def run(module: AnsibleModule, engine: Engine, step: str, call: Api) -> dict[str, Any]:
-    """{changed, compared, lint}."""
-    request, compared, lint = Request(**call["request"]), call["compared"], None
-    if step in (OBJECTS, FILES):
-        parts = [step]
+def run(module: AnsibleModule, step: str, call: PlanCall) -> dict[str, Any]:
+    """Do the manager's part of a step, and return the module's result."""
+    request, config = call.request, call.request.config
+    engine = Engine(module.params["docker_host"])
+    reader = CachedEngine(module.params["docker_host"])
+    checks_pipeline = step == "release" and config.pipeline and not config.force
+    if checks_pipeline and (why := pipelines.outdated(engine, config.name, config.pipeline)):
+        module.fail_json(msg=why)
+    if call.comparison is None:
+        docker = module.get_bin_path("docker", required=True)
+        options = comparison_options(reader, request, call.text)
+        compared, summary = comparison.compare(reader, options, docker)
     else:
-        is_checked = step == "release" and request.pipeline and not request.force
-        if is_checked and (why := pipelines.outdated(engine, request.stack, request.pipeline)):
-            module.fail_json(msg=why)
-        if compared is None:
-            docker = module.get_bin_path("docker", required=True)
-            compared = compare(engine, request, call["text"], docker)
-        plan = ReleasePlan.of(request, compared)
-        if plan.lints and (step == "inspected" or not plan.inspects):
-            options = {**request.lint_options(compared), **call["inspected"]}
-            lint = cluster_lint.run(engine, {**options, "skip_checks": call.get("skip_checks", ())})
-            plan = ReleasePlan.of(request, compared, lint)
-        parts = plan.staged
-    changed = retried(lambda: stage(engine, request, compared, call["contents"], parts))
-    return {"changed": changed, "compared": compared, "lint": lint}
+        compared, summary = call.comparison, {}
+    if step in (OBJECTS, FILES):
+        return {"changed": retried(lambda: stage(engine, call, compared, [step]))}
+
+    inspect, lint = Inspect.of(request, compared), None
+    if inspect.lints and (step == "inspected" or not inspect.inspects):
+        lint = cluster_lint.run(reader, lint_options(request, compared) | call.lint_options)
+    plan = ReleasePlan.of(request, compared, decode(LintResult, lint) if lint else None)
+    return {
+        "changed": retried(lambda: stage(engine, call, compared, plan.prepare.staged)),
+        "compared": summary | encode(compared),
+        "lint": lint,
+        "work": encode(plan),
+    }
 
 
 def main() -> None:
@@ -151,12 +174,11 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    # Taken out, so that no result repeats the secrets. no_log would also mask the stack file.
-    call = module.params.pop("call")
-    what = f"the stack {call['request']['stack']}"
+    # No result may repeat the secrets in `call`, and no_log would also mask the stack file.
+    call = decode(PlanCall, module.params.pop("call"))
+    what = f"the stack {call.request.config.name}"
     try:
-        engine = Engine(module.params["docker_host"])
-        module.exit_json(**run(module, engine, module.params["step"], call))
+        module.exit_json(**run(module, module.params["step"], call))
     except comparison.NoRecordError as error:
         module.fail_json(msg=str(error))
     except (EngineError, ComposeError) as error:

@@ -216,7 +216,8 @@ findings:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.checks import cluster_lint, lint
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.cached import CachedEngine
+from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
 from ..module_utils.model import compose, definition
 from ..module_utils.model.text import as_lines, headline
 
@@ -228,7 +229,7 @@ def main() -> None:
     if wrong := [str(one) for one in definition.check_lint("lint", wishes)]:
         module.fail_json(msg=headline(wrong), findings=as_lines(wrong))
     try:
-        result = cluster_lint.run(Engine(module.params["docker_host"]), module.params)
+        result = cluster_lint.run(CachedEngine(module.params["docker_host"]), module.params)
     except (compose.ComposeError, EngineError) as problem:
         module.fail_json(msg=f"the stack {stack} cannot be checked: {problem}")
     for text in result.pop("warnings"):

@@ -18,8 +18,6 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
 
-from ..filter.complete_stack import complete_stack
-from ..filter.compose_document import compose_document
 from ..module_utils.checks import definition_names
 from ..module_utils.checks.edge import check_edge_values
 from ..module_utils.cluster import certificates
@@ -33,13 +31,24 @@ from ..module_utils.cluster.context import (
 from ..module_utils.model.compose import ComposeError
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.references import parse_reference
-from ..module_utils.model.registries import image_in, read_logins
+from ..module_utils.model.registries import OWN_PORT, image_in, read_logins
 from ..module_utils.model.relay import Edge
 from ..module_utils.model.routes import EDGE
-from ..module_utils.model.run import RunContext, flag, folders, run_context
+from ..module_utils.model.run import (
+    REGISTRY_HOST,
+    RunContext,
+    flag,
+    folders,
+    names_in,
+    run_context,
+    whole,
+)
+from ..module_utils.release.codec import decode, encode
+from ..module_utils.release.config import StackConfig
 from ..module_utils.release.images import path_in_registry
 from ..module_utils.release.inputs import needs_login
 from . import plain_stacks, stack_inputs
+from .documents import complete_stack, compose_document
 from .stack_files import asked_stack, defined, listed_stacks
 from .variables import Variables
 
@@ -115,7 +124,7 @@ class Context:
 
     @property
     def inputs(self) -> dict[str, Any]:
-        """Those of the stack that the run is about."""
+        """The inputs of the stack that the run is about."""
         return self.stacks[self.run.stack]
 
     @property
@@ -177,6 +186,40 @@ class Context:
         if flag(values, "survey_lint") or values.get("release_do") == "lint":
             self.beside(survey_inputs={"stacks": stacks})._lint_template()
         return stacks
+
+    @property
+    def stack_config(self) -> StackConfig:
+        """The configuration that playbooks/release.yml passes to the role stack."""
+        inputs, values = self.inputs, self.values
+        recorded = flag(values, "release_recorded")
+        pulls = flag(values, "pull", flag(values, "release_pull"))
+        own = values.strictly("__run")["registry"]
+        logins = read_logins(values.strictly("registry_logins"), own)[0]
+        # Earlier releases may be from before a change to a hosted registry.
+        addresses = [own, f"{own}:443", f"{REGISTRY_HOST}:{OWN_PORT}"]
+        addresses = [*(login["address"] for login in logins), *addresses]
+        # All other fields have the same name in the inputs.
+        return replace(
+            decode(StackConfig, {**inputs, "release_tag": inputs["tag"]}),
+            document=self.plain.get("document", {}),
+            images=values.get("images_resolved", inputs["known"]),
+            configs=self.plain.get("configs", {}),
+            secrets_kept=self.kept_secrets,
+            cluster=self.for_template,
+            recorded=inputs["recorded"]["number"] if recorded else 0,
+            lint_rules=inputs["lint"],
+            lint_remarks=[] if recorded else inputs["remarks"],
+            image_info=values.get("images_found", []),
+            nodes=values.strictly("__cluster")["by_hostname"],
+            keep_images=flag(values, "release_keeps_images"),
+            force=self.run.force,
+            hooks=inputs["hook_files"],
+            recreate=names_in(values.get("recreate", "")),
+            registries=[address.partition("/")[0] for address in addresses],
+            serial=whole(values.get("serial", 0)),
+            defer=bool(self.run.services) or not pulls,
+            pipeline=whole(values.get("pipeline_number", 0)),
+        )
 
     @cached_property
     def plain(self) -> dict[str, Any]:
@@ -264,7 +307,7 @@ class Context:
 
     @property
     def logins(self) -> list[dict[str, Any]]:
-        """Those of `registries`, and that at an external registry for built images."""
+        """The logins of `registries`, and the login at an external registry for built images."""
         values, address = self.values, self.run.registry
         logins = read_logins(values.get("registries") or [], address)[0]
         if self.run.managed_registry or not all(name in values for name in LOGIN.values()):
@@ -278,7 +321,7 @@ class Context:
         return env if isinstance(env, Mapping) else {}
 
     def route_hosts(self) -> list[str]:
-        """Those of all stacks in the inventory's list. Raises AnsibleError for a broken one."""
+        """Return the route hosts of all listed stacks. Raises AnsibleError for a broken stack."""
         stacks = self._registered
         if list(stacks) != self.listed or any(one["unread"] for one in stacks.values()):
             located = self.lookup(f"{OURS}stack_file", self.run.stack, all=True)
@@ -337,6 +380,8 @@ class Context:
 
 
 def as_variable(value: Any) -> Any:
-    """A part of the context as templates take it."""
+    """Return a part of the context as JSON data."""
+    if isinstance(value, StackConfig):
+        return encode(value)
     is_instance = dataclasses.is_dataclass(value) and not isinstance(value, type)
     return dataclasses.asdict(value) if is_instance else value

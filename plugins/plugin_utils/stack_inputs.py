@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What release/inputs.py judges, read from the stacks' own files and from Ansible's variables."""
+"""Read the arguments of release/inputs.py from the stacks' files and Ansible's variables."""
 
 from __future__ import annotations
 
@@ -24,6 +24,8 @@ from ..module_utils.model.definition import ENV, FILE, VARIABLE, check_evaluated
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.stack_file import TEMPLATE
+from ..module_utils.release.codec import encode
+from ..module_utils.release.config import StackConfig
 from ..module_utils.release.from_record import from_record
 from ..module_utils.release.inputs import (
     Asked,
@@ -38,9 +40,9 @@ from ..module_utils.release.inputs import (
 from . import _compat, as_typed, plain_stacks, printing
 from .stack_files import NO_DEFINITION, content_of, defined, listed_stacks, shared_networks
 
-# Of these the names alone are taken: whoever evaluates a value may make a secret.
+# Only the names under these keys are read, because evaluating a value may create a secret.
 SECRET = {"secrets", "derived_secrets"}
-# What an inventory lays over a stack's own values, as NAME_settings and so on.
+# The keys that an inventory can override, as NAME_settings and so on.
 OVERRIDES = ("settings", "images", "build_args")
 
 
@@ -71,7 +73,7 @@ def take(
     running: Mapping[str, Any],
     lenient: bool = False,
 ) -> dict[str, dict[str, Any]]:
-    """{name: what this run means by the stack}, of [{name, file, folder}].
+    """Return the resolved inputs by stack name. Each of `stacks` is {name, file, folder}.
 
     The keys are those of Inputs; `files` and `passed_over`, the names of plain stack files;
     `errors`: [{where, problem, remedy}]; and `remarks` for the lint, with `level` and `rule` too.
@@ -83,7 +85,7 @@ def take(
     asked = dict(asked)
     replicas = typed_replicas(_compat.extra_variables()) if asked.pop("scaled", False) else {}
     edge = any(one.name == EDGE for one in listed_stacks(variables, templar))
-    wished = Asked(replicas=replicas, **asked)
+    requested = Asked(replicas=replicas, **asked)
     taken = {}
     for stack in stacks:
         name, problem = stack["name"], stack.get("problem", "")
@@ -92,14 +94,14 @@ def take(
         )
         state = running.get(name) or {}
         try:
-            found = {} if problem else _take_one(loader, own, stack, wished, state, edge)
+            found = {} if problem else _resolve_stack(loader, own, stack, requested, state, edge)
         except AnsibleError as failure:
             if not lenient:
                 raise
             problem = failure.message
         if problem:
-            found = _without_definition(name, problem, wished, state)
-        taken[name] = {**found, **_places(own, stack, found["hooks"]), "unread": problem}
+            found = _without_definition(name, problem, requested, state)
+        taken[name] = {**found, **_paths(own, stack, found["hooks"]), "unread": problem}
         if problem:
             taken[name]["file"] = str(NO_DEFINITION)
     shared = shared_networks(loader, variables, templar)
@@ -122,8 +124,8 @@ def announce(display: Any, stacks: Mapping[str, Mapping[str, Any]]) -> None:
                 display.warning(recorded["warning"])
 
 
-def _places(templar: Templar, stack: Mapping[str, str], hooks: Mapping[str, str]) -> dict[str, Any]:
-    """Where a stack's files are, and the names of the secrets that the inventory gives."""
+def _paths(templar: Templar, stack: Mapping[str, str], hooks: Mapping[str, str]) -> dict[str, Any]:
+    """Return a stack's paths, and the names of the secrets that the inventory gives."""
     folder = stack["folder"]
     given = templar.available_variables.get(inventory_variable(stack["name"], "secrets"))
     if isinstance(given, str):
@@ -141,14 +143,14 @@ def _places(templar: Templar, stack: Mapping[str, str], hooks: Mapping[str, str]
 def _without_definition(
     name: str, problem: str, asked: Asked, running: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """A stack as far as the cluster knows it."""
+    """Return a stack's inputs from the cluster's record alone."""
     before = (running.get("current") or {}).get("tag_from")
     # As if the files said what they said last: the next site.yml must not undo a rollback.
     tag_from = variable_tag(name, asked, running, before["files"]) if before else {}
     inputs = stack_inputs(name, {}, {}, asked, running, tag_from)
     finding = error(f"stack {name}", " ".join(problem.split()), "Its hooks do not run.")
     return {
-        **{one.name: getattr(inputs, one.name) for one in fields(inputs)},
+        **encode(inputs),
         "files": [],
         "passed_over": [],
         "errors": as_data([finding]),
@@ -164,7 +166,7 @@ def describe(
     asked: Asked,
     running: Mapping[str, Any],
 ) -> Described:
-    """What the files of a stack ({name, folder}) say, under its definition.yml.
+    """Return the definition derived from a stack's files, merged with its definition.yml.
 
     Raises MissingReleaseError.
     """
@@ -243,7 +245,7 @@ def describe(
     )
 
 
-def _take_one(
+def _resolve_stack(
     loader: DataLoader,
     templar: Templar,
     stack: Mapping[str, str],
@@ -309,7 +311,9 @@ def _take_one(
         remarks += definition_names.unknown_settings(definition)
         remarks += definition_names.unknown_volumes(name, described.document, inputs.backup)
     return {
-        **{one.name: getattr(inputs, one.name) for one in fields(inputs)},
+        # A key that StackConfig takes as it is written needs no field in Inputs.
+        **{key.name: definition[key.name] for key in fields(StackConfig) if key.name in definition},
+        **encode(inputs),
         "files": described.files,
         "passed_over": described.passed_over,
         "errors": as_data(findings),
@@ -319,7 +323,7 @@ def _take_one(
 
 
 def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
-    """Findings as preflight takes them, with `more` of their fields."""
+    """Return findings in the form that preflight takes, with `more` of their fields."""
     keys = ("where", "problem", "remedy", *more)
     return [{key: finding.to_json()[key] for key in keys} for finding in findings]
 
@@ -327,10 +331,10 @@ def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
 def of_inventory(
     templar: Templar, name: str, parts: Iterable[str]
 ) -> tuple[dict[str, Any], list[Finding]]:
-    """({part: what the inventory says of it for a stack}, what cannot be meant).
+    """Return the inventory's values for these `parts` of a stack, and their errors.
 
-    What stands at the managers alone counts on the controller too. `env` begins with what the
-    list `stacks` says of the stack.
+    A variable that only the managers have also applies on the controller. `env` starts with the
+    stack's entry in the list `stacks`.
     """
     variables = templar.available_variables
     managers = (variables.get("groups") or {}).get("managers") or []
@@ -340,7 +344,7 @@ def of_inventory(
     for part in parts:
         variable = inventory_variable(name, part)
         try:
-            # Evaluated as a whole: a word without a value would be met later, by somebody else.
+            # The whole value is evaluated, so that an undefined variable is reported here.
             if variable in variables:
                 given[part] = templar.template(variables[variable])
             elif variable in of_manager:

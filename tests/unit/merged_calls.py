@@ -19,6 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     cleanup,
+    codec,
     pipelines,
     records,
     staging,
@@ -51,6 +52,13 @@ def stand_in(name, owner, function, args, result=lambda given: given):
 
 RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"
 stand_in(RELEASE, comparison, "read", lambda given, *_more: {"state": "read", **given})
+stand_in(
+    RELEASE,
+    comparison,
+    "compare",
+    lambda options, _docker: {"state": "read", **codec.encode(options)},
+    lambda given: (codec.decode(comparison.Comparison, given), {}),
+)
 stand_in(RELEASE, records, "record", lambda given, _dry: {"state": "recorded", **given})
 stand_in(RELEASE, pipelines, "mark", lambda *given: {"state": "marked", "pipeline": given[1]})
 stand_in(

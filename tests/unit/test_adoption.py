@@ -161,7 +161,7 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
     }
     inputs = {"name": f"{OURS}.survey", "tasks_from": "inputs.yml"}
     survey = {"name": "As the survey does", "ansible.builtin.import_role": inputs}
-    stack = {"name": f"{OURS}.stack"}
+    stack = {"name": f"{OURS}.stack", "rolespec_validate": False}  # as in the role release
     file = tmp_path / "managers/legacy/compose.yml"
     seen = f"{{{{ lookup('ansible.builtin.file', '{file}', rstrip=false) | hash('sha256') }}}}"
     next_run = {

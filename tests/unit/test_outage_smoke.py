@@ -16,8 +16,8 @@ def test_the_smoke_test_leaves_out_a_node_that_swarm_reports_as_down(tmp_path):
         f"{OURS}._release_finish": [({}, {})],
     }
     plan = {
-        "work": {"smoke": {**SMOKE, "asked_from": "host"}},
-        "request": {"nodes": {"m1": "m1", "w1": "w1"}},
+        "work": {"verify": {"smoke": {**SMOKE, "asked_from": "host"}}},
+        "request": {"config": {"nodes": {"m1": "m1", "w1": "w1"}}},
     }
     (play,) = role("stack", "smoke.yml", stack_smoke={"checks": []})
     play["tasks"].append({f"{OURS}._release_finish": {"smoked": "{{ __stack_smoked }}"}})

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tests.unit.stand_ins import OURS
-from tests.unit.test_release_role import BAD, GOOD, LAST, PLAN, SMOKE, released
+from tests.unit.test_release_role import BAD, GOOD, LAST, PLAN, SERVICE, SMOKE, released, written
 
 WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
 
@@ -79,3 +79,23 @@ def test_a_node_that_ssh_does_not_reach_fails_the_inspection(tmp_path):
     assert "w1: its volumes cannot be inspected" in done.output
     assert "unreachable=0" in done.output
     assert not done.of("docker_stack")
+
+
+def test_all_follow_ups_run_in_order_and_the_release_is_recorded_once(tmp_path):
+    narrowed = {**SERVICE, "nodes": ["a", "a"], "desired": 2, "start_first": True}
+    moved = {"services": {"web": {"nodes": ["a", "b"]}}, "problems": []}
+    answers = {
+        f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {"web": narrowed}})],
+        f"{OURS}._stack_spread": [({}, moved)],
+    }
+    plan = {
+        "spread": {"web": {"nodes": 2, "zones": 1, "zone_of": {"a": "", "b": ""}}},
+        "pace": {"services": {}},
+        "lasting": "{}",
+        "unrecorded_jobs": ["old"],
+    }
+    done = released(tmp_path, answers, plan=plan)
+    assert done.code == 0, done.output
+    order = ["_stack_spread", "docker_stack", "stack_release", "job_absent", "stack_secrets"]
+    assert done.order(*order) == ["stack_release", "docker_stack", *order]
+    assert [release["number"] for release in written(tmp_path)] == [2]

@@ -194,3 +194,18 @@ def test_hooks_and_templates_see_the_inputs_of_the_role(tmp_path):
     for hook in ("before", "converged"):
         assert json.loads((tmp_path / hook).read_text()) == seen
     assert_as_recorded("inputs", seen, tmp_path)
+
+
+def test_the_lint_plans_with_images_that_have_no_digest_yet(tmp_path):
+    """The role release overrides stack_images where it calls the role stack."""
+    rendered = tmp_path / "rendered.yml"
+    files = {**PLAIN, "stack.yml": "services: {api: {build: .}}", "Dockerfile": "FROM scratch"}
+    del files["definition.yml"]
+    done = release(tmp_path, "lint.yml", "-e", f"render={rendered}", files=files)
+    assert done.code == 0, done.output
+    _running, compared = done.of("stack_release")
+    services = yaml.safe_load(compared["args"]["compose_text"])["services"]
+    assert services["api"]["image"] == "registry.swarm.internal:5443/shop/api:1"
+    assert done.order("image_info", "stack_lint", "docker_stack") == ["image_info", "stack_lint"]
+    assert [image["tag"] for image in done.of("stack_lint")[0]["args"]["images"]] == ["2"]
+    assert rendered.read_text() == PLAN["text"]

@@ -15,7 +15,7 @@ JUDGED = {
     "services": {"web": {**SERVICE, "message": "all tasks run", "last_error": None}},
 }
 RECORD = {"number": 7, "tag": "1.0"}
-OUTCOME = {**JUDGED, "stack": "shop", "record": RECORD, "early": {}, "rollback": None}
+OUTCOME = {**JUDGED, "stack": "shop", "record": RECORD, "tag": "1.0", "deployed": True}
 FAILED = {"failed": True, "msg": "it failed"}
 
 

@@ -9,23 +9,24 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import Mapping
-from dataclasses import asdict, dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
 from itertools import takewhile
 from typing import Any
 
 from ..engine import rehearsal, stack_client
 from ..engine.client import Engine, stack_filter
 from ..model import compose, references, relay, start_order
+from ..model.api import Api
 from ..model.compose import ComposeError
 from ..release import (
+    changes,
     deferred,
     deployable,
     history,
     isolation,
     jobs,
     obstacles,
-    plan,
     restarts,
     spec_diff,
     spread,
@@ -33,23 +34,26 @@ from ..release import (
     verdict,
     volumes,
 )
+from ..release.codec import decode, encode
+from ..release.comparison import Comparison
+from ..release.isolation import Move
 from ..release.records import look_at_releases
 from ..release.services import look
 from . import data, neighbours
 
-Api = Mapping[str, Any]
+Changes = dict[str, changes.ServiceChange]
 
-DEFAULTS: Api = {
-    **dict.fromkeys(("compose", "compose_text", "release", "volumes", "edge")),
-    **dict.fromkeys(("jobs", "ignore", "recreate"), ()),
-    **dict.fromkeys(("canary_seconds", "serial"), 0),
-    "secret_names": {},
-    "replicas": {},
-    "before": {},
-    "defer": True,
-    "move": isolation.Move.SAFE,
-    "restores": False,  # the text is a recorded release
-}
+# The results that stack_release returns only for `compose_text`, and only with `volumes` too.
+TEXT_RESULTS = (
+    "text",
+    "compose",
+    "jobs",
+    "given_sha256",
+    "compose_sha256",
+    "registries",
+    "client_warnings",
+)
+VOLUME_RESULTS = ("touched", "data_questions")
 
 
 class NoRecordError(Exception):
@@ -57,68 +61,111 @@ class NoRecordError(Exception):
 
 
 @dataclass(frozen=True)
-class _Seen:
-    """One stack as it was read, and the options."""
+class Options:
+    """How to compare. The module stack_release documents the fields that have no comment."""
+
+    stack: str
+    compose_text: str | None = None
+    jobs: Sequence[str] = ()
+    volumes: Api | None = None
+    ignore: Sequence[str] = ()
+    recreate: Sequence[str] = ()
+    canary_seconds: float = 0
+    serial: int = 0
+    before: Mapping[str, int] = field(default_factory=dict)
+    defer: bool = True  # deferred changes wait for a service's next restart
+    edge: Api | None = None  # the fields of relay.Edge
+    move: Move = Move.SAFE  # which services may leave the network `edge`
+    restores: bool = False  # the text is a recorded release
+
+
+@dataclass(frozen=True)
+class _StackView:
+    """One snapshot of a stack, with the options of the comparison."""
 
     engine: Engine
     stack: str
-    options: Api
+    options: Options
     records: list[history.Record]
     running: dict[str, dict[str, Any]]
     snapshot: verdict.Snapshot
     cluster: volumes.Cluster
 
+    @classmethod
+    def read(cls, engine: Engine, options: Options) -> _StackView:
+        stack = options.stack
+        records = history.read_records(engine.get("/configs", filters=stack_filter(stack)))
+        snapshot = look(engine, stack_filter(stack))
+        running = history.running_state(snapshot.services, stack)
+        cluster = volumes.Cluster()
+        if options.volumes is not None:
+            cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
+        return cls(engine, stack, options, records, running, snapshot, cluster)
 
-def read(engine: Engine, given: Api, docker: str = "") -> dict[str, Any]:
-    """What is recorded, what runs, and what a deployment would change.
+    def summary(self) -> dict[str, Any]:
+        return history.summary(self.records, self.running, self.engine.get("/secrets"))
 
-    `docker` is the client's path, for `compose_text`. Raises EngineError, ComposeError and
-    NoRecordError.
+
+def compare(engine: Engine, options: Options, docker: str) -> tuple[Comparison, dict[str, Any]]:
+    """Return the comparison of `options.compose_text` with the cluster, and history.summary.
+
+    `docker` is the client's path. Raises EngineError and ComposeError.
     """
-    options, stack = {**DEFAULTS, **given}, given["stack"]
-    if all(options[key] is None for key in ("compose", "compose_text", "release")):
-        records, _ids, running = look_at_releases(engine, stack)
+    view = _StackView.read(engine, options)
+    return _compare_text(view, docker), view.summary()
+
+
+def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[str, Any]:
+    """Return the result of the module stack_release with state=read, for its `params`.
+
+    Raises EngineError, ComposeError and NoRecordError.
+    """
+    options = decode(Options, params)
+    document, number = params.get("compose"), params.get("release")
+    if document is None and number is None and options.compose_text is None:
+        records, _ids, running = look_at_releases(engine, options.stack)
         return history.summary(records, running, engine.get("/secrets"))
-    records = history.read_records(engine.get("/configs", filters=stack_filter(stack)))
-    snapshot = look(engine, stack_filter(stack))
-    running = history.running_state(snapshot.services, stack)
-    cluster = volumes.Cluster()
-    if options["volumes"] is not None:
-        cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
-    seen = _Seen(engine, stack, options, records, running, snapshot, cluster)
-    result = history.summary(records, running, engine.get("/secrets"))
-    if options["release"] is not None:
-        result |= _recorded(seen)
-    if options["compose_text"] is not None:
-        result |= _of_text(seen, docker)
-    elif options["compose"] is not None:
-        entries, found = _changes(seen, options["compose"])
-        result |= _deployment(seen, options["compose"], entries, found, [])
-    return result
+    view = _StackView.read(engine, options)
+    result = view.summary()
+    if number is not None:
+        result |= _recorded_release(
+            view, number, params.get("secret_names"), params.get("replicas")
+        )
+    omitted = ["stands", "relay_nodes"]
+    if options.compose_text is not None:
+        result |= encode(_compare_text(view, docker))
+        omitted += VOLUME_RESULTS if options.volumes is None else ()
+    elif document is not None:
+        entries, found = _changes(view, document)
+        result |= encode(_compare_document(view, document, entries, found, []))
+        omitted += TEXT_RESULTS + VOLUME_RESULTS
+    return {key: value for key, value in result.items() if key not in omitted}
 
 
-def _recorded(seen: _Seen) -> dict[str, Any]:
-    stack, options, number = seen.stack, seen.options, seen.options["release"]
-    whole = next((record for record in seen.records if record["number"] == number), None)
+def _recorded_release(
+    view: _StackView, number: int, secret_names: Api | None, replicas: Api | None
+) -> dict[str, Any]:
+    stack, options = view.stack, view.options
+    whole = next((record for record in view.records if record["number"] == number), None)
     if not whole:
-        known = ", ".join(str(record["number"]) for record in seen.records) or "none"
+        known = ", ".join(str(record["number"]) for record in view.records) or "none"
         raise NoRecordError(
             f"the stack {stack} has no release {number}. Recorded releases: {known}."
         )
     if not (kept := whole.get("compose")):
         raise NoRecordError(f"the release {number} of {stack} was recorded without its file.")
-    if options["volumes"] is not None:
+    if options.volumes is not None:
         # A release from before a pin must not take the service from its data.
-        kept = volumes.pinned(stack, kept, seen.cluster, new=False)
-    again = deployable.redeployable(kept, options["secret_names"], options["replicas"])
+        kept = volumes.pinned(stack, kept, view.cluster, new=False)
+    again = deployable.redeployable(kept, secret_names, replicas)
     every = {name: {"action": "changed"} for name in again["services"]}
-    then = plan.entries_of(whole["compose"], seen.running, whole)
-    found = _obstacles(seen, kept, then)
+    then = changes.entries_of(whole["compose"], view.running, whole)
+    found = _obstacles(view, kept, then)
     # After a failed release that has started the stack's relay, the routes keep leading to it.
-    ports = isolation.running_ports(stack, seen.snapshot.services)
+    ports = isolation.running_ports(stack, view.snapshot.services)
     relayed = compose.escaped(isolation.for_rollback(stack, kept, ports))
     working = {**again, "services": {**again["services"], **relayed}}
-    working = deployable.without_jobs(working, then, _waiting(seen, then))
+    working = deployable.without_jobs(working, then, _waiting(view, then))
     return {
         "release": whole,
         "seconds_needed": timing.seconds_needed(again, every),
@@ -131,199 +178,211 @@ def _recorded(seen: _Seen) -> dict[str, Any]:
     }
 
 
-def _of_text(seen: _Seen, docker: str) -> dict[str, Any]:
-    stack, options = seen.stack, seen.options
-    text, wishes, ignored = options["compose_text"], options["volumes"], options["ignore"]
-    given_sha256 = history.given_sha256(text, options["jobs"], wishes, ignored)
+def _compare_text(view: _StackView, docker: str) -> Comparison:
+    stack, options = view.stack, view.options
+    text, volume_options, ignored = options.compose_text or "", options.volumes, options.ignore
+    given_sha256 = history.given_sha256(text, options.jobs, volume_options, ignored)
     given, warnings = stack_client.normalised(docker, text)
     written = given = jobs.with_conditions(given, text)
-    if wishes is not None:
-        given = volumes.pinned(stack, volumes.prepared(stack, given, wishes, ignored), seen.cluster)
-    good, names = history.current_record(seen.records), list(options["jobs"])
-    if options["restores"]:
+    if volume_options is not None:
+        given = volumes.pinned(
+            stack, volumes.prepared(stack, given, volume_options, ignored), view.cluster
+        )
+    good, names = history.current_record(view.records), list(options.jobs)
+    if options.restores:
         # A release from when today's jobs were services must not bring them back.
         today = start_order.jobs_of((good or {}).get("compose") or {})
         names += sorted(today & given["services"].keys())
     else:
         given = restarts.translated(given, names)
-    last = good if options["defer"] else None
-    isolated = _isolated(seen, given, last)
-    deferral = deferred.defer(isolated.document, last, seen.running)
+    last = good if options.defer else None
+    isolated = _isolated(view, given, last)
+    deferral = deferred.defer(isolated.document, last, view.running)
     given = deferral.document
     document, before = jobs.split(given, names)
     if document != written:
         head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
         text = "".join(head) + compose.dump(deployable.redeployable(document))
-    images = (references.parse_reference(one["image"]) for one in given["services"].values())
-    result = {
-        "client_warnings": warnings,
-        "jobs": before,
-        "text": text,
-        "registries": sorted({references.registry_of(image.name) for image in images}),
-        "compose": document,
-        "given_sha256": given_sha256,
-        "compose_sha256": hashlib.sha256(text.encode()).hexdigest(),
-    }
-    entries, found = _changes(seen, document)
-    steps = [] if options["restores"] else _steps(seen, given, document, before, entries, found)
-    if wishes is not None:
-        result |= _of_data(stack, given, entries, steps, seen.cluster)
+    images = [references.parse_reference(body["image"]) for body in given["services"].values()]
+    entries, found = _changes(view, document)
+    steps = [] if options.restores else _steps(view, given, document, before, entries, found)
+    if volume_options is not None:
+        touched, questions = _data_to_inspect(stack, given, entries, steps, view.cluster)
+    else:
+        touched, questions = [], []
     if good:
-        drifted = _by_hand(docker, seen.engine, stack, good, entries, seen.snapshot)
+        drifted = _manual_changes(docker, view.engine, stack, good, entries, view.snapshot)
         for name, lines in drifted.items():
             entries[name]["by_hand"] = lines
-    result |= _deployment(seen, document, entries, found, steps)
-    lines = result["plan_lines"] + isolated.lines + deferral.lines(stack)
-    return result | {"plan_lines": lines, "steps": isolated.steps + result["steps"]}
+    comparison = _compare_document(view, document, entries, found, steps)
+    return replace(
+        comparison,
+        text=text,
+        compose=document,
+        jobs=before,
+        given_sha256=given_sha256,
+        compose_sha256=hashlib.sha256(text.encode()).hexdigest(),
+        registries=sorted({references.registry_of(image.name) for image in images}),
+        client_warnings=warnings,
+        touched=touched,
+        data_questions=questions,
+        plan_lines=comparison.plan_lines + isolated.lines + deferral.lines(stack),
+        steps=isolated.steps + comparison.steps,
+    )
 
 
-def _isolated(seen: _Seen, given: Api, last: history.Record | None) -> isolation.Isolation:
+def _isolated(view: _StackView, given: Api, last: history.Record | None) -> isolation.Isolation:
     """Return the compose file with its relay. `last` is as for deferred.defer."""
-    stack, edge = seen.stack, seen.options["edge"]
+    stack, edge = view.stack, view.options.edge
     if not edge or not relay.memberships(given):
         return isolation.Isolation(relay.without_relay(given))
-    services = seen.engine.get("/services")
+    services = view.engine.get("/services")
     current = isolation.Current(
-        (history.current_record(seen.records) or {}).get("compose") or {"services": {}},
-        seen.running,
+        (history.current_record(view.records) or {}).get("compose") or {"services": {}},
+        view.running,
         isolation.running_ports(stack, services),
-        neighbours.linked(stack, services, seen.engine.get("/networks")),
+        neighbours.linked(stack, services, view.engine.get("/networks")),
     )
     return isolation.isolate(
         stack,
         given,
         isolation.with_running_image(relay.Edge(**edge), services),
         current,
-        seen.options["move"],
-        lambda document: deferred.defer(document, last, seen.running).document,
+        view.options.move,
+        lambda document: deferred.defer(document, last, view.running).document,
     )
 
 
 def _steps(
-    seen: _Seen, given: Api, document: Api, before: Api, entries: Api, found: obstacles.Obstacles
+    view: _StackView,
+    given: Api,
+    document: Api,
+    before: Api,
+    entries: Changes,
+    found: obstacles.Obstacles,
 ) -> list[dict[str, Any]]:
-    """jobs.steps for the whole file `given`, which jobs.split made `document` and `before` of."""
-    options, snapshot = seen.options, seen.snapshot
-    pace = timing.pace(document, entries, options["canary_seconds"], options["serial"])
-    kept = [name for name, one in entries.items() if one["action"] == "unchanged"]
+    """Return the early steps for the file `given`, which is `document` plus the jobs `before`."""
+    options, snapshot = view.options, view.snapshot
+    pace = timing.pace(document, entries, options.canary_seconds, options.serial)
+    kept = [name for name, entry in entries.items() if entry["action"] == "unchanged"]
     work = jobs.work_of(
         entries,
-        released=(history.current_record(seen.records) or {}).get("images", ()),
-        ill=verdict.ill(seen.stack, kept, snapshot) if start_order.KEY in given else (),
+        released=(history.current_record(view.records) or {}).get("images", ()),
+        ill=verdict.ill(view.stack, kept, snapshot) if start_order.KEY in given else (),
         # Only the deployment itself has a canary that is watched.
-        held=pace["services"] if pace and options["canary_seconds"] else (),
+        held=pace["services"] if pace and options.canary_seconds else (),
         blocked=bool(found.work()) and not found.harmless,
     )
-    run = bool(before) and jobs.is_new(document, before, seen.records)
-    return jobs.steps(seen.stack, given, before, run, work, pace, len(snapshot.nodes))
+    run = bool(before) and jobs.is_new(document, before, view.records)
+    return jobs.steps(view.stack, given, before, run, work, pace, len(snapshot.nodes))
 
 
-def _changes(seen: _Seen, document: Api) -> tuple[dict[str, Any], obstacles.Obstacles]:
-    entries = plan.entries_of(document, seen.running, history.current_record(seen.records))
-    return entries, _obstacles(seen, document, entries)
+def _changes(view: _StackView, document: Api) -> tuple[Changes, obstacles.Obstacles]:
+    entries = changes.entries_of(document, view.running, history.current_record(view.records))
+    return entries, _obstacles(view, document, entries)
 
 
-def _deployment(
-    seen: _Seen,
+def _compare_document(
+    view: _StackView,
     document: Api,
-    entries: dict[str, Any],
+    entries: Changes,
     found: obstacles.Obstacles,
     steps: list[dict[str, Any]],
-) -> dict[str, Any]:
-    stack, options, snapshot = seen.stack, seen.options, seen.snapshot
+) -> Comparison:
+    stack, options, snapshot = view.stack, view.options, view.snapshot
     blocked = bool(found.work()) and not found.harmless
     steps = jobs.new_first(stack, document, entries, steps, blocked)
-    pace = timing.pace(document, entries, options["canary_seconds"], options["serial"])
+    pace = timing.pace(document, entries, options.canary_seconds, options.serial)
     needed = any(entry["action"] != "unchanged" for entry in entries.values())
     needed = needed or (jobs.DONE in document and any(step["job"] for step in steps))
     lines = jobs.order_lines(document, steps, entries) + jobs.lines(steps)
-    waiting = _waiting(seen, entries)
-    ran = [n for n in deployable.jobs_in(document) if any(n in one["services"] for one in steps)]
+    waiting = _waiting(view, entries)
+    ran = [n for n in deployable.jobs_in(document) if any(n in step["services"] for step in steps)]
     working = deployable.without_jobs(document, entries, [*waiting, *ran])
     differs = pace or working["services"] != document["services"]
     lasting = deployable.without_jobs(document, waiting=waiting)
     # Removed services too: after a rollback they are as they were before.
-    kept = [name for name, one in entries.items() if one["action"] in ("unchanged", "removed")]
-    versions = {name: int(index) for name, index in options["before"].items()}
+    kept = [name for name, entry in entries.items() if entry["action"] in ("unchanged", "removed")]
+    versions = {name: int(index) for name, index in options.before.items()}
     watch = verdict.Watch(stack, versions, started=time.time())
-    good = history.current_record(seen.records)
-    return {
-        "plan": entries,
-        "plan_lines": lines + plan.lines(entries) + found.lines,
-        "deploy_needed": needed,
-        "services": sorted(name for name, one in entries.items() if one["action"] != "removed"),
-        "steps": steps,
-        "obstacles": found.work(),
-        "rejections": found.rejections,
-        "unrecorded_jobs": jobs.unrecorded(seen.running, document, good),
-        "ill": verdict.ill(stack, kept, snapshot) if needed else {},
-        "pace": pace,
-        "spread": _spread(seen, entries),
-        "handed_over": deployable.handed_over(working, pace) if differs else None,
-        "lasting": deployable.handed_over(lasting) if pace else None,
-        "seconds_needed": timing.seconds_needed(document, entries, pace, len(snapshot.nodes)),
-        "first_seconds": timing.first_seconds(document, entries),
-        "settled": None if needed else verdict.settled(watch, snapshot),
-    }
+    good = history.current_record(view.records)
+    return Comparison(
+        plan=entries,
+        plan_lines=lines + changes.lines(entries) + found.lines,
+        deploy_needed=needed,
+        services=sorted(name for name, entry in entries.items() if entry["action"] != "removed"),
+        steps=steps,
+        obstacles=found.work(),
+        rejections=found.rejections,
+        unrecorded_jobs=jobs.unrecorded(view.running, document, good),
+        ill=verdict.ill(stack, kept, snapshot) if needed else {},
+        pace=pace,
+        spread=_spread(view, entries),
+        handed_over=deployable.handed_over(working, pace) if differs else None,
+        lasting=deployable.handed_over(lasting) if pace else None,
+        seconds_needed=timing.seconds_needed(document, entries, pace, len(snapshot.nodes)),
+        first_seconds=timing.first_seconds(document, entries),
+        settled=None if needed else verdict.settled(watch, snapshot),
+    )
 
 
-def _spread(seen: _Seen, entries: Api) -> dict[str, Any]:
+def _spread(view: _StackView, entries: Changes) -> dict[str, Any]:
     """Return the spread of the services that a deployment would update, by short name."""
-    services = {one["Spec"]["Name"]: one for one in seen.snapshot.services}
+    services = {service["Spec"]["Name"]: service for service in view.snapshot.services}
     found = {
-        name: spread.before_release(services[f"{seen.stack}_{name}"], seen.snapshot)
+        name: spread.before_release(services[f"{view.stack}_{name}"], view.snapshot)
         for name, entry in entries.items()
-        if entry["action"] == "changed" and f"{seen.stack}_{name}" in services
+        if entry["action"] == "changed" and f"{view.stack}_{name}" in services
     }
     return {name: asdict(before) for name, before in found.items() if before}
 
 
-def _obstacles(seen: _Seen, document: Api, entries: dict[str, Any]) -> obstacles.Obstacles:
-    """The obstacles of a deployment. A service that is recreated becomes a changed one."""
+def _obstacles(view: _StackView, document: Api, entries: Changes) -> obstacles.Obstacles:
+    """Return the obstacles of a deployment, and mark recreated services as changed."""
     if all(entry["action"] == "unchanged" for entry in entries.values()):
         return obstacles.Obstacles()
-    services, tasks = seen.engine.get("/services"), seen.snapshot.tasks
-    networks = seen.engine.get("/networks", filters=stack_filter(seen.stack))
-    recreate = seen.options["recreate"]
-    found = obstacles.find(seen.stack, document, services, tasks, networks, recreate)
+    services, tasks = view.engine.get("/services"), view.snapshot.tasks
+    networks = view.engine.get("/networks", filters=stack_filter(view.stack))
+    recreate = view.options.recreate
+    found = obstacles.find(view.stack, document, services, tasks, networks, recreate)
     for name in found.services:
         if entries.get(name, {}).get("action") == "unchanged":
             entries[name]["action"] = "changed"
     return found
 
 
-def _waiting(seen: _Seen, entries: Api) -> list[str]:
-    """verdict.waiting of the services that a deployment would not change."""
-    waiting = verdict.waiting(seen.stack, seen.snapshot)
+def _waiting(view: _StackView, entries: Changes) -> list[str]:
+    """Return the unchanged services that have a task without a node."""
+    waiting = verdict.waiting(view.stack, view.snapshot)
     return [name for name in waiting if entries.get(name, {}).get("action") == "unchanged"]
 
 
-def _of_data(
+def _data_to_inspect(
     stack: str,
     given: dict[str, Any],
-    entries: dict[str, Any],
+    entries: Changes,
     steps: list[dict[str, Any]],
     cluster: volumes.Cluster,
-) -> dict[str, Any]:
-    """`touched` and `data_questions`. A service whose pin no node has becomes a changed one."""
+) -> tuple[list[str], list[dict[str, Any]]]:
+    """Return `touched` and `data_questions`, and mark services with a lost pin as changed."""
     for name in volumes.unplaced(given, cluster):
         if entries.get(name, {}).get("action") == "unchanged":
             entries[name] |= {"action": "changed", "reasons": ["config"], "changes": ["pin"]}
-    touched = {name for name, one in entries.items() if one["action"] in ("new", "changed")}
+    touched = {name for name, entry in entries.items() if entry["action"] in ("new", "changed")}
     touched.update(name for step in steps for name in step["services"])
     release = data.Release(stack, compose.parse(given), touched, cluster)
-    return {"touched": sorted(touched), "data_questions": data.questions(release)}
+    return sorted(touched), data.questions(release)
 
 
-def _by_hand(
+def _manual_changes(
     docker: str,
     engine: Engine,
     stack: str,
     good: dict[str, Any],
-    entries: dict[str, Any],
+    entries: Changes,
     snapshot: verdict.Snapshot,
 ) -> dict[str, list[str]]:
-    """What was changed since the last good release, by short name of the services that drifted."""
+    """Return the manual changes since the last good release, by service."""
     drifted = [n for n, e in entries.items() if "drift" in e["reasons"] and not e["unjudged"]]
     if not drifted or not good.get("compose"):
         return {}
@@ -331,9 +390,9 @@ def _by_hand(
     try:
         wanted = rehearsal.rehearsed(docker, engine, stack, text)
     except ComposeError:
-        return {}  # what it used is gone, so it cannot be compared
-    networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
-    running = {one["Spec"]["Name"]: one["Spec"] for one in snapshot.services}
+        return {}  # the last release's secrets or networks are gone
+    networks = {network["Id"]: network["Name"] for network in engine.get("/networks")}
+    running = {service["Spec"]["Name"]: service["Spec"] for service in snapshot.services}
     return {
         name: spec_diff.differences(wanted[full], running[full], networks)
         for name in drifted

@@ -4,15 +4,15 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model.compose import Compose
-from ..model.findings import Finding, error
+from ..model.findings import Finding, Level, error
 from ..model.hosts import InventoryHost
 from ..model.routes import DOES, EDGE, are_read, claims, owner_of
+from ..model.text import did_you_mean
 from .capacity import check_capacity
 from .lint import ROUTE_TWICE, planned, same_host_ports
 from .words import NAME_PATTERN
@@ -108,8 +108,7 @@ def check_asked(
 def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
     findings: list[Finding] = []
     for key in [str(one) for one in given if one not in KEYS]:
-        close = difflib.get_close_matches(key, KEYS, 1)
-        remedy = f"Did you mean {close[0]}?" if close else f"Use {', '.join(KEYS)}."
+        remedy = did_you_mean(key, KEYS) or f"Use {', '.join(KEYS)}."
         findings.append(error(f"{where}.{key}", "nothing here reads this key", remedy))
     for key in ("name", "from"):
         if key == "from" and key not in given:
@@ -194,4 +193,4 @@ def check_together(
     findings += check_routes(stacks)
     findings += same_host_ports(whole, planned(hosts, pins))
     room = check_capacity(whole, hosts, list(stacks), pins)
-    return findings + [one for one in room if one.level == "error"]
+    return findings + [finding for finding in room if finding.level == Level.ERROR]

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import datetime
-import difflib
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -14,6 +13,7 @@ from typing import Any
 from .findings import Finding, error
 from .routes import WAITS, is_host, is_login, is_network, is_path, is_port, is_route, typed
 from .rules import RULES
+from .text import did_you_mean
 
 FILE = "definition.yml"
 # Its name in earlier versions. Docker's users call their stack files so too: those have `services`.
@@ -63,12 +63,12 @@ PATTERN = Key("text", like="a regular expression", fits=_is_pattern)
 ANSWER = {
     "status": Key(
         "number",
-        "the status of the expected response; 200 where it is not given",
+        "the expected status code (default: 200)",
         like="a status of HTTP, 100 to 599",
         fits=lambda status: 100 <= status <= 599,
     ),
     "content_type": Key("text", "its content type, without parameters"),
-    "contains": Key("text", "a text that its body has"),
+    "contains": Key("text", "a text that its body contains"),
     "png": Key("truth", "whether its body is a complete PNG"),
     "header": Key(
         "dictionary", "regular expressions for whole values of its headers", each=PATTERN
@@ -86,17 +86,17 @@ SCHEMA = Key(
     keys={
         "tag": Key(
             "text",
-            "the tag of the first release, in quotes; 1.0 where it is not given. Afterwards the "
-            "cluster knows what it runs",
+            "the tag of the first release, in quotes (default: 1.0). Later runs keep the "
+            "deployed tag",
         ),
         "files": Key(
             "list",
-            "the stack files, if they have other names than usual or are several; later ones lie "
-            "over earlier ones",
+            "the stack files, if there are several or their names are unusual; later files "
+            "override earlier ones",
             each=TEXT,
         ),
         "profiles": Key("list", "profiles whose services run too", each=TEXT),
-        "tag_variable": Key("text", "the variable that `-e tag=` sets; TAG where it is not given"),
+        "tag_variable": Key("text", "the variable that `-e tag=` sets (default: TAG)"),
         "strict_env": Key(
             "truth", "whether a name in the inventory's `NAME_env` that `.env` lacks is an error"
         ),
@@ -113,7 +113,7 @@ SCHEMA = Key(
                     ),
                     "endings": Key(
                         "list",
-                        "the endings of the files, such as `.yml`; all files without it",
+                        "the file extensions, such as `.yml` (default: all files)",
                         each=TEXT,
                     ),
                     "services": Key(
@@ -137,7 +137,7 @@ SCHEMA = Key(
         ),
         "images": Key(
             "dictionary",
-            "references of images that others build, each pinned to its digest",
+            "references of third-party images, each pinned to its digest",
             each=TEXT,
         ),
         "former_images": Key(
@@ -194,15 +194,14 @@ SCHEMA = Key(
         ),
         "backup": Key(
             "list",
-            "volumes that `backup.yml` keeps",
+            "volumes that `backup.yml` saves",
             each=Key(
                 "dictionary",
                 keys={
                     "name": Key("text", "the volume's name in the stack file", required=True),
                     "service": Key(
                         "text",
-                        "the service that uses it; `STACK_SERVICE` and `STACK_VOLUME` are right "
-                        "too",
+                        "the service that uses it; `STACK_SERVICE` and `STACK_VOLUME` also work",
                         required=True,
                     ),
                     "before": Key(
@@ -230,8 +229,7 @@ SCHEMA = Key(
                 keys={
                     "host": Key(
                         "text",
-                        "the name that clients use; `*.example.com` is for all that have one "
-                        "part more",
+                        "the public host name; `*.example.com` matches one subdomain level",
                         required=True,
                         like="a name (bücher.example is xn--bcher-kva.example) or an address, "
                         "without a port and https://",
@@ -239,7 +237,7 @@ SCHEMA = Key(
                     ),
                     "path": Key(
                         "text",
-                        "how the path begins; / where it is not given",
+                        "the path prefix (default: /)",
                         like="a path that begins with / and has none of ? # % and no comma",
                         fits=is_path,
                     ),
@@ -300,7 +298,7 @@ SCHEMA = Key(
             each=Key(
                 "dictionary",
                 keys={
-                    "name": Key("text", "what people call the interface", required=True),
+                    "name": Key("text", "the interface's display name", required=True),
                     "service": Key("text", "the service of the stack file", required=True),
                     "path": ASKED,
                     "user": Key("text", "the user name of the login"),
@@ -319,7 +317,7 @@ SCHEMA = Key(
                 "before": Key(
                     "text", "the tasks before a release; if one fails, nothing is changed"
                 ),
-                "after": Key("text", "the tasks after it, whatever became of it"),
+                "after": Key("text", "the tasks after a release, even a failed one"),
             },
         ),
         "probe": Key(
@@ -453,8 +451,8 @@ def check_lint(where: str, wishes: Any) -> list[Finding]:
 
 def _beside(file: str, key: str) -> Finding:
     """A key that stands beside the one that is read."""
-    if difflib.get_close_matches(key, [VARIABLE], 1):
-        remedy = f"Did you mean {VARIABLE}?"
+    if hint := did_you_mean(key, [VARIABLE]):
+        remedy = hint
     elif key in SCHEMA.keys:
         remedy = f"Move it under {VARIABLE}."
     else:
@@ -507,8 +505,8 @@ def _reads_as(text: str, kind: str) -> bool:
 
 
 def _unknown(where: str, name: str, key: Key) -> Finding:
-    if close := difflib.get_close_matches(name, key.keys, 1):
-        remedy = f"Did you mean {close[0]}?"
+    if hint := did_you_mean(name, key.keys):
+        remedy = hint
     elif key is SCHEMA:
         remedy = "Values for the template belong under settings."
     else:
@@ -517,10 +515,7 @@ def _unknown(where: str, name: str, key: Key) -> Finding:
 
 
 def _no_rule(where: str, name: str, key: Key) -> Finding:
-    close = difflib.get_close_matches(name, key.names, 1)
-    remedy = (
-        f"Did you mean {close[0]}?" if close else ("Each finding ends with the name of its rule.")
-    )
+    remedy = did_you_mean(name, key.names) or "Each finding ends with the name of its rule."
     return error(f"{where}.{name}", "no rule has this name", remedy)
 
 

@@ -9,11 +9,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import stack_file
+from ..model.api import Api
 from .history import kept_scale
 from .images import kept_images
 from .spec_diff import container, differences
-
-Api = Mapping[str, Any]
 
 # Sections of a stack file, with the keys of a container's Spec that mount what stands there.
 MOUNTED = {"secrets": ("Secrets", "SecretName"), "configs": ("Configs", "ConfigName")}

@@ -8,8 +8,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..model import compose
-
-Api = Mapping[str, Any]
+from ..model.api import Api
 
 
 def redeployable(

@@ -13,10 +13,10 @@ from typing import Any
 
 from ..engine.client import short_name
 from ..model import compose, stopped
+from ..model.api import Api
 from ..model.references import familiar, parse_reference
 from ..model.rules import IGNORED, MOVES
 
-Api = Mapping[str, Any]
 Record = dict[str, Any]
 
 RELEASE_LABEL = "monsterstack.swarm.release"

@@ -9,15 +9,14 @@ an existing network as it is, and deploys services in no fixed order.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ..engine.client import short_name
 from ..model import compose
+from ..model.api import Api
 from .ports import ports_of
-
-Api = Mapping[str, Any]
 
 MODES = {
     "Replicated": "replicated",

@@ -6,128 +6,169 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any
+from enum import Enum
+from typing import Any, TypedDict
 
 from ..engine.transient import is_rejection
 from ..model.redaction import docker_error
-from .release_plan import ReleasePlan
+from .comparison import Comparison
+from .config import RecordId
+from .plan import ReleasePlan
 from .spread import Before
+from .verdict import Verdict
 
-Api = Mapping[str, Any]
+# The registered result of an Ansible task.
+TaskResult = Mapping[str, Any]
 
-# Task files of the role stack that may follow the verdict.
-KEEP_SPREAD, USUAL_PACE = "keep_spread", "usual_pace"
-LEFTOVER_JOBS, FAILURE = "leftover_jobs", "failure"
 RETRY = "Fix the cause above, then release again."
 DOCTOR = "To find the cause, run: ansible-playbook playbooks/doctor.yml"
 
 
+class FollowUp(str, Enum):
+    """The work that may follow the verdict, in the order of roles/stack/tasks/follow_up.yml."""
+
+    NONE = ""
+    KEEP_SPREAD = "keep_spread"
+    USUAL_PACE = "usual_pace"
+    LEFTOVER_JOBS = "leftover_jobs"
+    FAILURE = "failure"
+
+
+class ServiceResult(TypedDict):
+    """The keys of stack_verdict's `services` that result.json has. Hooks get the others too."""
+
+    verdict: str
+    running: int
+    desired: int
+    image: str
+    seconds: float
+    message: str
+    last_error: str | None
+
+
+@dataclass(frozen=True)
+class Rollback:
+    """The recorded release that replaced a bad one, with its new verdict."""
+
+    number: int | None
+    tag: str | None
+    verdict: Verdict
+
+
+@dataclass(frozen=True)
+class TaskResults:
+    """The results of a release's tasks. A task that did not run may have an earlier release's."""
+
+    deployment: TaskResult = field(default_factory=dict)
+    canary: TaskResult = field(default_factory=dict)
+    convergence: TaskResult = field(default_factory=dict)
+    smoke: TaskResult = field(default_factory=dict)
+    early: dict[str, ServiceResult] = field(default_factory=dict)  # of the plan's steps
+
+
 @dataclass(frozen=True)
 class ReleaseOutcome:
-    """`verdict` is the release's own: a bad canary, deployment or smoke test overrides Swarm's.
-
-    `record` is {number, tag} of the record that stands for it, `services` and `ports` are
-    stack_verdict's, and `rollback` is {number, tag, verdict} of the release that replaced it.
-    `early` is as `services`, for the jobs and what else ran before the deployment. `remarks` are
-    printed in any case. `failure` says why the run fails; a converged release has one if something
-    beside it is unhealthy. `in_step`: it ended before the deployment, in one of the plan's steps.
-    """
+    """The end of one release. A bad canary, deployment or smoke test overrides Swarm's verdict."""
 
     stack: str
     tag: str
-    verdict: str
+    verdict: Verdict
     deployed: bool
-    record: dict[str, Any]
+    record: RecordId
     seconds: float = 0.0
-    services: dict[str, Any] = field(default_factory=dict)
-    early: dict[str, Any] = field(default_factory=dict)
-    ports: dict[str, Any] = field(default_factory=dict)
-    rollback: dict[str, Any] | None = None
-    remarks: list[str] = field(default_factory=list)
+    services: dict[str, ServiceResult] = field(default_factory=dict)
+    early: dict[str, ServiceResult] = field(default_factory=dict)  # jobs and other early steps
+    ports: dict[str, list[str]] = field(default_factory=dict)
+    rollback: Rollback | None = None
+    remarks: list[str] = field(default_factory=list)  # printed in any case
+    # Why the run fails. A converged release fails too if something beside it is unhealthy.
     failure: list[str] = field(default_factory=list)
-    in_step: bool = False
+    in_step: bool = False  # the release ended in a step before the deployment
 
     @property
     def good(self) -> bool:
-        return self.verdict == "converged"
+        return self.verdict is Verdict.CONVERGED
 
     @classmethod
-    def of(
-        cls, plan: ReleasePlan, compared: Api, deployed: Api, canary: Api, judged: Api, smoke: Api
-    ) -> ReleaseOutcome:
-        """From the results of docker_stack, the canary's probe, stack_verdict and http_smoke.
-
-        A result that the plan did not ask for is ignored: it may be an earlier release's.
-        """
-        verdict, what = judged["verdict"], ""
+    def of(cls, plan: ReleasePlan, comparison: Comparison, results: TaskResults) -> ReleaseOutcome:
+        """Return the outcome of a release, from only those results that the plan asked for."""
+        deployed, canary, smoke = results.deployment, results.canary, results.smoke
+        convergence = results.convergence
+        verdict, what = Verdict(convergence["verdict"]), ""
         details: list[str] = []
         remarks: list[str] = []
-        smoked = bool(plan.smoke and smoke.get("failed"))
+        smoke_failed = bool(plan.verify.smoke and smoke.get("failed"))
         findings = list(smoke.get("findings") or [smoke.get("msg") or "The smoke test failed."])
         if plan.deploys and deployed.get("failed"):
-            verdict, details = "failed", [docker_error(deployed, compared)]
+            verdict, details = Verdict.FAILED, [comparison.redacted_error(deployed)]
             what = "rejected by Swarm" if is_rejection(deployed) else "not deployed completely"
-        elif plan.canary_timeout and canary["verdict"] != "good":  # nothing seen is not good
-            verdict, what, details = "rolled_back", "canary rejected", [canary["why"]]
+        elif plan.verify.canary_timeout and canary["verdict"] != "good":
+            verdict, what, details = Verdict.ROLLED_BACK, "canary rejected", [canary["why"]]
         # A node that passes no request while the others respond correctly is not the release's
         # fault, nor is a controller that reaches no node.
-        elif verdict == "converged" and smoked and smoke.get("wrong", True):
-            verdict, details = "failed", findings
-        elif plan.canary_timeout:
+        elif verdict is Verdict.CONVERGED and smoke_failed and smoke.get("wrong", True):
+            verdict, details = Verdict.FAILED, findings
+        elif plan.verify.canary_timeout:
             remarks = [f"canary good: {canary['why']}"]
 
         failure: list[str] = []
-        if verdict != "converged":
-            failure = [_headline(plan, what or verdict), *details, *judged["report"]]
+        if verdict is not Verdict.CONVERGED:
+            failure = [_headline(plan, what or verdict.value), *details, *convergence["report"]]
         else:
-            if ill := judged["ill_before"]:
+            if ill := convergence["ill_before"]:
                 failure += [
                     "These services were unhealthy before it, and it did not change them:",
-                    *(compared["ill"][name] for name in ill),
+                    *(comparison.ill[name] for name in ill),
                     f"See why with 'docker service ps --no-trunc {plan.stack}_{ill[0]}' on a "
                     "manager.",
                 ]
-            if smoked:
+            if smoke_failed:
                 failure += ["The smoke test failed, but not because of the release:", *findings]
-            failure = failure and [_headline(plan, verdict), *failure]
-        record = {"number": None, "tag": plan.tag} if plan.deploys else plan.current
+            failure = failure and [_headline(plan, verdict.value), *failure]
+        record = RecordId(tag=plan.tag) if plan.deploys else plan.current
         return cls(
             stack=plan.stack,
             tag=plan.tag,
             verdict=verdict,
             deployed=plan.deploys,
-            record=record or {"number": None, "tag": None},
-            seconds=judged.get("seconds", 0.0),
-            services=judged.get("services", {}),
-            early=compared.get("early", {}),
-            ports=judged.get("ports") or {},
+            record=record or RecordId(),
+            seconds=convergence.get("seconds", 0.0),
+            services=convergence.get("services", {}),
+            early=results.early,
+            ports=convergence.get("ports") or {},
             remarks=remarks,
             failure=[] if plan.dry else failure,
         )
 
     @classmethod
     def of_step(
-        cls, plan: ReleasePlan, compared: Api, step: Api, result: Api, secrets: Sequence[str]
+        cls,
+        plan: ReleasePlan,
+        comparison: Comparison,
+        step: Mapping[str, Any],
+        result: TaskResult,
+        secrets: Sequence[str],
+        early: Mapping[str, ServiceResult],
     ) -> ReleaseOutcome:
-        """A release that ended in one of its `steps`; `result` is that of the task that failed."""
+        """Return the outcome of a release that ended in `step`, with the failed task's `result`."""
         names = ", ".join(step["services"])
         what = f"the job {names} did not complete" if step["job"] else f"{names} did not start"
-        lines = [_headline(plan, what), *result.get("report", [docker_error(result, compared)])]
+        lines = [_headline(plan, what), *result.get("report", [comparison.redacted_error(result)])]
         changed = step.get("changed")
         lines += [f"Updated by then: {', '.join(changed)}."] if changed else []
         lines.append("No other service was changed.")
         if step["made"] and not changed:  # the rollback removes them
             made = [*step["made"], *(f"secret {name}" for name in secrets if not plan.current)]
             lines.append(f"Created for it, and left for the next run: {', '.join(made)}.")
-        verdict = result.get("verdict", "failed")
+        verdict = Verdict(result.get("verdict", Verdict.FAILED))
         return cls(
             stack=plan.stack,
             tag=plan.tag,
-            verdict="failed" if verdict == "converged" else verdict,
+            verdict=Verdict.FAILED if verdict is Verdict.CONVERGED else verdict,
             deployed=bool(changed),
-            record={"number": None, "tag": None},
+            record=RecordId(),
             seconds=result.get("seconds", 0.0),
-            early={**compared.get("early", {}), **result.get("services", {})},
+            early={**early, **result.get("services", {})},
             failure=lines,
             in_step=True,
         )
@@ -136,30 +177,33 @@ class ReleaseOutcome:
         """Swarm rolls back services, not releases, so the last good release is deployed whole."""
         return self.deployed and not self.good and plan.current is not None
 
-    def next_step(self, plan: ReleasePlan, after: str = "") -> str:
-        """The task file that follows, or "". `after` is the one that has just run."""
-        if self.good and not after and self._is_narrowed(plan):
-            return KEEP_SPREAD
-        if self.good and plan.paced and after in ("", KEEP_SPREAD):
-            return USUAL_PACE
-        if self.good and plan.unrecorded_jobs and after != LEFTOVER_JOBS:
-            return LEFTOVER_JOBS
-        return FAILURE if self.failure else ""
+    def next_step(self, plan: ReleasePlan, after: FollowUp = FollowUp.NONE) -> FollowUp:
+        """Return the next follow-up. `after` is the one that has just run."""
+        if self.good and after is FollowUp.NONE and self._is_narrowed(plan):
+            return FollowUp.KEEP_SPREAD
+        if self.good and plan.finish.paced and after in (FollowUp.NONE, FollowUp.KEEP_SPREAD):
+            return FollowUp.USUAL_PACE
+        if self.good and plan.finish.unrecorded_jobs and after is not FollowUp.LEFTOVER_JOBS:
+            return FollowUp.LEFTOVER_JOBS
+        return FollowUp.FAILURE if self.failure else FollowUp.NONE
 
     def _is_narrowed(self, plan: ReleasePlan) -> bool:
         return any(
             Before(**before).is_narrowed(self.services[name])
-            for name, before in plan.spread.items()
+            for name, before in plan.finish.spread.items()
             if name in self.services
         )
 
-    def respread(self, plan: ReleasePlan, moved: Api) -> ReleaseOutcome:
+    def respread(self, plan: ReleasePlan, moved: TaskResult) -> ReleaseOutcome:
         """Return the outcome with the places that _stack_spread has `moved` tasks to."""
-        services = {n: {**one, **moved["services"].get(n, {})} for n, one in self.services.items()}
+        services = {
+            name: service | moved["services"].get(name, {})
+            for name, service in self.services.items()
+        }
         failure = self.failure
         if moved["problems"]:
             failure = [
-                *(failure or [_headline(plan, self.verdict)]),
+                *(failure or [_headline(plan, self.verdict.value)]),
                 "Its tasks could not be spread as before:",
                 *moved["problems"],
                 DOCTOR,
@@ -167,9 +211,9 @@ class ReleaseOutcome:
         return replace(self, services=services, failure=failure)
 
     def explained(
-        self, plan: ReleasePlan, causes: Sequence[str], last: Api, restored: Api
+        self, plan: ReleasePlan, causes: Sequence[str], last: TaskResult, restored: TaskResult
     ) -> ReleaseOutcome:
-        """With the nodes' `causes`, the rollback and the remedy at the end of `failure`.
+        """Return the outcome with the nodes' `causes`, the rollback and a remedy in `failure`.
 
         `last` is what stack_release read for the rollback, `restored` its verdict or its error.
         """
@@ -183,8 +227,8 @@ class ReleaseOutcome:
         elif plan.current is None:
             lines = ["There is no earlier release to roll back to, so the services stay.", RETRY]
         else:
-            number = plan.current["number"]
-            name = f"release {number} ({plan.current['tag']})"
+            number = plan.current.number
+            name = f"release {number} ({plan.current.tag})"
             if restored.get("failed"):
                 lines = [
                     f"The rollback to {name} failed: {docker_error(restored, last)}",
@@ -193,14 +237,14 @@ class ReleaseOutcome:
                     f"-e release={number}",
                 ]
             else:
-                rollback = {**plan.current, "verdict": restored["verdict"]}
+                rollback = Rollback(number, plan.current.tag, Verdict(restored["verdict"]))
                 lines = [f"Rolled back to {name}: {restored['verdict']}.", *restored["summary"]]
                 lines += [
                     f"The job {job} ran again, as it is in that release: docs/stacks.md, A job "
                     "before each release."
                     for job in last["jobs_again"]
                 ]
-                lines.append(RETRY if restored["verdict"] == "converged" else DOCTOR)
+                lines.append(RETRY if rollback.verdict is Verdict.CONVERGED else DOCTOR)
         return replace(self, rollback=rollback, failure=[*self.failure, *causes, *lines])
 
 
@@ -209,14 +253,14 @@ def _headline(plan: ReleasePlan, what: str) -> str:
     return f"Release {plan.tag} of the stack {plan.stack}: {what}."
 
 
-def hook_failure(plan: ReleasePlan, hook: str, task: str, why: str, verdict: str) -> list[str]:
-    """Which task of a hook failed, and what became of the release."""
+def hook_failure(plan: ReleasePlan, hook: str, task: str, why: str, verdict: Verdict) -> list[str]:
+    """Return which task of a hook failed, and what became of the release."""
     if hook == "before":
         became = "did not start: nothing is changed"
-    elif verdict == "converged":
+    elif verdict is Verdict.CONVERGED:
         became = "converged, and stays"
     else:
-        became = f"had failed before the hook ran ({verdict.replace('_', ' ')})"
+        became = f"had failed before the hook ran ({verdict.value.replace('_', ' ')})"
     return [
         f"The hook '{hook}' of the stack {plan.stack} failed ({plan.hooks[hook]}, {task}):",
         why or "no reason given",

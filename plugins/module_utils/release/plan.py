@@ -1,154 +1,323 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What deploying a compose file would do to each service, as data and as lines."""
+"""Decide the work of one release from the request and the comparison with the cluster."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from dataclasses import dataclass, field
 from typing import Any
 
+from ansible.module_utils.common.dict_transformations import dict_merge
+
 from ..model import compose
-from .history import (
-    Record,
-    config_hashes,
-    configurations,
-    drift,
-    recorded_hashes,
-    same_image,
-    short_image,
-)
+from .comparison import Comparison
+from .config import Purpose, RecordId, ReleaseRequest
 
-Api = Mapping[str, Any]
-
-# Mappings whose entries are named one by one.
-NAMED = ("environment", "labels", "deploy.labels", "networks", "sysctls", "ulimits")
-# Lists whose entries are named one by one, with the key that has the name.
-LISTED = {"configs": "source", "secrets": "source", "volumes": "target"}
-# Changes that one line names.
-MOST_NAMED = 12
+# The parts that are staged before a deployment. Objects are networks, secrets and configs.
+OBJECTS, FILES = "objects", "files"
+BY_HAND = "#   docker stack deploy --with-registry-auth --resolve-image never -c THIS_FILE"
 
 
-def entries_of(
-    document: Api, running: Mapping[str, Api], record: Record | None
-) -> dict[str, dict[str, Any]]:
-    """What deploying a compose file would do to each service.
-
-    `record` is the newest release that converged. Each entry: {action: new, changed, unchanged or
-    removed; reasons: of image, replicas, config, drift; image_from, image_to, replicas_from,
-    replicas_to; unjudged: whether its image came with an update that no run saw to its end;
-    changes: see the function of that name}.
-    """
-    hashes, recorded = config_hashes(document), recorded_hashes(record)
-    named = _changes_since(record, document) if hashes != recorded else {}
-    result: dict[str, dict[str, Any]] = {}
-    for name, service in compose.parse(document).services.items():
-        there = running.get(name)
-        wanted_replicas = service.replicas if service.mode == "replicated" else None
-        reasons: list[str] = []
-        differs = drift(name, there, record) if there else []
-        if there:
-            if not same_image(service.image, there["image"]):
-                reasons.append("image")
-            if wanted_replicas != there["replicas"]:
-                reasons.append("replicas")
-            if recorded.get(name) != hashes[name]:
-                reasons.append("config")
-            if differs:
-                reasons.append("drift")
-        result[name] = {
-            "action": "new" if not there else "changed" if reasons else "unchanged",
-            "reasons": reasons,
-            "changes": named.get(name, []) if "config" in reasons else [],
-            "image_from": there["image"] if there else None,
-            "image_to": service.image,
-            "replicas_from": there["replicas"] if there else None,
-            "replicas_to": wanted_replicas,
-            "unjudged": "image" in differs,
-        }
-    for name, there in running.items():
-        if name not in result:
-            result[name] = {
-                "action": "removed",
-                "reasons": [],
-                "changes": [],
-                "image_from": there["image"],
-                "image_to": None,
-                "replicas_from": there["replicas"],
-                "replicas_to": None,
-                "unjudged": False,
-            }
-    return dict(sorted(result.items()))
+def file_head(stack: str, tag: str | None = None) -> str:
+    """Return the header of the stack file on the manager. Without a tag it is a rollback's."""
+    if tag is None:
+        origin = " from its record of an earlier release: edits are lost with its next run.\n"
+    else:
+        origin = (
+            ": edits are lost with its next run.\n"
+            f"# The release {tag} of the stack {stack}. By hand, on a manager:\n"
+        )
+    return f"# Written by monsterstack.swarm{origin}{BY_HAND} {stack}\n"
 
 
-def changes(before: Api, after: Api) -> dict[str, list[str]]:
-    """What differs in each service that both compose files have: keys and the names of entries,
-    such as `environment LOG_LEVEL`. Never a value, which may be a password."""
-    old, new = configurations(before), configurations(after)
-    found: dict[str, list[str]] = {}
-    for name in old.keys() & new.keys():
-        one, other = _parts(*old[name]), _parts(*new[name])
-        found[name] = sorted(key for key in {*one, *other} if one.get(key) != other.get(key))
-    return found
+@dataclass(frozen=True)
+class PlanCall:
+    """The controller's call of the module _release_plan. It is never registered or logged."""
+
+    request: ReleaseRequest
+    text: str  # the rendered stack file
+    comparison: Comparison | None  # the result of an earlier call
+    lint_options: dict[str, Any]  # those that only the controller knows
+    contents: dict[str, Any] = field(repr=False)  # the values of secrets and configs, by kind
 
 
-def _parts(body: Api, definitions: Api) -> dict[str, list[Any]]:
-    """What a service's configuration says under each name that `changes` uses."""
-    flat = {key: value for key, value in body.items() if key != "deploy"}
-    flat |= {f"deploy.{key}": value for key, value in (body.get("deploy") or {}).items()}
-    said: list[tuple[str, Any]] = []
-    for key, value in flat.items():
-        if key in NAMED and isinstance(value, Mapping):
-            said += [(f"{key} {name}", entry) for name, entry in value.items()]
-        elif key in LISTED and value and all(isinstance(entry, Mapping) for entry in value):
-            said += [(f"{key} {entry.get(LISTED[key])}", entry) for entry in value]
+@dataclass(frozen=True)
+class LintResult:
+    """The part of stack_lint's result that the plan reads."""
+
+    errors: list[str]
+    room: list[str]
+    prepare: dict[str, Any] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Inspect:
+    """The lint that is still to run, and the facts that it needs first."""
+
+    lints: bool = False
+    inspects: bool = False
+    questions: list[dict[str, Any]] = field(default_factory=list)  # for the nodes
+    references: list[str] = field(default_factory=list)  # for the registries
+
+    @classmethod
+    def of(cls, request: ReleaseRequest, comparison: Comparison) -> Inspect:
+        is_wanted = comparison.deploy_needed or request.lint
+        if request.purpose is Purpose.EVALUATE or not is_wanted or _rejections(request, comparison):
+            return cls()
+        nodes = request.config.nodes
+        questions = [entry for entry in comparison.data_questions if entry["node"] in nodes]
+        services = comparison.compose["services"].values() if request.lint else ()
+        images = dict.fromkeys(service["image"] for service in services)
+        references = [image for image in images if image not in request.built]
+        return cls(True, bool(questions or references), questions, references)
+
+
+@dataclass(frozen=True)
+class Prepare:
+    """The work before the deployment."""
+
+    prepares: bool  # prepare.yml has work
+    staged: list[str]  # the parts that the planning call stages
+    postponed: list[str]  # the parts that prepare.yml stages
+    logs_in: bool
+    data: dict[str, Any]  # the options of _stack_data
+    leftovers: dict[str, Any]  # obstacles without running tasks
+    steps: list[dict[str, Any]]  # jobs.Step
+
+
+@dataclass(frozen=True)
+class Deploy:
+    """The call of `docker stack deploy`, and the obstacles to clear just before it."""
+
+    clears: bool
+    relabelled: list[str]  # services whose image was set by hand
+    obstacles: dict[str, Any]
+    file: str
+    registry_auth: bool
+
+
+@dataclass(frozen=True)
+class Verify:
+    """The canary, the wait for convergence and the smoke test."""
+
+    canary_timeout: float  # 0 without a canary
+    services: list[str]
+    timeout: int
+    smoke: dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Finish:
+    """The work after a good verdict."""
+
+    spread: dict[str, Any]  # spread.Before of the services that the release updates
+    paced: bool  # the stack's own update settings must be restored
+    unrecorded_jobs: list[str]
+    leaving: list[str]
+    prunes: bool
+    pipeline: int
+    unlocks: bool
+
+
+@dataclass(frozen=True)
+class ReleasePlan:
+    """The work of one release, with the phases in the order of roles/stack/tasks/main.yml."""
+
+    stack: str
+    tag: str
+    dry: bool
+    current: RecordId | None  # the last good release
+    changes: bool  # services or secrets differ, also in check mode
+    deploys: bool
+    settled: bool  # there is no work, and the comparison has the verdict
+    lines: list[str]
+    rejections: list[str]
+    hooks: dict[str, str]
+
+    inspect: Inspect
+    prepare: Prepare
+    deploy: Deploy
+    verify: Verify
+    finish: Finish
+
+    @classmethod
+    def of(
+        cls, request: ReleaseRequest, comparison: Comparison, lint: LintResult | None = None
+    ) -> ReleasePlan:
+        """Return the plan. While a needed `lint` is missing, the plan stages nothing."""
+        config, needed = request.config, comparison.deploy_needed
+        changes = needed or (not comparison.stands and bool(request.missing_secrets))
+        is_tidy = comparison.stands or not request.old_secrets
+        rejections = _rejections(request, comparison)
+        if lint and not rejections:
+            rejections = ([] if config.force else lint.errors) or comparison.rejections
+        acts = request.purpose is Purpose.RELEASE and not (request.dry or rejections)
+        deploys = acts and needed
+        inspect = Inspect() if lint else Inspect.of(request, comparison)
+        phases = _Phases(request, comparison, deploys)
+        return cls(
+            stack=config.name,
+            tag=config.tag,
+            dry=request.dry,
+            current=request.state.current,
+            changes=changes,
+            deploys=deploys,
+            settled=bool(comparison.settled and is_tidy and not changes),
+            lines=_lines(request, comparison, lint) if lint else [],
+            rejections=rejections,
+            hooks=phases.hooks,
+            inspect=inspect,
+            prepare=phases.prepare([OBJECTS, FILES] if acts and changes else [], inspect, lint),
+            deploy=phases.deploy(),
+            verify=phases.verify(),
+            finish=phases.finish(),
+        )
+
+
+class _Phases:
+    """Plans each phase, once it is known whether the release deploys."""
+
+    def __init__(self, request: ReleaseRequest, comparison: Comparison, deploys: bool) -> None:
+        self.request, self.comparison, self.deploys = request, comparison, deploys
+        self.hooks = request.config.hooks if deploys else {}
+        self.obstacles = comparison.obstacles if deploys else {}
+        self.paced = deploys and comparison.pace is not None
+
+    def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
+        steps = self.comparison.steps if self.deploys else []
+        data = lint.prepare if lint and self.deploys else {}
+        leftovers = self.obstacles if self.obstacles.get("harmless") else {}
+        logs_in = self.deploys and self.request.login
+        if inspect.lints or "before" in self.hooks:
+            staged = []
         else:
-            said.append((key, value))
-    for section, bodies in definitions.items():
-        said += [(f"{section} {name}", one) for name, one in bodies.items() if one is not None]
-    parts: dict[str, list[Any]] = {}
-    for name, value in said:
-        parts.setdefault(name, []).append(value)
-    return parts
+            staged = parts[:1] if steps or data or leftovers or logs_in else parts
+        return Prepare(
+            prepares=inspect.inspects or bool(self.hooks) or staged != parts,
+            staged=staged,
+            postponed=parts[len(staged) :],
+            logs_in=logs_in,
+            data=data,
+            leftovers=leftovers,
+            steps=steps,
+        )
+
+    def deploy(self) -> Deploy:
+        request, comparison = self.request, self.comparison
+        changes = comparison.plan if self.deploys else {}
+        relabelled = [name for name, change in changes.items() if change.get("unjudged")]
+        obstacles = {} if self.obstacles.get("harmless") else self.obstacles
+        # A file with other update settings, or without finished jobs, is not the stack's own.
+        name = "compose.yml" if comparison.handed_over is None else "rollout.json"
+        return Deploy(
+            clears=bool(relabelled or obstacles),
+            relabelled=relabelled,
+            obstacles=obstacles,
+            file=f"{request.folder}/{name}",
+            # A service that gets a login gets new tasks, even if nothing else of it changes.
+            registry_auth=bool({"*", *comparison.registries} & set(request.config.registries)),
+        )
+
+    def verify(self) -> Verify:
+        request, comparison = self.request, self.comparison
+        has_canary = self.paced and request.canary_seconds
+        existing = [name for name in comparison.services if name in request.state.versions]
+        return Verify(
+            canary_timeout=request.canary_seconds + comparison.first_seconds if has_canary else 0,
+            services=existing if request.dry else comparison.services,
+            timeout=request.timeout or comparison.seconds_needed,
+            smoke=_smoke(request, comparison),
+        )
+
+    def finish(self) -> Finish:
+        request, comparison, deploys = self.request, self.comparison, self.deploys
+        releases = request.purpose is Purpose.RELEASE
+        # An interrupted run leaves its old secrets to the next one.
+        has_old_secrets = not comparison.deploy_needed and bool(request.old_secrets)
+        return Finish(
+            spread=comparison.spread if deploys else {},
+            paced=self.paced,
+            unrecorded_jobs=comparison.unrecorded_jobs if deploys else [],
+            leaving=comparison.with_action("removed") if deploys else [],
+            prunes=deploys or (releases and has_old_secrets),
+            pipeline=request.config.pipeline if releases else 0,
+            unlocks=releases and request.locked and "after" not in self.hooks,
+        )
 
 
-def _changes_since(record: Record | None, document: Api) -> dict[str, list[str]]:
-    try:
-        return changes((record or {}).get("compose") or {}, document)
-    except compose.ComposeError:  # no file was recorded, or one that Docker refused
+def lint_options(request: ReleaseRequest, comparison: Comparison) -> dict[str, Any]:
+    """Return the options of stack_lint, as far as they are known without inspecting the nodes."""
+    config = request.config
+    with_jobs = dict_merge(comparison.compose, {"services": comparison.jobs})
+    objects = [*request.secret_names.values(), *request.config_names.values()]
+    return {
+        "stack": config.name,
+        "compose": dict_merge(with_jobs, comparison.pace or {}),
+        "strict": config.lint_rules.get("strict", False),
+        "ignore": config.lint_rules.get("ignore") or {},
+        "remarks": config.lint_remarks,
+        "client_warnings": comparison.client_warnings,
+        "to_come": objects + config.networks,
+        "replaced": comparison.obstacles.get("networks", []),
+        "ssh_ports": request.ssh_ports,
+        "updating": comparison.with_action("changed"),
+        "volumes": config.volumes,
+        "touched": comparison.touched,
+        "hooked": "before" in config.hooks,
+        "images": config.image_info,
+        "probes": [],
+    }
+
+
+def _lines(request: ReleaseRequest, comparison: Comparison, lint: LintResult) -> list[str]:
+    config = request.config
+    title = f"Plan for release {config.tag} of the stack {config.name}:"
+    lines = [title, *comparison.plan_lines, *lint.room] if comparison.deploy_needed else []
+    return lines + (lint.errors if config.force else [])
+
+
+def _smoke(request: ReleaseRequest, comparison: Comparison) -> dict[str, Any]:
+    if request.dry or not request.smoke:
         return {}
+    smoke = {"asked_from": "controller", "inside": [], "nodes": [], **request.smoke}
+    if request.config.recorded and comparison.compose:
+        # A recorded release may be from before today's port.
+        services = compose.parse(comparison.compose).services.values()
+        ports = {(port.published, port.protocol) for service in services for port in service.ports}
+        smoke["port"] = smoke["port"] if (int(smoke["port"]), "tcp") in ports else 0
+    return smoke
 
 
-def lines(entries: Mapping[str, Api]) -> list[str]:
-    """The plan for people, one line per service that changes."""
-    lines: list[str] = []
-    for name, entry in entries.items():
-        if entry["action"] == "unchanged":
-            continue
-        parts: list[str] = []
-        if entry["action"] == "new":
-            parts.append(short_image(entry["image_to"]))
-        if "image" in entry["reasons"]:
-            parts.append(
-                f"image {short_image(entry['image_from'])} -> {short_image(entry['image_to'])}"
-            )
-        # Only a replicated service has a number.
-        if "replicas" in entry["reasons"] and None not in (
-            entry["replicas_from"],
-            entry["replicas_to"],
-        ):
-            parts.append(f"replicas {entry['replicas_from']} -> {entry['replicas_to']}")
-        if "config" in entry["reasons"]:
-            parts += _named(entry["changes"]) or ["configuration"]
-        if entry["unjudged"]:
-            update = f"the update to {short_image(entry['image_from'])}"
-            parts.append(f"{update} was interrupted, or made by hand")
-        elif "drift" in entry["reasons"]:
-            parts.append("does not run as the last good release left it")
-        lines.append(f"{name}: {entry['action']}" + (f" ({', '.join(parts)})" if parts else ""))
-        lines += [f"  by hand since then: {one}" for one in entry.get("by_hand", ())]
-    return lines
-
-
-def _named(names: list[str]) -> list[str]:
-    more = len(names) - MOST_NAMED
-    return [*names[:MOST_NAMED], *([f"{more} more"] if more > 0 else [])]
+def _rejections(request: ReleaseRequest, comparison: Comparison) -> list[str]:
+    """Return why the release must not start, whatever the lint finds."""
+    config, state = request.config, request.state
+    if request.purpose is Purpose.EVALUATE:
+        return []
+    if request.locked and any(service.get("stopped") for service in state.running.values()):
+        return [
+            f"The stack {config.name} was stopped while this run waited for its lock, so nothing "
+            "of it is released."
+        ]
+    changes = comparison.plan.items()
+    others = [name for name, change in changes if "image" in change.get("reasons", ())]
+    if others and config.keep_images and not config.force:
+        return [
+            f"{', '.join(others)}: what runs is not the image that the stack's files or its last "
+            "release name, and this playbook changes no image. Write the right image into the "
+            "files (after a rollback they still name the bad one), then run site.yml."
+        ]
+    if not (request.canary_seconds and comparison.deploy_needed):
+        return []
+    if comparison.pace is None:
+        return [
+            "canary: nothing that this release changes has more than one task to update, so there "
+            "is no first one to watch. Leave canary=true out."
+        ]
+    # The version is all that a response says of the task that sent it.
+    if state.current and state.current.tag == config.tag:
+        return [
+            f"canary: {config.tag} runs already, so the canary would respond with the same "
+            "version as the old tasks. Give the release a tag of its own (-e tag=…), or leave "
+            "canary=true out."
+        ]
+    return []

@@ -7,9 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..model.api import Api
 from ..model.nodes import node_name
-
-Api = Mapping[str, Any]
 
 
 def ports_of(service: Api) -> list[tuple[int, str, str]]:

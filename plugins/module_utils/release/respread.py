@@ -5,20 +5,18 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any
 
 from ..engine import progress
 from ..engine.client import Engine, stack_filter
 from ..engine.specs import rewrite, update
 from ..engine.transient import retried
+from ..model.api import Api
 from . import spread, timing, verdict
 from .services import look, wait
 from .spread import Layout, Spread
-
-Api = Mapping[str, Any]
 
 
 @dataclass(frozen=True)

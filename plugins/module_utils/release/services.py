@@ -12,22 +12,23 @@ from ..engine import progress
 from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..engine.frames import demultiplex
 from ..engine.specs import update
+from ..engine.waiting import attempts
 from ..model import objects, relay
-from . import events, history, plan, timing, verdict, volumes
+from . import changes, events, history, timing, verdict, volumes
 from .verdict import Snapshot
 
-PAUSE = 1.0  # seconds between two looks
+PAUSE = 1.0  # the longest pause between two polls, in seconds
 LOG_LINES = 20
 LOG_TIMEOUT = 5.0
 LOG_BYTES = 65536
 
 
 class ServiceError(Exception):
-    """What forbids to go on with a stack's services, in the user's words."""
+    """The work on a stack's services cannot go on. The text is for the user."""
 
 
 def look(engine: Engine, filters: Mapping[str, Any] | None = None) -> Snapshot:
-    """One look at the swarm, or at what a filter leaves of it."""
+    """Return a snapshot of the swarm, or of the services and tasks that match `filters`."""
     mine = dict(filters or {})
     # The current ones first: a task made between the two calls is then an old one for one look,
     # which can delay a verdict but never give a wrong one.
@@ -48,11 +49,9 @@ def standing(
     running: Mapping[str, Any],
     secrets: Iterable[str],
 ) -> dict[str, Any] | None:
-    """What stack_release would answer to the file that the current release was made from, where
-    nothing is to be changed or removed and all is well; None where that has to be looked into.
+    """Return the short Comparison of a healthy stack with its own last release, as JSON.
 
-    `secrets` are the names of all that Swarm has. The keys of the answer are `given_sha256` and
-    those that a judgement of what runs needs.
+    Returns None if a full comparison is needed. `secrets` are the names of all secrets in Swarm.
     """
     good = history.current_record(records)
     if not good or not good.get("compose") or not good.get("given_sha256"):
@@ -60,7 +59,7 @@ def standing(
     there, used = set(secrets), set(good["secrets"])
     if not used <= there:
         return None
-    entries = plan.entries_of(good["compose"], running, good)
+    entries = changes.entries_of(good["compose"], running, good)
     if any(entry["action"] != "unchanged" for entry in entries.values()):
         return None
     try:
@@ -171,18 +170,19 @@ def read_log(
 def wait(
     condition: Callable[[], str], deadline: float, keep: Callable[[], None] = lambda: None
 ) -> str:
-    """Ask until there is nothing to complain of ("") or the time is over; the last complaint.
+    """Poll `condition` until it returns "" or the deadline passes, and return its last text.
 
     A change of the leader interrupts the interface for a few seconds: that is a complaint too.
     `keep` is called in every round (`lock.Renewal.keep`).
     """
-    while True:
+    complaint = ""
+    for last in attempts(deadline - time.monotonic(), PAUSE):
         keep()
         try:
             complaint = condition()
         except EngineError as error:
             complaint = f"a manager does not respond: {error}"
-        if not complaint or time.monotonic() >= deadline:
-            return complaint
+        if not complaint or last:
+            break
         progress.status(complaint)
-        time.sleep(PAUSE)
+    return complaint

@@ -9,9 +9,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..model.api import Api
 from .history import IMAGE_LABEL, same_image
-
-Api = Mapping[str, Any]
 
 # The keys of a stack file by the places in a service's Spec, of which the longest counts.
 _CONTAINER = "TaskTemplate/ContainerSpec"

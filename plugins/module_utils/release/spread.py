@@ -14,10 +14,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ..model.api import Api
 from ..model.placement import eligible, node_from_api, read_constraints
 from .verdict import GONE, Snapshot
-
-Api = Mapping[str, Any]
 
 NODE_LABEL = "node.labels."
 # The pause after the one task that an eviction moves, in nanoseconds. The spec is restored then.

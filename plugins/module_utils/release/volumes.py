@@ -15,11 +15,10 @@ from typing import Any
 
 from ..engine.client import short_name
 from ..model import compose, mounts, stopped
+from ..model.api import Api
 from ..model.mounts import Mount
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
 from ..model.rules import MOVES
-
-Api = Mapping[str, Any]
 
 LABEL = "node.labels."
 # Stacks are folders of the shared storage. No stack has this name.

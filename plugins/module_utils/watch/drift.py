@@ -21,10 +21,10 @@ from ..engine import lock, rehearsal
 from ..engine.client import Engine, short_name
 from ..engine.host import STACK_LABEL
 from ..model import compose, mounts, relay, stopped
+from ..model.api import Api
 from ..model.findings import Finding, warning
 from ..release import deployable, history, isolation, spec_diff
 
-Api = Mapping[str, Any]
 # The Specs that a record's stack file gives, by full name; empty where they cannot be made.
 Rehearse = Callable[[history.Record], Mapping[str, Api]]
 

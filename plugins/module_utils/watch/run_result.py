@@ -12,21 +12,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from ..release.codec import decode, encode
+from ..release.outcome import ReleaseOutcome, ServiceResult
+
 # Grows when a key changes its meaning or goes; new keys leave it as it is.
 VERSION = 1
-
-
-@dataclass
-class Service:
-    """How one service of a release ended. `seconds` after the start of the watch."""
-
-    verdict: str
-    running: int
-    desired: int
-    image: str
-    seconds: float
-    message: str
-    last_error: str | None
 
 
 @dataclass
@@ -39,23 +29,28 @@ class Release:
     tag: str | None
     verdict: str
     seconds: float
-    services: dict[str, Service]
+    services: dict[str, dict[str, object]]
     put_back: dict[str, Any] | None = None
 
     @classmethod
-    def of(cls, outcome: Mapping[str, Any]) -> Release:
-        """From a ReleaseOutcome as JSON, without the application's logs."""
-        services = {
-            name: Service(**{key: one[key] for key in Service.__dataclass_fields__})
-            for name, one in {**outcome["early"], **outcome["services"]}.items()
-        }
-        same = {key: outcome[key] for key in ("stack", "verdict", "seconds")}
-        return cls(**same, **outcome["record"], services=services, put_back=outcome["rollback"])
+    def of(cls, outcome: ReleaseOutcome) -> Release:
+        """Return the outcome without the application's logs, which may hold passwords."""
+        keys = ServiceResult.__annotations__
+        services: dict[str, Mapping[str, object]] = {**outcome.early, **outcome.services}
+        return cls(
+            stack=outcome.stack,
+            number=outcome.record.number,
+            tag=outcome.record.tag,
+            verdict=outcome.verdict.value,
+            seconds=outcome.seconds,
+            services={name: {key: full[key] for key in keys} for name, full in services.items()},
+            put_back=encode(outcome.rollback) if outcome.rollback else None,
+        )
 
 
 @dataclass
 class Probe:
-    """What visitors noticed while `host` was worked on. `longest_gap` and `seconds` in seconds."""
+    """The probe's counts during the work on `host`. Durations are in seconds."""
 
     stack: str
     host: str
@@ -86,18 +81,18 @@ class RunResult:
     def take(
         self, module: str, host: str, args: Mapping[str, Any], answer: Mapping[str, Any]
     ) -> None:
-        """Note what a module (the last part of its name) answered on a host."""
+        """Collect a task's result. `module` is the last part of the module's name."""
         if module == "_release_plan" and "work" in answer:
             plan = answer["work"]
             self._places.pop(plan["stack"], None)
             if plan["deploys"]:
                 self.deploying.add(plan["stack"])
         elif module == "_release_finish" and "outcome" in answer:
-            release = Release.of(answer["outcome"])
+            release = Release.of(decode(ReleaseOutcome, answer["outcome"]))
             place = self._places.setdefault(release.stack, len(self.releases))
             self.releases[place : place + 1] = [release]
         elif module == "swarm_info" and "drift" in answer:
-            self.drift = [dict(one) for one in answer["drift"]]
+            self.drift = [dict(service) for service in answer["drift"]]
         elif module == "availability_probe" and "report" in answer:
             report = answer["report"]
             counts = {key: report[key] for key in ("requests", "failed", "longest_gap")}
@@ -107,7 +102,7 @@ class RunResult:
     def document(
         self, seconds: float, changed: bool, errors: Sequence[str], unreachable: Sequence[str]
     ) -> dict[str, Any]:
-        """The file's content, after so many seconds; `errors` are lines.
+        """Return the content of result.json for a run that took `seconds`.
 
         `unreachable` are the hosts that the run needed and did not reach.
         """

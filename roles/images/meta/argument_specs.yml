@@ -21,7 +21,7 @@ argument_specs:
         description: Images made from sources, each with C(context) and C(repository).
       images_sources_dir:
         type: path
-        description: Folder on the controller below which the contexts are. By default that of the playbook.
+        description: The base folder of the build contexts, on the controller. The default is the playbook's folder.
       images_build_args:
         type: dict
         default: {}
@@ -34,11 +34,11 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Architectures of the nodes. Of a build's C(platforms) only theirs are built; without any, all.
+        description: The nodes' architectures. Only matching C(platforms) of a build are built; an empty list builds all.
       images_tag:
         type: str
         default: latest
-        description: Tag of what is built.
+        description: The tag of the built images.
       images_upstream:
         type: dict
         default: {}
@@ -46,7 +46,7 @@ argument_specs:
       images_known:
         type: dict
         default: {}
-        description: References with digest that are kept without asking anybody.
+        description: References with digests that are kept without contacting a registry.
       images_archives:
         type: list
         elements: str
@@ -59,7 +59,7 @@ argument_specs:
       images_build_missing:
         type: bool
         default: true
-        description: Whether a tag that the registry lacks is built, or refused.
+        description: Whether to build a tag that the registry lacks. Otherwise the role fails.
       images_build_dir:
         type: str
         default: /var/lib/monsterstack-swarm/build

@@ -27,7 +27,7 @@
   when: ansible_check_mode
 
 # First: if a build fails, no image of the release has its tag yet.
-- name: Build | Build and push
+- name: Build | Build and push the images
   monsterstack.swarm.images_build:
     builds: "{{ __images_fresh }}"
     secrets: "{{ images_build_secrets }}"

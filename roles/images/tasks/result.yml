@@ -1,5 +1,5 @@
 ---
-- name: Result | References with tag and digest, for the stack
+- name: Result | Store the image references
   ansible.builtin.set_fact:
     images_resolved: "{{ images_known | combine(__images_wanted | monsterstack.swarm.image_references(__images_answers
       + __images_pushed.images | default([]))) }}"

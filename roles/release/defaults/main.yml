@@ -1,15 +1,15 @@
 ---
-# release: images, then the stack. lint: its plan alone. adopt: record a stack that somebody else deployed.
+# release: supply the images and deploy. lint: only plan. adopt: record a stack that another tool deployed.
 release_do: release
-# Ask for the page meanwhile, unless -e probe=false is typed; false: only with -e probe=true.
+# Run the availability probe. -e probe=true and -e probe=false override this.
 release_probe: false
-# Judge what runs without the stack's lock, and take it only where something is to be released.
+# Evaluate the running stack first, and lock it only if a release is needed.
 release_judges_first: false
-# Release again what the cluster has recorded, by digest, instead of what the inventory says.
+# Deploy a recorded release again, by digest, instead of the stack's files.
 release_recorded: false
-# Ask the registries anew which image each tag means, unless -e pull=false is typed.
+# Resolve every tag to its current digest. -e pull=false overrides this.
 release_pull: false
-# Refuse a release that would give a running service another image.
+# Reject a release that changes the image of a running service.
 release_keeps_images: false
-# Take the numbers of replicas that are typed by the names of services: -e frontend=6.
+# Take replica counts from extra variables that are named after services: -e frontend=6.
 release_scaled: false

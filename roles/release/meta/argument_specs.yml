@@ -9,28 +9,28 @@ argument_specs:
         type: str
         choices: [release, lint, adopt]
         default: release
-        description: Whether the stack is released, its plan is linted, or what runs is recorded as a release.
+        description: Whether to release the stack, lint its plan, or record the running stack as a release.
       release_probe:
         type: bool
         default: false
-        description: Whether the page is asked for meanwhile where nothing else is typed.
+        description: Whether the availability probe runs, unless the extra variable C(probe) is set.
       release_judges_first:
         type: bool
         default: false
-        description: Whether what runs is judged without the stack's lock, which is taken only where something is to be released.
+        description: Whether to evaluate the running stack first, and lock it only if a release is needed.
       release_recorded:
         type: bool
         default: false
-        description: Whether a recorded release is made again.
+        description: Whether to deploy a recorded release again.
       release_pull:
         type: bool
         default: false
-        description: Whether the registries are asked anew which image each tag means.
+        description: Whether to resolve every tag to its current digest.
       release_keeps_images:
         type: bool
         default: false
-        description: Whether a release is refused that would give a running service another image.
+        description: Whether to reject a release that changes the image of a running service.
       release_scaled:
         type: bool
         default: false
-        description: Whether numbers of replicas may be typed by the names of services.
+        description: Whether extra variables named after services set their replicas.

@@ -5,6 +5,6 @@
     tasks_from: judge.yml
   tags: [stack]
 
-- name: Summary
+- name: Print the summary
   ansible.builtin.import_tasks: summary.yml
-  when: __release_judged  # else something is to be released, with the lock
+  when: __release_settled  # else something is to be released, with the lock

@@ -1,5 +1,5 @@
 ---
-# For who builds nothing: images that are nowhere are refused while nothing is locked or changed.
+# With build=false, missing images are rejected before anything is locked or changed.
 - name: Read what runs now
   ansible.builtin.import_role:
     name: monsterstack.swarm.survey

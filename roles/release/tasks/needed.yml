@@ -5,7 +5,7 @@
   when: ansible_check_mode and not survey_plan.exists
   tags: [always]
 
-# What asks for a release by name was refused by the survey.
+# Only site.yml gets here: preflight rejects a stopped stack for the other playbooks.
 - name: Print that a stopped stack stays as it is
   monsterstack.swarm.say:
     lines: >-
@@ -14,12 +14,12 @@
   when: __stack in __cluster.stopped
   tags: [images, stack]
 
-- name: Go no further with a stopped stack
+- name: Skip a stopped stack
   ansible.builtin.meta: end_host
   when: __stack in __cluster.stopped
   tags: [images, stack]
 
-- name: Close compose files that earlier versions left open to all
+- name: Restrict world-readable stack files to root
   ansible.builtin.file:
     path: "{{ item.1 }}"
     mode: "0600"
@@ -31,5 +31,5 @@
 
 - name: Release the stack
   ansible.builtin.include_tasks: do/release.yml
-  when: __release_parts | length > 0 and not __release_judged
+  when: __release_parts | length > 0 and not __release_settled
   tags: [always]

@@ -1,5 +1,5 @@
 ---
-- name: Summary
+- name: Print the summary
   monsterstack.swarm._release_summary:
     record: "{{ stack_record | default({}) }}"
     inputs: "{{ __inputs }}"
@@ -7,11 +7,11 @@
     summary:
       asked: "{{ tag is defined }}"
       running: "{{ __stack_running }}"
-      cluster: "{{ __stack_cluster }}"
+      cluster: {workers: "{{ __cluster.workers }}", zones: "{{ __cluster.zones }}"}
       credentials: "{{ credentials_folder }}"
       given: "{{ __inputs.given_secrets }}"
       is_instance: "{{ __instance }}"
-    images: "{{ stack_images }}"
+    images: "{{ stack_plan.request.config.images if stack_plan is defined else images_resolved | default(__inputs.known) }}"
     sources: "{{ images_sources_dir if __release_builds else '' }}"
     lost: "{{ __release_probed.report.failed | default(0) if __run.fail_on_loss else 0 }}"
   register: release_summary

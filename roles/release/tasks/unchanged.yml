@@ -1,5 +1,5 @@
 ---
-# For site.yml, without the stack's lock: who finds something to do takes it and looks again.
+# site.yml evaluates the stack without its lock. If a release is needed, it locks the stack and compares again.
 - name: Resolve the stack configuration
   ansible.builtin.import_role:
     name: monsterstack.swarm.survey

@@ -3,7 +3,7 @@
 __release_parts: "{{ [] if 'stack' in ansible_skip_tags
   else ['images', 'stack', 'tagged', 'all'] | select('in', ansible_run_tags) | list }}"
 # Whether what runs was evaluated already, because nothing of it is to be released.
-__release_judged: "{{ stack_plan.request.purpose | default('') == 'judge' and stack_plan.work.settled }}"
+__release_settled: "{{ stack_plan.request.purpose | default('') == 'evaluate' and stack_plan.work.settled }}"
 __release_builds: "{{ not release_recorded and images_mode | default('build') == 'build' and build | default(true) | bool }}"
 # Whether no service of the stack published the probe's port when the facts were gathered.
 __release_new_port: "{{ __inputs.port | int not in (survey_host.stacks[__stack].services | default({})).values()

@@ -2,6 +2,9 @@
 # Name of the stack.
 # stack_name: shop
 
+# Set by this collection's playbooks: the values of many inputs below, by their names without `stack_`.
+stack_resolved_config: {}
+
 # The compose file's template on the controller, or the stack file as data, as
 # `monsterstack.swarm.plain_stack` reads it.
 stack_template: ""
@@ -38,7 +41,7 @@ stack_secrets_kept: {}
 # Texts of the stack's configs, by short name. They are named by their contents, as the secrets are.
 stack_configs: {}
 
-# What `monsterstack.swarm.host_info` said of this manager.
+# The result of `monsterstack.swarm.host_info` for this manager.
 # stack_host_info: {}
 
 # What `monsterstack.swarm.stack_release` read before anything changed.
@@ -55,14 +58,14 @@ stack_timeout: 0
 # first release may have to wait for its own database.
 stack_patience: 90
 
-# What a visitor must get before the release is written down: {addresses, port, checks}, as
-# `monsterstack.swarm.http_smoke` wants them. Asked from the controller, or from this manager with
+# The smoke test that must pass before the release is recorded: {addresses, port, checks}, as
+# `monsterstack.swarm.http_smoke` takes them. It runs from the controller, or from this manager with
 # {asked_from: host}. `inside` are the addresses by which this manager reaches the nodes, for a
 # controller that reaches none of them. With `nodes`, the inventory names of the addresses, a port in mode host is
 # checked only where a task runs.
 stack_smoke: {}
 
-# Inventory names of the nodes by their host names: who is asked why a task ended there.
+# Inventory names of the nodes by their host names: the role reads from them why a task ended.
 stack_nodes: {}
 
 # Number of a recorded release that is deployed again instead of the template; 0: the template.
@@ -83,7 +86,7 @@ stack_move: {}
 # bad one}. They see what the release does and became as `hook`.
 stack_hooks: {}
 
-# Replicas that hold beside the template's, by service: {replicas, instead_of}. The template has them
+# Replica counts set by scale.yml, by service: {replicas, instead_of}. The template has them
 # in its settings already; they are recorded, and a recorded release gets them too.
 stack_scale: {}
 
@@ -123,7 +126,7 @@ stack_lint_remarks: []
 # What image_info said of the release's images, so that the lint can compare their platforms with the nodes.
 stack_image_info: []
 
-# How the lint judges: `strict` takes warnings for errors, `ignore` names rules that this stack may
+# The lint's settings: `strict` takes warnings for errors, `ignore` names rules that this stack may
 # break, each with the reason.
 stack_lint_rules: {}
 

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Releases a stack and says truthfully how it ended
+    short_description: Deploy a stack, verify it, and roll a bad release back
     description:
       - Runs on one manager. Leaves C(stack_plan), C(stack_result), C(stack_record) and, where it takes a stack over, C(stack_adopted).
       - The README describes these results.
@@ -10,10 +10,14 @@ argument_specs:
         type: str
         required: true
         description: Name of the stack.
+      stack_resolved_config:
+        type: dict
+        default: {}
+        description: Set by this collection's playbooks in place of many other inputs. Leave it empty in your own playbooks.
       stack_template:
         type: path
         default: ""
-        description: Template of the compose file, on the controller. Without one O(stack_document) is deployed.
+        description: The template of the stack file, on the controller. Without it O(stack_document) is deployed.
       stack_document:
         type: dict
         default: {}
@@ -21,15 +25,15 @@ argument_specs:
       stack_release_tag:
         type: str
         required: true
-        description: Tag of this release, what people call it.
+        description: The tag of this release.
       stack_settings:
         type: dict
         default: {}
-        description: What the template sees as C(settings).
+        description: The value of C(settings) in the template.
       stack_images:
         type: dict
         default: {}
-        description: What the template sees as C(image), references with digest.
+        description: Image references with digests, by name. The template reads them as C(image).
       stack_built:
         type: list
         elements: str
@@ -43,11 +47,11 @@ argument_specs:
       stack_alone:
         type: bool
         default: false
-        description: Whether C(tasks_from=remove.yml) refuses while the swarm has other stacks.
+        description: Whether C(tasks_from=remove.yml) fails if the swarm has other stacks.
       stack_gone:
         type: bool
         default: false
-        description: Whether a manager has removed the stack. Without that C(tasks_from=remove_data.yml) refuses.
+        description: Whether a manager has removed the stack. Otherwise C(tasks_from=remove_data.yml) fails.
       stack_keep_volumes:
         type: bool
         default: true
@@ -55,7 +59,7 @@ argument_specs:
       stack_cluster:
         type: dict
         default: {workers: true, zones: true}
-        description: What the template sees as C(cluster).
+        description: The value of C(cluster) in the template.
       stack_secrets:
         type: dict
         default: {}
@@ -71,7 +75,7 @@ argument_specs:
       stack_secret_key:
         type: str
         required: true
-        description: Key with which the names of secrets are made from their contents.
+        description: The key of the content hash in the names of secrets and configs.
       stack_host_info:
         type: dict
         required: true
@@ -93,14 +97,14 @@ argument_specs:
       stack_patience:
         type: int
         default: 90
-        description: Seconds for which the tasks of a service may end again and again before it is called failed.
+        description: Seconds for which a service's tasks may keep crashing before its verdict is failed.
       stack_smoke:
         type: dict
         default: {}
         description:
-          - What a visitor must get before the release is written down, C(addresses), C(port) and C(checks) as
-            P(monsterstack.swarm.http_smoke#module) wants them. Empty for nothing.
-          - Asked from the controller, or from the manager with C(asked_from=host). C(inside) are the addresses by which
+          - The smoke test that must pass before the release is recorded, with C(addresses), C(port) and C(checks) as
+            P(monsterstack.swarm.http_smoke#module) takes them. Empty for no test.
+          - Requests are sent from the controller, or from the manager with C(asked_from=host). C(inside) are the addresses by which
             the manager reaches the nodes, for a controller that reaches none of them.
           - With C(nodes), the inventory names of the addresses, a port in mode C(host) is checked only where a task runs.
       stack_nodes:
@@ -108,7 +112,7 @@ argument_specs:
         default: {}
         description:
           - The inventory's names of the nodes by their host names.
-          - Where a release is bad, these are asked why its tasks ended.
+          - After a bad release, the role reads from these nodes why its tasks ended.
       stack_recorded:
         type: int
         default: 0
@@ -117,7 +121,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Services that run once per release, to their end, before the others change.
+        description: Services that run to completion once per release, before the other services change.
       stack_volumes:
         type: dict
         default: {}
@@ -140,11 +144,11 @@ argument_specs:
       stack_scale:
         type: dict
         default: {}
-        description: Replicas that hold beside the template's, by service, to be recorded.
+        description: Replica counts set by C(scale.yml), by service. They are recorded with the release.
       stack_tag_from:
         type: dict
         default: {}
-        description: Which C(value) the variable for the tag has, and which one the stack's C(files) give it.
+        description: The C(value) of the tag variable, and its value in the stack's C(files). Both are recorded.
       stack_canary:
         type: dict
         default: {}
@@ -156,11 +160,11 @@ argument_specs:
       stack_locked:
         type: bool
         default: false
-        description: Whether this run has taken the stack's lock for this release alone, and a good release may release it.
+        description: Whether this run holds the stack's lock only for this release. A good release then unlocks the stack.
       stack_keep_images:
         type: bool
         default: false
-        description: Whether a release is refused that would give a running service another image.
+        description: Whether to reject a release that changes the image of a running service.
       stack_defer:
         type: bool
         default: true
@@ -181,7 +185,7 @@ argument_specs:
       stack_lint_report:
         type: str
         default: ""
-        description: A file on the controller for what the lint finds, as JSON.
+        description: A JSON file on the controller for the lint's findings.
       stack_lint_remarks:
         type: list
         elements: dict
@@ -191,11 +195,11 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: What M(monsterstack.swarm.image_info) said of the release's images, for their platforms.
+        description: Results of M(monsterstack.swarm.image_info). The lint compares their platforms with the nodes.
       stack_lint_rules:
         type: dict
         default: {}
-        description: How the lint judges, as C(lint) of a stack's definition.yml says it.
+        description: The lint's settings, as under C(lint) in a stack's C(definition.yml).
       stack_pipeline:
         type: int
         default: 0
@@ -204,7 +208,7 @@ argument_specs:
         type: list
         elements: str
         default: ["*"]
-        description: Hosts of the registries whose images need a login, which services get to pull with; C(*) for all.
+        description: Registries whose login is passed to the services for pulling; C(*) for all.
       stack_login:
         type: bool
         default: false
@@ -214,7 +218,7 @@ argument_specs:
       stack_releases_kept:
         type: int
         default: 10
-        description: How many releases are remembered; beyond it the current one and the one before it with other images.
+        description: The number of release records to keep. The current release and its rollback target are always kept.
       stack_who:
         type: str
-        description: Who makes the release. By default the user on the controller.
+        description: The name recorded as the author of the release. The default is the user on the controller.

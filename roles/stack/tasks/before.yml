@@ -1,45 +1,45 @@
 ---
 # One step before the services change: a job, services that others wait for, or new services beside a global
 # one that changes. Nobody may start a job again by accident, so it is removed when it has ended.
-# Of an interrupted run; or it was a service until today, and Swarm changes no service into a job.
-- name: Before | Remove an earlier service of that name, a job at its end
+# An interrupted run may have left the job, or it was a service so far, which Swarm cannot turn into a job.
+- name: Before | Remove the previous job once it has ended
   monsterstack.swarm.job_absent:
     stack: "{{ stack_plan.work.stack }}"
     service: "{{ __stack_step.services[0] }}"
   when: __stack_step.job
 
-- name: Before | A step
+- name: Before | Run one step
   block:
-    - name: Before | Run it
+    - name: Before | Run the step's services
       block:
         - name: Before | Replace images that were set by hand
           monsterstack.swarm.stack_release:
             stack: "{{ stack_plan.work.stack }}"
             state: labelled
-            services: "{{ stack_plan.work.relabelled | select('in', __stack_step.services) | list }}"
-          when: stack_plan.work.relabelled | select('in', __stack_step.services) | list | length > 0
+            services: "{{ stack_plan.work.deploy.relabelled | select('in', __stack_step.services) | list }}"
+          when: stack_plan.work.deploy.relabelled | select('in', __stack_step.services) | list | length > 0
 
-        - name: Before | Deploy it
+        - name: Before | Deploy the services that start first
           ansible.builtin.import_tasks: deploy.yml
           vars:
             __stack_what: Start {{ __stack_step.services | join(', ') }}
             __stack_text: "{{ __stack_step.text }}"
           when: __stack_step.text | length > 0
 
-        - name: Before | Wait for it
+        - name: Before | Wait for the services that start first
           monsterstack.swarm.stack_verdict:
             stack: "{{ stack_plan.work.stack }}"
             services: "{{ __stack_step.services }}"
             timeout: "{{ stack_plan.request.timeout or __stack_step.seconds }}"
             patience: "{{ stack_patience }}"
-            before: "{{ {} if __stack_step.job else stack_plan.request.running.versions }}"
+            before: "{{ {} if __stack_step.job else stack_plan.request.state.versions }}"
             logs: "{{ __stack_step.job }}"
             fail: "{{ not __stack_step.optional | default(false) }}"
-          register: __stack_went
+          register: __stack_step_result
 
         - name: Before | Print its result and log
           monsterstack.swarm.say:
-            lines: "{{ __stack_went.report }}"
+            lines: "{{ __stack_step_result.report }}"
 
         - name: Before | Wait until the edge has read the new routes
           ansible.builtin.wait_for:
@@ -48,7 +48,7 @@
 
         - name: Before | Keep its verdict for the outcome
           ansible.builtin.set_fact:
-            stack_plan: "{{ stack_plan | combine({'early': __stack_went.services | default({})}, recursive=true) }}"
+            stack_plan: "{{ stack_plan | combine({'early': __stack_step_result.services | default({})}, recursive=true) }}"
       always:
         # Before a rollback: a job that has timed out is still at work.
         - name: Before | Remove the job
@@ -57,9 +57,13 @@
             state: absent
           when: __stack_step.job
   rescue:
-    - name: Before | Make the outcome
+    - name: Before | Decide the outcome
       monsterstack.swarm._release_finish:
         after: step
+        results:
+          step: "{{ __stack_step }}"
+          failure: "{{ ansible_failed_result }}"
+          early: "{{ stack_plan.early | default({}) }}"
       register: stack_record
 
     - name: Before | Roll back what has changed, and fail the release

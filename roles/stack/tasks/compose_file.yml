@@ -1,11 +1,11 @@
 ---
-# Called by name, for a stack that was adopted: it has no plan.
-- name: Compose file | Render it
+# An entry point, for a stack that was adopted: it has no plan.
+- name: Compose file | Render the stack file
   monsterstack.swarm._release_plan:
     step: render
   register: __stack_rendered
 
-- name: Compose file | Leave it on the manager
+- name: Compose file | Save the stack file on the manager
   monsterstack.swarm.private_file:
     path: "{{ stack_dir }}/{{ stack_name }}/compose.yml"
     text: "{{ __stack_rendered.text }}"

@@ -14,7 +14,7 @@
       community.docker.docker_stack:
         name: "{{ stack_name }}"
         compose: ["{{ __stack_temporary }}"]
-        with_registry_auth: "{{ __stack_auth | default(stack_plan.work.registry_auth) }}"
+        with_registry_auth: "{{ __stack_auth | default(stack_plan.work.deploy.registry_auth) }}"
         resolve_image: never
       register: __stack_deployed
       # An attempt that seemed to fail may have changed everything, and then the next one changes nothing.

@@ -10,14 +10,18 @@
     task: "{{ item.task | default(omit) }}"
   loop: >-
     {{ stack_record.to_explain | default(stack_result.ended | default([]) + stack_result.unpulled | default([]))
-       | selectattr('node', 'in', stack_nodes) }}
+       | selectattr('node', 'in', stack_plan.request.config.nodes) }}
   loop_control: {label: "{{ item.service }}"}
-  delegate_to: "{{ stack_nodes[item.node] }}"
+  delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"
   register: __stack_ended
 
 - name: Failure | Complete the outcome
   monsterstack.swarm._release_finish:
     after: rollback
+    results:
+      causes: "{{ __stack_ended.results | default([]) }}"
+      record: "{{ __stack_last | default({}) }}"
+      restored: "{{ __stack_restored | default({}) }}"
   register: stack_record
 
 - name: Failure | Fail the release

@@ -2,7 +2,7 @@
 # deploy.yml, for callers that have nothing to add to its error.
 - name: Redeploy | Deploy
   block:
-    - name: Redeploy | The file
+    - name: Redeploy | Deploy the stack file
       ansible.builtin.import_tasks: deploy.yml
   rescue:
     - name: Redeploy | Print the error

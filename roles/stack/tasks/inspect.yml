@@ -2,19 +2,19 @@
 # A release has just resolved its images.
 - name: Inspect | Look the images up
   monsterstack.swarm.image_info:
-    references: "{{ stack_plan.work.references }}"
+    references: "{{ stack_plan.work.inspect.references }}"
   register: __stack_images
-  when: stack_plan.work.references | length > 0
+  when: stack_plan.work.inspect.references | length > 0
 
-- name: Inspect | Volumes and folders on the nodes
+- name: Inspect | Inspect the volumes and folders on the nodes
   monsterstack.swarm._volume_probe:
     node: "{{ item.node }}"
     volumes: "{{ item.volumes }}"
     paths: "{{ item.paths }}"
     writes: "{{ item.writes }}"
-  loop: "{{ stack_plan.work.questions }}"
+  loop: "{{ stack_plan.work.inspect.questions }}"
   loop_control: {label: "{{ item.node }}"}
-  delegate_to: "{{ stack_plan.request.nodes[item.node] }}"
+  delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"
   register: __stack_probes
 
 - name: Inspect | Lint and complete the plan

@@ -1,9 +1,9 @@
 ---
-# Called by name, without the lock: evaluates what runs. It ends without a verdict if a release is needed.
+# An entry point, without the lock: evaluates what runs. It ends without a verdict if a release is needed.
 # The role ends where it would skip the rest: a no-op run skips no task.
 - name: Evaluate | Compare the stack file with what runs
   monsterstack.swarm._release_plan:
-    step: judge
+    step: evaluate
   register: stack_plan
 
 - name: Evaluate | Leave changes to a run with the lock
@@ -16,20 +16,24 @@
     settled: "{{ stack_plan.settled }}"
   register: stack_result
 
-- name: Evaluate | Make the outcome
+- name: Evaluate | Decide the outcome
   monsterstack.swarm._release_finish:
-    after: verdict
+    results:
+      convergence: "{{ stack_result }}"
   register: stack_record
 
 - name: Evaluate | End here without a smoke test
   ansible.builtin.meta: end_role
-  when: stack_plan.work.smoke | length == 0
+  when: stack_plan.work.verify.smoke | length == 0
 
 - name: Evaluate | Check the responses
   ansible.builtin.import_tasks: smoke.yml
 
 - name: Evaluate | Add the smoke test to the outcome
   monsterstack.swarm._release_finish:
+    results:
+      convergence: "{{ stack_result }}"
+      smoke: "{{ __stack_smoked }}"
   register: stack_record
 
 - name: Evaluate | End here if the stack is healthy

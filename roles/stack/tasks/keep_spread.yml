@@ -3,10 +3,12 @@
 - name: Spread | Move tasks to the nodes that lost theirs
   monsterstack.swarm._stack_spread:
     stack: "{{ stack_plan.work.stack }}"
-    before: "{{ stack_plan.work.spread }}"
+    before: "{{ stack_plan.work.finish.spread }}"
   register: __stack_spread
 
-- name: Spread | Finish
-  ansible.builtin.import_tasks: finish.yml
-  vars:
-    __stack_after: keep_spread
+- name: Spread | Complete the release
+  monsterstack.swarm._release_finish:
+    after: keep_spread
+    results:
+      spread: "{{ __stack_spread }}"
+  register: stack_record

@@ -1,11 +1,11 @@
 ---
-- name: Leftover jobs | Remove those of an interrupted release, once they have ended
+- name: Leftover jobs | Remove the ended jobs of an interrupted release
   monsterstack.swarm.job_absent:
     stack: "{{ stack_plan.work.stack }}"
     service: "{{ item }}"
-  loop: "{{ stack_plan.work.unrecorded_jobs }}"
+  loop: "{{ stack_plan.work.finish.unrecorded_jobs }}"
 
-- name: Leftover jobs | Finish
-  ansible.builtin.import_tasks: finish.yml
-  vars:
-    __stack_after: leftover_jobs
+- name: Leftover jobs | Complete the release
+  monsterstack.swarm._release_finish:
+    after: leftover_jobs
+  register: stack_record

@@ -5,24 +5,24 @@
   monsterstack.swarm._release_plan:
   register: stack_plan
 
-- name: Release it
+- name: Release the stack
   block:
     - name: Inspect the nodes, run the hook and the jobs
       ansible.builtin.include_tasks: prepare.yml
-      when: stack_plan.work.prepares
+      when: stack_plan.work.prepare.prepares
 
     # Swarm takes a stack service by service: a failure in between leaves a mix of two releases, which is rolled back.
     - name: Deploy
       block:
         - name: Remove what Swarm cannot update in place
           ansible.builtin.include_tasks: clear.yml
-          when: stack_plan.work.clears
+          when: stack_plan.work.deploy.clears
 
         - name: Deploy the stack
           community.docker.docker_stack:
             name: "{{ stack_plan.work.stack }}"
-            compose: ["{{ stack_plan.work.file }}"]
-            with_registry_auth: "{{ stack_plan.work.registry_auth }}"
+            compose: ["{{ stack_plan.work.deploy.file }}"]
+            with_registry_auth: "{{ stack_plan.work.deploy.registry_auth }}"
             resolve_image: never  # the digests stand in the file; nobody may choose others
           register: __stack_deployed
           # An attempt that seemed to fail may have changed everything, and then the next one changes nothing.
@@ -42,18 +42,18 @@
         probe: "{{ stack_canary.probe }}"
         version: "{{ stack_plan.work.tag }}"
         seconds: "{{ stack_canary.seconds }}"
-        timeout: "{{ stack_plan.work.canary_timeout }}"
+        timeout: "{{ stack_plan.work.verify.canary_timeout }}"
       register: __stack_watched
-      when: stack_plan.work.canary_timeout > 0 and __stack_deployed is not failed
+      when: stack_plan.work.verify.canary_timeout > 0 and __stack_deployed is not failed
 
     - name: Wait for the services to converge
       monsterstack.swarm.stack_verdict:
         stack: "{{ stack_plan.work.stack }}"
-        services: "{{ stack_plan.work.services }}"
-        timeout: "{{ 0 if __stack_aborted else stack_plan.work.timeout }}"
+        services: "{{ stack_plan.work.verify.services }}"
+        timeout: "{{ 0 if __stack_aborted else stack_plan.work.verify.timeout }}"
         patience: "{{ stack_patience }}"
         ill_before: "{{ stack_plan.ill | list }}"
-        before: "{{ stack_plan.request.running.versions }}"
+        before: "{{ stack_plan.request.state.versions }}"
         settled: "{{ stack_plan.settled or {} }}"
         fail: false
       register: stack_result
@@ -61,10 +61,21 @@
     # Before the record: a release that responds wrongly must not become the target of a rollback.
     - name: Check the responses
       ansible.builtin.import_tasks: smoke.yml
-      when: stack_plan.work.smoke | length > 0 and stack_result.verdict == 'converged' and not __stack_aborted
+      when: stack_plan.work.verify.smoke | length > 0 and stack_result.verdict == 'converged' and not __stack_aborted
 
-    - name: Finish
-      ansible.builtin.import_tasks: finish.yml
+    - name: Record the release
+      monsterstack.swarm._release_finish:
+        results:
+          deployment: "{{ __stack_deployed }}"
+          canary: "{{ __stack_watched }}"
+          convergence: "{{ stack_result }}"
+          smoke: "{{ __stack_smoked }}"
+          early: "{{ stack_plan.early | default({}) }}"
+      register: stack_record
+
+    - name: Roll back, or complete the release
+      ansible.builtin.include_tasks: follow_up.yml
+      when: stack_record.next | length > 0
   always:
     - name: Run the hook after the release
       ansible.builtin.include_tasks: hook.yml

@@ -1,6 +1,6 @@
 ---
-# Called by name, under the locks of cluster and stack. No step changes the source.
-- name: Move | Plan it
+# An entry point, under the locks of cluster and stack. No step changes the source.
+- name: Move | Plan the move
   monsterstack.swarm._volume_move_plan:
     stack: "{{ stack_name }}"
     volume: "{{ stack_move.volume }}"
@@ -36,7 +36,7 @@
       {% endif %}
   changed_when: ansible_check_mode and __stack_move.needed
 
-- name: Move | Copy it
+- name: Move | Copy the data
   ansible.builtin.include_tasks: move_copy.yml
   when: __stack_move.copies | length > 0 and not ansible_check_mode
 
@@ -48,7 +48,7 @@
         labels: "{{ __stack_move.labels }}"
       when: __stack_move.labels | length > 0
 
-    - name: Move | Deploy them
+    - name: Move | Deploy the services
       ansible.builtin.include_tasks: hand_over.yml
       vars:
         __stack_text: "{{ __stack_move.text }}"
@@ -69,7 +69,7 @@
         labels: "{{ dict(__stack_move.unpinned | product([''])) }}"
       when: __stack_move.unpinned | length > 0
 
-    - name: Move | Wait until they are healthy
+    - name: Move | Wait until the services are healthy
       monsterstack.swarm.stack_verdict:
         stack: "{{ stack_name }}"
         services: "{{ __stack_move.services }}"

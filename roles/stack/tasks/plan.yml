@@ -1,5 +1,5 @@
 ---
-# Called by name: the plan and the lint of a release, and nothing after them.
+# An entry point: the plan and the lint of a release, and nothing after them.
 - name: Plan the release
   monsterstack.swarm._release_plan:
     step: lint
@@ -7,7 +7,7 @@
 
 - name: Inspect the nodes
   ansible.builtin.include_tasks: inspect.yml
-  when: stack_plan.work.inspects
+  when: stack_plan.work.inspect.inspects
 
 - name: Reject the plan
   monsterstack.swarm.say:

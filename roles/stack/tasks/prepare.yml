@@ -1,13 +1,19 @@
 ---
 # A run may make several releases.
-- name: Prepare | Forget the release before
+- name: Prepare | Reset the results of an earlier release
   ansible.builtin.set_fact:
     __stack_begun: false
     stack_record: {}
 
 - name: Prepare | Inspect the nodes
   ansible.builtin.include_tasks: inspect.yml
-  when: stack_plan.work.inspects
+  when: stack_plan.work.inspect.inspects
+
+- name: Prepare | Read the stack configuration for the hooks
+  monsterstack.swarm._release_plan:
+    step: config
+  register: __stack_config
+  when: stack_plan.work.hooks | length > 0
 
 - name: Prepare | Run the hook before the release
   ansible.builtin.include_tasks: hook.yml
@@ -15,34 +21,34 @@
     __stack_hook: before
   when: stack_plan.work.hooks.before is defined
 
-- name: Prepare | From here on the hook after the release runs
+- name: Prepare | Mark the release as started
   ansible.builtin.set_fact:
     __stack_begun: true
 
 - name: Prepare | Create networks, secrets and configs
   monsterstack.swarm._release_plan:
     step: objects
-  when: "'objects' in stack_plan.work.postponed"
+  when: "'objects' in stack_plan.work.prepare.postponed"
 
 - name: Prepare | Log in for the deprecated stack_login
   ansible.builtin.include_tasks: login.yml
-  when: stack_plan.work.logs_in
+  when: stack_plan.work.prepare.logs_in
 
 - name: Prepare | Pin volumes to their nodes, and create shared folders
   monsterstack.swarm._stack_data:
-    labels: "{{ stack_plan.work.data.labels | default({}) }}"
-    folders: "{{ stack_plan.work.data.folders | default([]) }}"
-  when: stack_plan.work.data | length > 0
+    labels: "{{ stack_plan.work.prepare.data.labels | default({}) }}"
+    folders: "{{ stack_plan.work.prepare.data.folders | default([]) }}"
+  when: stack_plan.work.prepare.data | length > 0
 
 - name: Prepare | Remove what a failed release left in the way
   monsterstack.swarm._stack_obstacles:
     stack: "{{ stack_plan.work.stack }}"
-    obstacles: "{{ stack_plan.work.leftovers }}"
-  when: stack_plan.work.leftovers | length > 0
+    obstacles: "{{ stack_plan.work.prepare.leftovers }}"
+  when: stack_plan.work.prepare.leftovers | length > 0
 
 - name: Prepare | Run the jobs
   ansible.builtin.include_tasks: before.yml
-  loop: "{{ stack_plan.work.steps }}"
+  loop: "{{ stack_plan.work.prepare.steps }}"
   loop_control:
     loop_var: __stack_step
     label: "{{ __stack_step.services | join(', ') }}"
@@ -50,4 +56,4 @@
 - name: Prepare | Write the stack file
   monsterstack.swarm._release_plan:
     step: files
-  when: "'files' in stack_plan.work.postponed"
+  when: "'files' in stack_plan.work.prepare.postponed"

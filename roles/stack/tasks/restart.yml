@@ -1,6 +1,6 @@
 ---
-# Called by name: new tasks of the release that runs.
-- name: Restart | One service after the other
+# An entry point: new tasks of the release that runs.
+- name: Restart | Restart one service at a time
   monsterstack.swarm.service_restart:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"

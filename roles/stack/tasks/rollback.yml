@@ -3,12 +3,12 @@
 # deployed whole; what it used is kept until a release converges.
 - name: Rollback | To the last good release
   block:
-    - name: Rollback | Read its record
+    - name: Rollback | Read the last good release
       monsterstack.swarm.stack_release:
         stack: "{{ stack_plan.work.stack }}"
         state: read
         release: "{{ stack_plan.work.current.number }}"
-        volumes: "{{ stack_plan.request.volumes }}"
+        volumes: "{{ stack_plan.request.config.volumes }}"
         recreate: "{{ stack_plan.obstacles.services | default([]) }}"
       register: __stack_last
 
@@ -34,7 +34,7 @@
       retries: "{{ __stack_retries }}"
       delay: "{{ __stack_pause }}"
 
-    - name: Rollback | Deploy it
+    - name: Rollback | Deploy the last good release
       ansible.builtin.import_tasks: deploy.yml
       vars:
         __stack_what: Roll back to the last good release
@@ -43,7 +43,7 @@
     - name: Rollback | Wait for the services to converge
       monsterstack.swarm.stack_verdict:
         stack: "{{ stack_plan.work.stack }}"
-        # Little patience with a new release is none with the old one.
+        # A short stack_timeout for the new release must not cut the rollback short.
         timeout: "{{ [stack_plan.request.timeout, __stack_last.seconds_needed] | max }}"
         services: "{{ __stack_last.services }}"
         ill_before: "{{ stack_plan.ill | select('in', __stack_last.services) }}"
@@ -54,8 +54,8 @@
     - name: Rollback | Restore the spread
       monsterstack.swarm._stack_spread:
         stack: "{{ stack_plan.work.stack }}"
-        before: "{{ stack_plan.work.spread }}"
-      when: __stack_restored.verdict == 'converged' and stack_plan.work.spread | length > 0
+        before: "{{ stack_plan.work.finish.spread }}"
+      when: __stack_restored.verdict == 'converged' and stack_plan.work.finish.spread | length > 0
   rescue:
     - name: Rollback | Keep the error for the outcome
       ansible.builtin.set_fact:

@@ -1,5 +1,5 @@
 ---
-# Called by name, for a stack that stop.yml has stopped.
+# An entry point, for a stack that stop.yml has stopped.
 - name: Start | Restore the services' replicas
   monsterstack.swarm.stack_state:
     stack: "{{ stack_name }}"

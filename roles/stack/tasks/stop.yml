@@ -1,5 +1,5 @@
 ---
-# Called by name. Scale, secrets and volumes stay.
+# An entry point. Scale, secrets and volumes stay.
 - name: Stop | Stop all services
   monsterstack.swarm.stack_state:
     stack: "{{ stack_name }}"

@@ -6,7 +6,7 @@
     __stack_what: Restore the usual update settings
     __stack_text: "{{ stack_plan.lasting }}"
 
-- name: Update settings | Finish
-  ansible.builtin.import_tasks: finish.yml
-  vars:
-    __stack_after: usual_pace
+- name: Update settings | Complete the release
+  monsterstack.swarm._release_finish:
+    after: usual_pace
+  register: stack_record

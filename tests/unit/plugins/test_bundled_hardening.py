@@ -11,10 +11,10 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    changes,
     deferred,
     inputs,
     jobs,
-    plan,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import audit, cis
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
@@ -80,8 +80,10 @@ def test_a_takeover_changes_only_what_swarm_updates_in_place(stack, earlier):
     running = {name: {"image": image} for name, image in images.items()}
     found = deferred.defer(new, {"compose": old}, running)
     assert set(found.waiting) == set(images)
-    changes = {key for keys in plan.changes(old, found.document).values() for key in keys}
-    assert {key.split()[0] for key in changes} <= {"deploy.labels", "deploy.update_config"}
+    changed = {
+        key for keys in changes.changed_settings(old, found.document).values() for key in keys
+    }
+    assert {key.split()[0] for key in changed} <= {"deploy.labels", "deploy.update_config"}
 
 
 def test_an_update_or_the_inventory_moves_to_todays_images(stack, earlier):

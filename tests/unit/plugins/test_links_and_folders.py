@@ -6,11 +6,11 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.filter.release_summary import summary
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import without_edge
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes, stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import links_of
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release_summary import summary
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import shared_networks
 
 ROUTE = {"host": "ui.example.com", "service": "ui", "port": 80}

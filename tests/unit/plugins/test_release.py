@@ -14,7 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import t
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable, timing
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history as release
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import (
     entries_of,
     lines,
 )

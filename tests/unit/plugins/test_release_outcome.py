@@ -2,21 +2,34 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+import json
+from dataclasses import fields, replace
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.codec import decode, encode
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
+    Comparison,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
+    ReleaseRequest,
+    StackConfig,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
     DOCTOR,
     RETRY,
+    FollowUp,
     ReleaseOutcome,
+    TaskResults,
     hook_failure,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.release_plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import (
+    LintResult,
+    PlanCall,
     ReleasePlan,
-    Request,
     file_head,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Verdict
 
 TOKEN, OLD = "shop_token_0123456789ab", "shop_token_ba9876543210"
 RUNNING = {
@@ -49,18 +62,28 @@ STEP = {"services": ["migrate"], "job": True, "made": ["service shop_db"], "chan
 SMOKE = {"addresses": ["192.0.2.1"], "port": 80}
 
 
+COMPARISON = decode(Comparison, CHANGED)
+
+
+def requested(asked):
+    """Each key of `asked` is a field of the request or of its configuration."""
+    assert asked.keys() <= {field.name for field in fields(ReleaseRequest) + fields(StackConfig)}
+    usual = {"state": RUNNING, "folder": "/f", "secret_names": {"token": TOKEN}}
+    config = {"name": "shop", "release_tag": "2", **asked}
+    return decode(ReleaseRequest, {**usual, **asked, "config": config})
+
+
 def planned(asked=None, compared=None, lint=None):
     """The plan after the lint, or with lint=False before it."""
-    given = {"running": RUNNING, "folder": "/f", "secret_names": {"token": TOKEN}, **(asked or {})}
-    request, found = Request("shop", "2", **given), {**CHANGED, **(compared or {})}
-    first = ReleasePlan.of(request, found)
-    if lint is False or not first.lints:
+    request, comparison = requested(asked or {}), replace(COMPARISON, **(compared or {}))
+    first = ReleasePlan.of(request, comparison)
+    if lint is False or not first.inspect.lints:
         return first
-    return ReleasePlan.of(request, found, {**CLEAN, **(lint or {})})
+    return ReleasePlan.of(request, comparison, LintResult(**CLEAN | (lint or {})))
 
 
 def running(**more):
-    return {"running": {**RUNNING, **more}}
+    return {"state": {**RUNNING, **more}}
 
 
 # Each row: the request, the comparison, the lint, and what the plan must say.
@@ -94,7 +117,7 @@ PLANS = {
         | {"services": ["web"], "smoke": {}, "steps": []},
     ),
     "lint alone": ({"purpose": "lint"}, {}, {}, {"deploys": False, "staged": [], "postponed": []}),
-    "judge": ({"purpose": "judge", "pipeline": 3}, {}, {}, {"staged": [], "pipeline": 0}),
+    "evaluate": ({"purpose": "evaluate", "pipeline": 3}, {}, {}, {"staged": [], "pipeline": 0}),
     "nothing is staged before the lint": ({}, {}, False, {"lints": True, "staged": []}),
     "volumes to inspect": (
         {"nodes": {"n1": "m1"}},
@@ -157,7 +180,9 @@ PLANS = {
 
 @pytest.mark.parametrize(("asked", "compared", "lint", "wanted"), PLANS.values(), ids=PLANS)
 def test_the_plan(asked, compared, lint, wanted):
-    plan = asdict(planned(asked, compared, lint))
+    plan = encode(planned(asked, compared, lint))
+    for phase in ("inspect", "prepare", "deploy", "verify", "finish"):
+        plan |= plan.pop(phase)
     assert {key: plan[key] for key in wanted} == wanted
     assert not plan["rejections"]
     assert "s3cret" not in str(plan)
@@ -192,12 +217,15 @@ REJECTIONS = {
 def test_a_rejected_plan_changes_nothing(asked, compared, lint, why):
     plan = planned(asked, compared, lint)
     assert [why in line for line in plan.rejections] == ([True] if why else [])
-    assert not why or not (plan.deploys or plan.staged or plan.postponed)
+    assert not why or not (plan.deploys or plan.prepare.staged or plan.prepare.postponed)
 
 
 @pytest.mark.parametrize(("recorded", "port", "asked"), [(1, 80, 80), (1, 81, 0), (0, 81, 81)])
 def test_a_recorded_release_may_be_from_before_todays_port(recorded, port, asked):
-    assert planned({"recorded": recorded, "smoke": {**SMOKE, "port": port}}).smoke["port"] == asked
+    assert (
+        planned({"recorded": recorded, "smoke": {**SMOKE, "port": port}}).verify.smoke["port"]
+        == asked
+    )
 
 
 def test_the_head_of_the_file_is_that_of_earlier_versions():
@@ -218,7 +246,7 @@ SMOKES, WATCHES = ({"smoke": SMOKE}, {}), (CANARY, PACED)
 
 def ended(plan, deployed=(), canary=(), judged=(), smoke=()):
     results = dict(deployed), dict(canary), {**JUDGED, **dict(judged)}, dict(smoke)
-    return ReleaseOutcome.of(plan, CHANGED, *results)
+    return ReleaseOutcome.of(plan, COMPARISON, TaskResults(*results))
 
 
 def seen(word):
@@ -270,14 +298,17 @@ def test_the_outcome(row):
 
 def test_a_job_that_has_ended_is_not_among_what_runs():
     outcome = ReleaseOutcome.of(
-        planned(), {**CHANGED, "early": {"migrate": {}}}, {}, {}, JUDGED, {}
+        planned(), COMPARISON, TaskResults(convergence=JUDGED, early={"migrate": {}})
     )
     assert (outcome.services, outcome.early) == ({}, {"migrate": {}})
 
 
 def test_each_later_step_runs_once():
     plan = planned({}, {**PACED, "unrecorded_jobs": ["old"]})
-    steps = [ended(plan).next_step(plan, after) for after in ("", "usual_pace", "leftover_jobs")]
+    steps = [
+        ended(plan).next_step(plan, FollowUp(after))
+        for after in ("", "usual_pace", "leftover_jobs")
+    ]
     assert steps == ["usual_pace", "leftover_jobs", ""]
 
 
@@ -295,7 +326,9 @@ ENDINGS = {
 def test_a_failure_ends_with_its_remedy(given, restored, verdict, remedy):
     plan, last = planned(*given), {"jobs_again": [], "release": CHANGED}
     outcome = ended(plan, **FAILED).explained(plan, ["out of memory"], last, restored)
-    assert outcome.rollback == (verdict and {"number": 1, "tag": "1", "verdict": verdict})
+    assert encode(outcome)["rollback"] == (
+        verdict and {"number": 1, "tag": "1", "verdict": verdict}
+    )
     assert outcome.failure[-1].endswith(remedy)
     assert outcome.failure.count("out of memory") == outcome.failure.count("web: a line") == 1
     assert "s3cret" not in str(outcome)
@@ -304,12 +337,25 @@ def test_a_failure_ends_with_its_remedy(given, restored, verdict, remedy):
 @pytest.mark.parametrize(("current", "left"), [(RUNNING["current"], False), (None, True)])
 def test_a_failed_job(current, left):
     plan = planned(running(current=current))
-    outcome = ReleaseOutcome.of_step(plan, CHANGED, STEP, REJECTED, [TOKEN])
+    outcome = ReleaseOutcome.of_step(plan, COMPARISON, STEP, REJECTED, [TOKEN], {})
     assert (outcome.verdict, outcome.rolls_back(plan)) == ("failed", False)
     assert (TOKEN in str(outcome.failure)) == left
     assert "s3cret" not in str(outcome)
 
 
 def test_a_hook_after_a_bad_release_does_not_call_it_good():
-    lines = hook_failure(planned({"hooks": {"after": "h"}}), "after", "Tell", "", "rolled_back")
+    lines = hook_failure(
+        planned({"hooks": {"after": "h"}}), "after", "Tell", "", Verdict.ROLLED_BACK
+    )
     assert lines[-1] == "Release 2 had failed before the hook ran (rolled back)."
+
+
+def test_every_value_of_a_release_survives_json():
+    plan = planned()
+    outcome = ended(plan, **FAILED).explained(plan, [], {"jobs_again": []}, BACK)
+    call = PlanCall(requested({"purpose": "lint"}), "", COMPARISON, {}, {})
+    for value in (plan, outcome, call, replace(call, comparison=None)):
+        data = json.loads(json.dumps(encode(value)))
+        # An enum equals its text, so the representations are compared.
+        assert repr(encode(value)) == repr(data)
+        assert repr(decode(type(value), data)) == repr(value)

@@ -7,10 +7,10 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     adoption,
+    changes,
     history,
     jobs,
     obstacles,
-    plan,
     ports,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import is_beyond
@@ -42,9 +42,9 @@ CHANGES = {
 @pytest.mark.parametrize(("path", "value", "names"), CHANGES.values(), ids=CHANGES)
 def test_the_plan_names_what_changes(path, value, names):
     running = history.running_state([service()], "shop")
-    entries = plan.entries_of(changed(*path, value=value), running, record())
+    entries = changes.entries_of(changed(*path, value=value), running, record())
     assert entries["web"]["changes"] == names
-    text = "\n".join(plan.lines(entries))
+    text = "\n".join(changes.lines(entries))
     assert all(name in text for name in names)
     assert "s3cret" not in text
 
@@ -52,8 +52,10 @@ def test_the_plan_names_what_changes(path, value, names):
 def test_a_record_without_its_file_names_nothing():
     running = history.running_state([service()], "shop")
     other = changed(*WEB, "command", value=["x"])
-    assert plan.entries_of(COMPOSE, running, record(compose=None))["web"]["action"] == "unchanged"
-    entry = plan.entries_of(other, running, record(compose=None))["web"]
+    assert (
+        changes.entries_of(COMPOSE, running, record(compose=None))["web"]["action"] == "unchanged"
+    )
+    entry = changes.entries_of(other, running, record(compose=None))["web"]
     assert (entry["reasons"], entry["changes"]) == (["config"], [])
 
 

@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, logins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import entries_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import entries_of
 
 STACK = "monsterstack"
 

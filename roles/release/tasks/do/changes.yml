@@ -5,13 +5,13 @@
     file: unchanged.yml
     apply:
       tags: [images, stack]
-  # Who waits for others, or is refused for them, does that with the lock.
+  # If another run holds the lock, the task that locks the stack waits or fails.
   when: __stack not in __cluster.stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
   tags: [images, stack]
 
-- name: End here where that was all
+- name: End here if nothing has changed
   ansible.builtin.meta: end_role
-  when: __release_judged and __cluster.exposed_files | length == 0
+  when: __release_settled and __cluster.exposed_files | length == 0
   tags: [always]
 
 - name: Release the stack if needed

@@ -1,5 +1,5 @@
 ---
-- name: The plan of a release, and nothing after it
+- name: Plan a release without deploying it
   check_mode: true
   block:
     - name: Read what runs now

@@ -64,13 +64,13 @@
           register: __release_probed
           when: __release_probe.pid is defined
   always:
-    # It calls nobody after a good release, which has released the lock with its record.
+    # After a good release this task makes no call: the task that recorded it has unlocked the stack.
     - name: Unlock the stack
       monsterstack.swarm.stack_lock:
         stack: "{{ __stack }}"
         state: released
       tags: [always]
 
-- name: Summary
+- name: Print the summary
   ansible.builtin.import_tasks: summary.yml
   tags: [always]

@@ -1,0 +1,36 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The summary of a release, with the facts that only the controller has."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from ..module_utils.cluster.credentials import file_of
+from ..module_utils.model.definition import inventory_variable
+from ..module_utils.release.summary import release_summary
+
+
+def summary(
+    result: Mapping[str, Any],
+    stack: str,
+    *others: Any,
+    credentials: str = "",
+    given: Collection[str] = (),
+    is_instance: bool = False,
+    **named: Any,
+) -> list[str]:
+    """Return the summary, with the places of the passwords on this controller."""
+    passwords: dict[str, str] = {}
+    for link in (named.get("files") or {}).get("links") or ():
+        if not (name := link["secret"]):
+            continue
+        file = os.path.join(credentials, file_of(credentials, name, stack, is_instance))
+        if name in given:
+            passwords[name] = f"{inventory_variable(stack, 'secrets')}.{name} of the inventory"
+        else:
+            # A definition.yml may take it from a vault instead.
+            passwords[name] = file if os.path.exists(file) else f"the stack's secret {name}"
+    return release_summary(result, stack, *others, **named | {"passwords": passwords})

@@ -1,0 +1,77 @@
+"""The role `stack` with its real comparison, lint, staging and record, against a fake engine."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.cached import CachedEngine
+from tests.unit.playing import needs_client
+from tests.unit.stand_ins import OURS, Stage, role
+from tests.unit.test_adoption import Swarm, record
+from tests.unit.test_release_role import GOOD
+
+NODE = {
+    "ID": "n1",
+    "Status": {"State": "ready"},
+    "Spec": {"Role": "manager", "Availability": "active", "Labels": {}},
+    "Description": {"Hostname": "one", "Resources": {"NanoCPUs": 10**9, "MemoryBytes": 2**30}},
+}
+WEB = {"image": "web:1", "secrets": ["token"], "configs": ["page"], "volumes": ["data:/data"]}
+
+
+@pytest.fixture
+def engine(tmp_path):
+    with Swarm(str(tmp_path / "s")) as server:
+        server.kept |= {"nodes": [NODE], "version": {}}
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+@needs_client
+def test_a_first_release_with_a_volume_is_inspected_staged_and_recorded(tmp_path, engine):
+    (play,) = role(
+        "stack",
+        stack_name="shop",
+        stack_release_tag="1",
+        stack_document={"services": {"web": WEB}, "volumes": {"data": {}}},
+        stack_secrets={"token": "sesame"},
+        stack_configs={"page": "Hello"},
+        stack_secret_key="k",
+        stack_cluster={"shared_networks": ["metrics"]},
+        stack_nodes={"one": "m1"},
+        stack_pipeline=5,
+        stack_dir=str(tmp_path),
+        stack_host_info={"ssh": {"ports": [22]}},
+        stack_running="{{ before }}",
+    )
+    play["tasks"].insert(0, {f"{OURS}.stack_release": {"stack": "shop"}, "register": "before"})
+    play["module_defaults"] = {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}}
+    answers = {
+        f"{OURS}._stack_data": [({}, {})],
+        f"{OURS}.stack_verdict": [({}, GOOD)],
+        "community.docker.docker_stack": [({}, {})],
+    }
+    done = Stage(tmp_path / "stage", answers).play([play], "-v")
+    assert done.code == 0, done.output
+    assert [write.rpartition("_")[0] or write for write in engine.writes[:4]] == [
+        "networks metrics",
+        "secrets shop_token",
+        "configs shop_page",
+        "configs shop_release",
+    ]
+    assert "pipeline" in engine.kept["configs"].pop()["Spec"]["Name"]
+    assert (record(engine)["tag"], record(engine)["verdict"]) == ("1", "converged")
+    (pin,) = done.of("_stack_data")[0]["args"]["labels"]
+    assert pin in done.of("docker_stack")[0]["seen"]["compose"][1]
+    assert "sesame" not in done.output
+
+
+def test_the_checks_read_each_list_once(tmp_path, engine):
+    reader = CachedEngine(f"unix://{tmp_path}/s")
+    reader.get("/nodes").clear()
+    engine.kept["nodes"] = []
+    assert reader.get("/nodes") == [NODE]
+    assert reader.get("/nodes", filters={"role": ["manager"]}) == []
