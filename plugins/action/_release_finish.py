@@ -13,10 +13,10 @@ from ..module_utils.release import ended
 from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
+from ..module_utils.release.convergence import Verdict
 from ..module_utils.release.finishing import FinishCall
 from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults, hook_failure
 from ..module_utils.release.plan import ReleasePlan, file_head
-from ..module_utils.release.verdict import Verdict
 from ..plugin_utils import printing, progress
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.run_locks import RunLocks

@@ -41,7 +41,8 @@ class RoleInputs:
         for field in fields(StackConfig):
             is_required = field.default is MISSING and field.default_factory is MISSING
             if is_required or PREFIX + field.name in self._variables:
-                values[field.name] = readers.get(str(field.type), self.value)(field.name)
+                read = readers.get(str(field.type))
+                values[field.name] = read(field.name) if read else self.value(field.name)
         return decode(StackConfig, values)
 
     @cached_property

@@ -38,7 +38,6 @@ from ..release.codec import decode, encode
 from ..release.comparison import Comparison
 from ..release.isolation import Move
 from ..release.records import look_at_releases
-from ..release.services import look
 from . import data, neighbours
 
 Changes = dict[str, changes.ServiceChange]
@@ -95,7 +94,7 @@ class _StackView:
     def read(cls, engine: Engine, options: Options) -> _StackView:
         stack = options.stack
         records = history.read_records(engine.get("/configs", filters=stack_filter(stack)))
-        snapshot = look(engine, stack_filter(stack))
+        snapshot = verdict.Snapshot.read(engine, stack_filter(stack))
         running = history.running_state(snapshot.services, stack)
         cluster = volumes.Cluster()
         if options.volumes is not None:
@@ -268,7 +267,9 @@ def _steps(
     work = jobs.work_of(
         entries,
         released=(history.current_record(view.records) or {}).get("images", ()),
-        ill=verdict.ill(view.stack, kept, snapshot) if start_order.KEY in given else (),
+        ill=verdict.unhealthy_services(view.stack, kept, snapshot)
+        if start_order.KEY in given
+        else (),
         # Only the deployment itself has a canary that is watched.
         held=pace["services"] if pace and options.canary_seconds else (),
         blocked=bool(found.work()) and not found.harmless,
@@ -315,7 +316,7 @@ def _compare_document(
         obstacles=found.work(),
         rejections=found.rejections,
         unrecorded_jobs=jobs.unrecorded(view.running, document, good),
-        ill=verdict.ill(stack, kept, snapshot) if needed else {},
+        ill=verdict.unhealthy_services(stack, kept, snapshot) if needed else {},
         pace=pace,
         spread=_spread(view, entries),
         handed_over=deployable.handed_over(working, pace) if differs else None,
@@ -353,7 +354,7 @@ def _obstacles(view: _StackView, document: Api, entries: Changes) -> obstacles.O
 
 def _waiting(view: _StackView, entries: Changes) -> list[str]:
     """Return the unchanged services that have a task without a node."""
-    waiting = verdict.waiting(view.stack, view.snapshot)
+    waiting = verdict.unscheduled_services(view.stack, view.snapshot)
     return [name for name in waiting if entries.get(name, {}).get("action") == "unchanged"]
 
 

@@ -14,7 +14,8 @@ from ..model.hosts import InventoryHost
 from ..model.routes import DOES, EDGE, are_read, claims, owner_of
 from ..model.text import did_you_mean
 from .capacity import check_capacity
-from .lint import ROUTE_TWICE, planned, same_host_ports
+from .lint import planned
+from .lint_ports import ROUTE_TWICE, same_host_ports
 from .words import NAME_PATTERN
 
 LIST = "stacks"

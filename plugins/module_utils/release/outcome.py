@@ -13,9 +13,9 @@ from ..engine.transient import is_rejection
 from ..model.redaction import docker_error
 from .comparison import Comparison
 from .config import RecordId
+from .convergence import Verdict
 from .plan import ReleasePlan
 from .spread import Before
-from .verdict import Verdict
 
 # The registered result of an Ansible task.
 TaskResult = Mapping[str, Any]

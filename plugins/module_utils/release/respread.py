@@ -130,5 +130,5 @@ class Mover:
 
     def _verdict(self) -> verdict.Result:
         watch = verdict.Watch(stack=self._stack, wanted=[self._name], started=time.time())
-        self._until(lambda: watch.look(self._snapshot)[self._name].final)
-        return watch.look(self._snapshot)[self._name]
+        self._until(lambda: watch.evaluate(self._snapshot)[self._name].final)
+        return watch.evaluate(self._snapshot)[self._name]

@@ -10,36 +10,21 @@ from typing import Any
 
 from ..engine import progress
 from ..engine.client import Engine, EngineError, short_name, stack_filter
-from ..engine.frames import demultiplex
 from ..engine.specs import update
 from ..engine.waiting import attempts
 from ..model import objects, relay
 from . import changes, events, history, timing, verdict, volumes
-from .verdict import Snapshot
+from .snapshot import Snapshot
+from .task_logs import read_crash_log
 
 PAUSE = 1.0  # the longest pause between two polls, in seconds
-LOG_LINES = 20
-LOG_TIMEOUT = 5.0
-LOG_BYTES = 65536
 
 
 class ServiceError(Exception):
     """The work on a stack's services cannot go on. The text is for the user."""
 
 
-def look(engine: Engine, filters: Mapping[str, Any] | None = None) -> Snapshot:
-    """Return a snapshot of the swarm, or of the services and tasks that match `filters`."""
-    mine = dict(filters or {})
-    # The current ones first: a task made between the two calls is then an old one for one look,
-    # which can delay a verdict but never give a wrong one.
-    current = engine.get("/tasks", filters={**mine, "_up-to-date": ["true"]})
-    return Snapshot(
-        services=engine.get("/services", filters=mine),
-        tasks=engine.get("/tasks", filters=mine),
-        current=frozenset(task["ID"] for task in current),
-        nodes=engine.get("/nodes"),
-        now=time.time(),
-    )
+look = Snapshot.read
 
 
 def standing(
@@ -135,36 +120,24 @@ def roll_over(
     watch = verdict.Watch(stack=stack, wanted=[name], started=time.time())
     final: dict[str, verdict.Result] = {}
     rollout = events.Rollout(stack)
+    snapshot: Snapshot | None = None
 
     def complaint() -> str:
+        nonlocal snapshot
         snapshot = look(engine, stack_filter(stack))
-        final.update(watch.look(snapshot))
+        final.update(watch.evaluate(snapshot))
         rollout.report(final, snapshot)
         return rollout.status(final)
 
     wait(complaint, time.monotonic() + timeout, keep)
     result = final.get(name)
     said = verdict.describe(name, result, watch.seconds(name)) if result else f"{name}: no answer"
-    if result is None or result.verdict != "converged":
-        log, _note = read_log(engine, result.failed_task if result else None)
+    if result is None or not result.converged:
+        task = snapshot.task(result.failed_task) if snapshot and result else None
+        log = read_crash_log(engine, task).lines
         lines = [f"{said}. The services after it were left alone."]
         raise ServiceError("\n".join(lines + [f"    {name} | {line}" for line in log]))
     return said
-
-
-def read_log(
-    engine: Engine, task: str | None, most: int = LOG_LINES
-) -> tuple[list[str], str | None]:
-    """(the last lines of a task's log, or why there are none)."""
-    if not task:
-        return [], "no task that failed had a container"
-    query = {"stdout": "true", "stderr": "true", "tail": str(most)}
-    try:
-        data = engine.raw("GET", f"/tasks/{task}/logs", query, timeout=LOG_TIMEOUT, limit=LOG_BYTES)
-    except EngineError as error:
-        return [], f"the log of the task {task} could not be read: {error}"
-    text = demultiplex(data).splitlines()[-most:]
-    return text, None if text else f"the task {task} wrote nothing, or its log is gone"
 
 
 def wait(

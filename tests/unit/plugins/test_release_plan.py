@@ -14,7 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     ports,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import is_beyond
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe_samples
 from tests.unit.plugins.test_release import COMPOSE, changed, record, service
 from tests.unit.plugins.test_verdict import node
 
@@ -266,7 +266,7 @@ def test_only_nodes_with_the_port_are_checked(how, tasks, addresses):
 
 
 def test_a_new_port_counts_from_its_first_response():
-    counts = probe.from_first_response(["a", "b", "https://a"])
+    counts = probe_samples.from_first_response(["a", "b", "https://a"])
     rows = [
         (0, "a", "refused", False),
         (0, "https://a", "refused", True),
@@ -275,5 +275,7 @@ def test_a_new_port_counts_from_its_first_response():
         (3, "b", "refused", False),
         (4, "a", "refused", True),
     ]
-    found = [counts(probe.Sample(at, to, False, 0.0, kind)) for at, to, kind, _counted in rows]
+    found = [
+        counts(probe_samples.Sample(at, to, False, 0.0, kind)) for at, to, kind, _counted in rows
+    ]
     assert found == [row[-1] for row in rows]

@@ -11,7 +11,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
     ReleaseOutcome,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.task_logs import Log
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict_report import (
+    ServiceReport,
+    StackReport,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe_samples
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
 
 IMAGE = "web:2@sha256:" + "a" * 64
@@ -24,9 +29,9 @@ def plan(stack: str = "shop", deploys: bool = True) -> Event:
 
 def finished(number: Any, tag: Any, word: str, stack: str = "shop", **more: Any) -> Event:
     """With services as stack_verdict makes them."""
-    watch = verdict.Watch(stack, _since={"web": (word, 12.5)})
-    results = {"web": verdict.Result(word, True, 2, 2, "all tasks run", ("w1", "w2"), IMAGE)}
-    judged = verdict.outcome(watch, results, {"web": (["a password"], None)}, [], 13.04)
+    result = verdict.Result(verdict.Verdict(word), True, 2, 2, "all tasks run", ("w1", "w2"), IMAGE)
+    web = ServiceReport(result, 12.5, Log(["a password"]))
+    judged = StackReport({"web": web}, {}, [], 13.04).to_json()
     record = {"number": number, "tag": tag}
     seen = judged["seconds"], judged["services"]
     outcome = ReleaseOutcome(stack, tag, word, True, record, *seen, **more)
@@ -80,10 +85,11 @@ def test_only_a_deployment_is_worth_a_notification() -> None:
 def test_the_whole_document() -> None:
     result = RunResult("rolling_update.yml", "2026-12-18T16:22:13Z")
     samples = [
-        probe.Sample(at, "192.0.2.1", False, 0.01, kind) for at, kind in ((0, "ok"), (1, "timeout"))
+        probe_samples.Sample(at, "192.0.2.1", False, 0.01, kind)
+        for at, kind in ((0, "ok"), (1, "timeout"))
     ]
     asked = {"state": "stopped", "probe": {"title": "shop"}}
-    report = {"report": probe.summarise(samples), "lines": []}
+    report = {"report": probe_samples.summarise(samples), "lines": []}
     for event in (plan(), finished(*GOOD), ("availability_probe", asked, report)):
         result.take(event[0], "m1", *event[1:])
     assert result.document(61.04, True, ["w2: it failed"], []) == {
