@@ -18,12 +18,12 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.action.renewed_secrets import renew
-from ansible_collections.monsterstack.swarm.plugins.filter.htpasswd import htpasswd
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
     certificates,
     credentials,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.secret_values import htpasswd
 from tests.unit.playing import PROJECT, ansible_playbook
 
 CLUSTER = "p1vvc7w5hfcbwoqaqb3lnwvon"

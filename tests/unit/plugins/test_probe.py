@@ -15,7 +15,11 @@ from typing import Any, ClassVar
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import begun
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+    probe,
+    probe_chart,
+    probe_samples,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe import Sample, Shot
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
     KEPT_RUNS,
@@ -108,7 +112,7 @@ def test_schedule_refuses(rate: float, seconds: float, nodes: list[str], words: 
     ids=["none", "one", "median of four", "p95", "p99", "max"],
 )
 def test_percentile(values: list[float], share: float, wanted: float | None) -> None:
-    assert probe.percentile(values, share) == wanted
+    assert probe_samples.percentile(values, share) == wanted
 
 
 GAPS: dict[str, tuple[list[Sample], float]] = {
@@ -123,7 +127,7 @@ GAPS: dict[str, tuple[list[Sample], float]] = {
 
 @pytest.mark.parametrize(("given", "wanted"), GAPS.values(), ids=GAPS)
 def test_longest_gap(given: list[Sample], wanted: float) -> None:
-    assert probe.longest_gap(given) == wanted
+    assert probe_samples.longest_gap(given) == wanted
 
 
 def test_summary_counts_every_request_once() -> None:
@@ -131,7 +135,7 @@ def test_summary_counts_every_request_once() -> None:
         (0, "ok", "1.0"), (1, "ok", "2.0"), (2, "status 500", "2.0"), (3, "timeout", "")
     )
     given.append(Sample(4, "n2", True, 0.5, version="1.0", reopened=True))
-    report = probe.summarise(given, 7.0)
+    report = probe_samples.summarise(given, 7.0)
     assert (report["requests"], report["failed"], report["reopened"]) == (5, 2, 1)
     assert report["by_kind"] == {"status 500": 1, "timeout": 1}
     assert report["by_node"] == {
@@ -147,7 +151,7 @@ def test_summary_counts_every_request_once() -> None:
     # Failures have no latency: a refusal in a millisecond would make the service look fast.
     assert report["seconds"] == {"p50": 0.01, "p95": 0.5, "p99": 0.5, "max": 0.5}
     assert [failure["at"] for failure in report["failures"]] == [2, 3]
-    text = "\n".join(probe.lines(report))
+    text = "\n".join(probe_samples.lines(report))
     for words in ("5 requests", "2 failed", "version 2.0: 2 responses", "1 x timeout through n1"):
         assert words in text
     json.dumps(report)
@@ -156,21 +160,24 @@ def test_summary_counts_every_request_once() -> None:
 def test_many_failures_of_a_dead_node_do_not_hide_the_others() -> None:
     given = samples((0, "ok", "1.0"), *((at, "unreachable", "") for at in range(1, 1000)))
     given.append(Sample(1000, "n2", False, 5.0, kind="timeout", problem="timed out"))
-    report = probe.summarise(given)
+    report = probe_samples.summarise(given)
     assert len(report["failures"]) == 51
-    text = "\n".join(probe.lines(report))
+    text = "\n".join(probe_samples.lines(report))
     assert "999 x unreachable through n1, the first after 1.0 s" in text
     assert "1 x timeout through n2, the first after 1000.0 s" in text
 
 
 def test_summary_of_nothing() -> None:
-    report = probe.summarise([])
+    report = probe_samples.summarise([])
     assert report["seconds"]["p50"] is None
-    assert probe.lines(report) == ["probe: no request was sent"]
+    assert probe_samples.lines(report) == ["probe: no request was sent"]
 
 
 def test_summary_without_a_right_answer() -> None:
-    assert "no right answer" in probe.lines(probe.summarise(samples((0, "refused", ""))))[0]
+    assert (
+        "no right answer"
+        in probe_samples.lines(probe_samples.summarise(samples((0, "refused", ""))))[0]
+    )
 
 
 CANARIES: dict[str, tuple[list[Sample], int, str]] = {
@@ -185,19 +192,19 @@ CANARIES: dict[str, tuple[list[Sample], int, str]] = {
 
 @pytest.mark.parametrize(("given", "allowed", "wanted"), CANARIES.values(), ids=CANARIES)
 def test_canary(given: list[Sample], allowed: int, wanted: str) -> None:
-    assert probe.verdict(given, "2", 10, allowed)[0] == wanted
+    assert probe_samples.verdict(given, "2", 10, allowed)[0] == wanted
 
 
 def test_a_bad_canary_is_named_with_its_share() -> None:
     given = samples((0, "status 500", "2"), (1, "timeout", ""), (2, "ok", "1"))
-    _word, why = probe.verdict(given, "2", 10)
+    _word, why = probe_samples.verdict(given, "2", 10)
     assert "2 of 3 requests failed, 1 of them answered by 2" in why
     assert "was status 500" in why
 
 
 def test_picture_is_xml_and_shows_versions_and_failures() -> None:
     given = samples((0, "ok", "1<0"), (1, "ok", "2.0"), (2, "refused", ""), (3, "timeout", ""))
-    text = probe.svg(given, "a & b")
+    text = probe_chart.svg(given, "a & b")
     root = xml.etree.ElementTree.fromstring(text)
     texts = [element.text or "" for element in root.iter("{http://www.w3.org/2000/svg}text")]
     assert "a & b: responses by version" in texts
@@ -208,7 +215,7 @@ def test_picture_is_xml_and_shows_versions_and_failures() -> None:
 
 @pytest.mark.parametrize("given", [[], samples((0, "ok", "1"))], ids=["nothing", "one"])
 def test_picture_of_little(given: list[Sample]) -> None:
-    xml.etree.ElementTree.fromstring(probe.svg(given, "t"))
+    xml.etree.ElementTree.fromstring(probe_chart.svg(given, "t"))
 
 
 def test_the_schedule_is_open() -> None:
