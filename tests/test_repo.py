@@ -448,6 +448,22 @@ def test_no_import_runs_up_and_none_in_a_circle() -> None:
     assert set(graphlib.TopologicalSorter(needs).static_order()) == set(needs)
 
 
+def test_no_plugin_imports_from_a_filter() -> None:
+    """Filters are thin wrappers; shared code belongs in module_utils or plugin_utils."""
+    importing = []
+    for path in FILES:
+        if path.parts[0] != "plugins" or path.suffix != ".py":
+            continue
+        for node in ast.walk(ast.parse(text_of(path))):
+            if not isinstance(node, (ast.Import, ast.ImportFrom)):
+                continue
+            statement = ast.unparse(node)
+            from_sibling = path.parent.name == "filter" and getattr(node, "level", 0) == 1
+            if from_sibling or re.search(r"(\.\.|swarm\.plugins)(\.| import )?filter\b", statement):
+                importing.append(f"{path}: {statement}")
+    assert not importing
+
+
 def texts_in(part: Any) -> Iterator[str]:
     """Every text in a YAML document."""
     if isinstance(part, str):

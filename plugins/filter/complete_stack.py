@@ -64,7 +64,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils.documents import complete_stack as complete_stack
+from ..plugin_utils.documents import complete_stack
 
 
 class FilterModule:

@@ -37,7 +37,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils.documents import compose_document as compose_document
+from ..plugin_utils.documents import compose_document
 
 
 class FilterModule:

@@ -51,7 +51,7 @@ _value:
 
 from collections.abc import Callable
 
-from ..plugin_utils.secret_values import secret_names as secret_names
+from ..plugin_utils.secret_values import secret_names
 
 
 class FilterModule:

@@ -34,9 +34,8 @@ from .lint_ports import (
     check_port_addresses,
     check_port_conflicts,
     check_routes,
+    same_host_ports,
 )
-from .lint_ports import ROUTE_TWICE as ROUTE_TWICE
-from .lint_ports import same_host_ports as same_host_ports
 from .lint_tasks import (
     check_health,
     check_health_command,

@@ -15,8 +15,7 @@ from ..model.mounts import PIN
 from ..model.nodes import MAINTENANCE
 from ..model.ports import CLUSTER_PORT
 from . import pins
-from .plan_types import Host as Host
-from .plan_types import Nodes, Plan, Wishes, hidden_data, hidden_data_errors
+from .plan_types import Host, Nodes, Plan, Wishes, hidden_data, hidden_data_errors
 from .removals import plan_removals, plan_replacements
 
 NO_WISHES = Wishes()

@@ -12,8 +12,6 @@ from typing import Any
 
 from ..model import mounts, objects, stopped
 from . import swarm_spec
-from .host_parsers import parse_sockets as parse_sockets
-from .node_certificate import parse_certificate as parse_certificate
 
 # The role docker_engine writes this file before a host joins a cluster, so an engine without it was
 # not set up by this collection.

@@ -18,14 +18,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
-from .probe_chart import svg as svg
 from .probe_samples import Sample as Sample
-from .probe_samples import from_first_response as from_first_response
-from .probe_samples import lines as lines
-from .probe_samples import longest_gap as longest_gap
-from .probe_samples import percentile as percentile
-from .probe_samples import summarise as summarise
-from .probe_samples import verdict as verdict
 from .secure import SCHEME, Ways
 from .smoke import Answer, in_request, judge
 
