@@ -28,6 +28,7 @@ TARGETS = (
     "stack_gone",
     "stack_keep_volumes",
     "stack_name",
+    "stack_resolved_config",
     "stack_services",
     "swarm_nodes",
     "swarm_plan",
