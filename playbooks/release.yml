@@ -35,7 +35,7 @@
     stack_secrets: "{{ __stack_secrets }}"
     stack_secret_key: "{{ __secret_key }}"
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
-    stack_canary: "{{ __endpoint.canary if canary is defined else {} }}"
+    stack_canary: "{{ lookup('monsterstack.swarm._context', 'endpoint').canary if canary is defined else {} }}"
   tasks:
     # A playbook passes the role's inputs where it imports this file.
     - name: Release the stack

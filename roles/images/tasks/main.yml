@@ -3,5 +3,6 @@
   ansible.builtin.include_tasks: supply.yml
   when: __images_wanted | length > 0
 
-- name: Name every image by its digest
+- name: Keep the known images
   ansible.builtin.import_tasks: result.yml
+  when: __images_wanted | length == 0

@@ -11,5 +11,7 @@
     refuse: true
   vars:
     __images_refused: "{{ __images_answers | monsterstack.swarm.image_refusals(__images_may_build, inventory_hostname, __images_sources) }}"
-  # A dry run has loaded nothing.
-  when: __images_refused | length > 0 and not (ansible_check_mode and images_mode == 'load')
+  when:
+    - __images_absent | length > 0
+    - __images_refused | length > 0
+    - not (ansible_check_mode and images_mode == 'load')  # a dry run has loaded nothing

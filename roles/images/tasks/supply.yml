@@ -8,4 +8,10 @@
 
 - name: Supply | Build and push what is missing
   ansible.builtin.include_tasks: build.yml
-  when: images_mode == 'build' and __images_missing | length > 0
+  # Separate conditions, because Jinja evaluates every variable of one expression.
+  when:
+    - images_mode == 'build' and __images_absent | length > 0
+    - __images_missing | length > 0
+
+- name: Supply | Name every image by its digest
+  ansible.builtin.import_tasks: result.yml

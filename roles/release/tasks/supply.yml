@@ -9,4 +9,5 @@
 - name: Resolve the images
   ansible.builtin.import_role:
     name: monsterstack.swarm.images
+    tasks_from: supply.yml  # preflight has validated the inputs
   when: __inputs.unknown | length > 0 and not release_recorded
