@@ -15,13 +15,12 @@ from typing import Any
 
 from ..engine.client import epoch
 from ..model.api import Api
-from .convergence import Evidence, Result, Verdict, evaluate, evaluate_strength
+from .convergence import Evidence, Result, Verdict, evaluate
 from .ports import published
-from .replicas import WORK_SECONDS, eligible_nodes
+from .replicas import eligible_nodes
 from .snapshot import (
     ALIVE,
     EARLY_TASK_SECONDS,
-    GONE,
     UNDER_WAY,
     Snapshot,
     changed_at,
@@ -79,7 +78,6 @@ class Watch:
     patience: float = 0.0
     _histories: dict[str, _History] = field(default_factory=dict)
     _seen_updating: set[str] = field(default_factory=set)
-    _since: dict[str, tuple[str, float]] = field(default_factory=dict)  # former name
 
     def evaluate(self, snapshot: Snapshot) -> dict[str, Result]:
         """Return the present verdicts by short service name."""
@@ -96,8 +94,6 @@ class Watch:
             history.final_verdict = result.verdict if result.final else None
             results[name] = result
         return results
-
-    look = evaluate  # former name
 
     def seconds(self, name: str) -> float:
         """Return the time until a service's final verdict, or else until the last snapshot."""
@@ -263,20 +259,3 @@ def _is_crash_looping(service: Api, snapshot: Snapshot) -> bool:
 
 def _version(service: Api) -> int:
     return int((service.get("Version") or {}).get("Index", -1))
-
-
-# Former names, which other files still use.
-__all__ += ["GONE", "UNDER_WAY", "WORK_SECONDS"]
-ill, waiting = unhealthy_services, unscheduled_services
-
-
-def judge(service: Api, _tasks: Any, _current: Any, snapshot: Snapshot, **given: Any) -> Result:
-    return evaluate_strength(service, snapshot, given["settle"])
-
-
-def outcome(watch: Watch, results: Any, logs: Any, story: Any, seconds: float) -> dict[str, Any]:
-    services = {
-        name: ServiceReport(result, watch._since[name][1], Log(*logs.get(name, ())))
-        for name, result in results.items()
-    }
-    return StackReport(services, {}, story, seconds).to_json()
