@@ -1,4 +1,4 @@
-"""The edge behind a real HAProxy, which runs on a worker outside the swarm."""
+"""The edge with real peers: an HAProxy outside the swarm, and a gRPC client."""
 
 import shlex
 
@@ -6,6 +6,7 @@ import pytest
 
 from tests.machines.cluster import cluster, until
 from tests.machines.routed import request, routes, server
+from tests.machines.storage import image, service
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("stacks")]
 
@@ -24,6 +25,22 @@ listen has-ended-tls
   option forwardfor
   http-request set-header X-Forwarded-Proto https
   server edge {edge}:80
+"""
+GRPC_SERVER = """
+import grpc, concurrent.futures as futures
+upper = grpc.stream_stream_rpc_method_handler(lambda lines, _: (line.upper() for line in lines))
+handler = grpc.method_handlers_generic_handler("Greeter", {"Chat": upper})
+server = grpc.server(futures.ThreadPoolExecutor(2), [handler])
+server.add_insecure_port("0.0.0.0:8000")
+server.start()
+server.wait_for_termination()
+"""
+GRPC_CLIENT = """
+import grpc, sys
+address, host, ca = sys.argv[1:]
+options = [("grpc.ssl_target_name_override", host), ("grpc.enable_http_proxy", 0)]
+channel = grpc.secure_channel(address, grpc.ssl_channel_credentials(ca.encode()), options)
+print(*map(bytes.decode, channel.stream_stream("/Greeter/Chat")(iter([b"a", b"b"]), timeout=20)))
 """
 
 
@@ -56,3 +73,18 @@ def test_only_a_trusted_proxy_names_the_client(edge, behind, undo):
     assert request(ADMIN, **forged)[0] == 403
     status, text, _ = request(HOST, **forged)
     assert (status, FORGED in text) == (200, False)
+
+
+@pytest.mark.sampled(1, "operations")
+@pytest.mark.usefixtures("edge")
+def test_grpc_passes_the_edge_and_the_relay(behind):
+    stack = behind("shop")
+    install = "pip install --no-cache-dir --no-compile grpcio==1.86.1"
+    (stack.folder / "Dockerfile").write_text(f"FROM {image()}\nRUN {install}\n")
+    command = ["python3", "-c", GRPC_SERVER]
+    web = service(on="node.role == worker", image="shop/rpc:1", build=".", command=command)
+    stack.write({"web": web}, {}, routes=routes(stack, "web", grpc=True))
+    assert stack.succeed().verdicts == {"web": "converged", "edge-relay": "converged"}
+    ca = (cluster().credentials / "edge_ca.pem").read_text()
+    call = ("-c", GRPC_CLIENT, f"{cluster().managers[0].address}:443", "web.shop.test", ca)
+    until(lambda: stack.inside("python3", *call) == "A B\n", 60, "the responses of a stream")

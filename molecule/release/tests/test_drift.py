@@ -1,10 +1,12 @@
 """Status and doctor name what was changed by hand, and the doctor warns as site.yml does."""
 
+import json
+
 import pytest
 
 from tests.machines.cluster import cluster
 from tests.machines.doctor import Doctor
-from tests.machines.tiny import program
+from tests.machines.tiny import PROBE, program
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("stacks")]
 
@@ -79,3 +81,22 @@ def test_changes_by_hand_are_named_until_the_remedy_undoes_them(tiny, undo, tmp_
     assert tiny.spec("changed")["TaskTemplate"]["ContainerSpec"]["Image"] == image
     assert tiny.spec("scaled")["Mode"]["Replicated"]["Replicas"] == 2
     assert drift(tiny.run("playbooks/status.yml"), tiny) == {}
+
+
+@pytest.mark.sampled(1, "operations")
+def test_a_rotation_a_canary_and_a_rollback_are_no_drift(tiny):
+    token = "{{ lookup('monsterstack.swarm.credential', 'token', folder=credentials_folder) }}"
+    services = {"web": tiny.web(secrets=["token"])}
+    tiny.write(services, probe=PROBE, secrets={"token": token}, renewable=["token"])
+    file = tiny.folder / "compose.yml.j2"
+    secrets = {"token": {"external": True, "name": "{{ secret_names.token }}"}}
+    file.write_text(json.dumps({"services": services, "secrets": secrets}, indent=1))
+    for playbook, *words in (
+        ["rolling_update.yml", "probe=false"],
+        ["playbooks/rotate_secrets.yml"],
+        ["rolling_update.yml", "tag=2", "canary=true", "canary_seconds=5"],
+        ["playbooks/rollback.yml", "release=previous"],
+    ):
+        run = tiny.run(playbook, *words)
+        assert (run.code, run.result["changed"]) == (0, True), run.output
+        assert drift(tiny.run("playbooks/status.yml"), tiny) == {}, playbook

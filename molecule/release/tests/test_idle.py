@@ -121,3 +121,13 @@ def test_connections_last_for_an_hour(make_stack, request):
     began = time.monotonic()
     assert survive(stack, 3660) == {"service": True, "published": True}
     assert time.monotonic() - began > 3660
+
+
+@pytest.mark.sampled(0)
+def test_the_timeout_survives_a_reboot():
+    node, boot_id = cluster().node("w2"), "cat /proc/sys/kernel/random/boot_id"
+    before = node.run(boot_id)
+    run = cluster().playbook("playbooks/maintenance.yml", "-e", "do=reboot", "-e", "node=w2")
+    assert run.code == 0, run.output
+    assert node.run(boot_id) != before
+    expect(node, DEFAULT)

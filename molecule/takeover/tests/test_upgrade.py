@@ -12,7 +12,7 @@ from tests.machines.rollouts import versions
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("upgrade")]
 
-FIRST, LAST = "1c642f1", "7e9843d"
+FIRST, SECOND, LAST = "1c642f1", "7e9843d", "131b621c"
 COMPOSE = "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml"
 STACK = ("-e", "stack=monsterstack")
 
@@ -64,8 +64,11 @@ def take_over(*words):
     assert running() == before
 
 
-def test_the_last_version_is_taken_over_with_its_edge_and_its_data(tmp_path):
-    old, backups = released(LAST, tmp_path / "old"), ("-e", f"backup_dir={tmp_path / 'backups'}")
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("version", [SECOND, LAST])
+def test_a_version_is_taken_over_with_its_edge_and_its_data(tmp_path, version):
+    old = released(version, tmp_path / "old")
+    backups = ("-e", f"backup_dir={tmp_path / 'backups'}")
     cluster().empty()
     old("ansible-playbook", "site.yml")
     redis("SET takeover archived")
