@@ -89,13 +89,13 @@ def _keys(path: str, key: Key) -> Iterator[Sequence[str]]:
 
 def definition() -> str:
     """The keys of definition.yml."""
-    return table(("key", "kind", "what it says"), _keys("", SCHEMA))
+    return table(("key", "kind", "meaning"), _keys("", SCHEMA))
 
 
 def lint_rules() -> str:
     """The rules of lint.yml."""
     rows = ((f"`{name}`", str(rule.level), rule.help) for name, rule in RULES.items())
-    return table(("rule", "severity", "what breaks it"), rows)
+    return table(("rule", "severity", "finds"), rows)
 
 
 def checks() -> str:

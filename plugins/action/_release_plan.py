@@ -22,7 +22,7 @@ from ..module_utils.release.plan import (
     file_head,
     lint_options,
 )
-from ..plugin_utils import _compat, lint_report, printing
+from ..plugin_utils import lint_report, printing
 from ..plugin_utils.documents import complete_stack
 from ..plugin_utils.release_inputs import RoleInputs
 from ..plugin_utils.secret_values import secret_names
@@ -42,8 +42,6 @@ class ActionModule(StackAction):
             earlier = self.registered("stack_plan")
             return self._call_manager(step, decode(ReleaseRequest, earlier["request"]), "", earlier)
         config = self._inputs.config
-        if step == "config":
-            return {"changed": False, **encode(config), "_ansible_no_log": True}
         running = self._inputs.value("running")
         request = self._request(Purpose.EVALUATE if step == "render" else Purpose(step), running)
         text = "" if config.recorded else self._render(request)
@@ -60,13 +58,7 @@ class ActionModule(StackAction):
 
     @cached_property
     def _inputs(self) -> RoleInputs:
-        resolved = self._templar.template(self.variables.get("stack_resolved_config", {}))
-        overrides = {
-            *self._task.get_play().vars,
-            *_compat.role_call_variables(self._task),
-            *_compat.extra_variables(),
-        }
-        return RoleInputs(self._templar, resolved, overrides)
+        return RoleInputs(self._templar)
 
     def _request(self, purpose: Purpose, running: Mapping[str, Any]) -> ReleaseRequest:
         inputs, config = self._inputs, self._inputs.config

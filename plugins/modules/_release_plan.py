@@ -21,11 +21,11 @@ options:
   step:
     description:
       - V(release) plans, lints and stages. V(lint) stages nothing, and V(evaluate) only
-        compares. V(config) returns the C(StackConfig), and V(render) the stack file as C(text).
+        compares. V(render) returns the stack file as C(text).
       - The others continue with C(stack_plan). V(inspected) lints and stages after the nodes were
         inspected, V(objects) and V(files) stage what was postponed.
     type: str
-    choices: [release, lint, evaluate, config, render, inspected, objects, files]
+    choices: [release, lint, evaluate, render, inspected, objects, files]
     default: release
   inspected:
     description: For V(inspected), the options C(probes) and C(images) of the lint.
@@ -83,7 +83,7 @@ from ..module_utils.release.plan import (
     lint_options,
 )
 
-STEPS = ["release", "lint", "evaluate", "config", "render", "inspected", "objects", "files"]
+STEPS = ["release", "lint", "evaluate", "render", "inspected", "objects", "files"]
 
 
 def comparison_options(engine: Engine, request: ReleaseRequest, text: str) -> comparison.Options:

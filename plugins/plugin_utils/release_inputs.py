@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable
 from dataclasses import MISSING, fields
 from functools import cached_property
 from typing import Any
@@ -17,21 +17,24 @@ from ..module_utils.release.codec import decode
 from ..module_utils.release.config import StackConfig
 
 PREFIX = "stack_"
+RESOLVED = "stack_resolved_config"
 
 
 class RoleInputs:
     """Evaluates the role's inputs when they are read, because each may cost lookups.
 
-    The values in `resolved` stand in for the variables of their names, also within templates. They
-    have the precedence of play variables: they hide the inventory's, but not those in `overrides`.
+    A field of stack_resolved_config stands in for the variable of its name, also within templates,
+    where that variable is undefined or still the playbook's alias for the field.
     """
 
-    def __init__(
-        self, templar: Templar, resolved: Mapping[str, Any], overrides: Collection[str] = ()
-    ) -> None:
-        named = {PREFIX + name: value for name, value in resolved.items()}
-        self._resolved = {name: value for name, value in named.items() if name not in overrides}
-        self._variables = {**templar.available_variables, **self._resolved}
+    def __init__(self, templar: Templar) -> None:
+        variables = templar.available_variables
+        self._resolved = {
+            PREFIX + name: value
+            for name, value in templar.template(variables.get(RESOLVED, {})).items()
+            if variables.get(PREFIX + name) in (None, f"{{{{ {RESOLVED}.{name} }}}}")
+        }
+        self._variables = {**variables, **self._resolved}
         self._templar = templar.copy_with_new_env(available_variables=self._variables)
 
     @cached_property

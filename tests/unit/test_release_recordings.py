@@ -171,7 +171,7 @@ ALL_INPUTS = "{{ {" + ", ".join(f"'{n}': stack_{n} | default(0)" for n in INPUTS
 
 
 def test_hooks_and_templates_see_the_inputs_of_the_role(tmp_path):
-    """Extra variables and those of an import win over the playbook; the inventory does not."""
+    """Extra variables, facts and an import override the playbook; the inventory does not."""
     hooks = {"before": "hook.yml", "after": "hook.yml"}
     definition = {**DEFINITION, "hooks": hooks, "images": {"web": "web:2"}}
     definition |= {"settings": {"port": 80}, "secrets": {"token": "sesame"}}
@@ -182,7 +182,9 @@ def test_hooks_and_templates_see_the_inputs_of_the_role(tmp_path):
         "hook.yml": json.dumps([{"ansible.builtin.copy": copy}]),
     }
     playbook = [{"import_playbook": "rolling_update.yml", "vars": {"stack_recreate": ["web"]}}]
-    extra = json.dumps({"stack_serial": 3, "stack_release_tag": "mine", "stack_timeout": "77"})
+    fact = {"ansible.builtin.set_fact": {"stack_serial": 3}}
+    playbook.insert(0, {"hosts": "all", "gather_facts": False, "tasks": [fact]})
+    extra = json.dumps({"stack_release_tag": "mine", "stack_timeout": "77"})
     inventory = {"stack_before": ["web"], "stack_who": "ann for {{ stack_images | first }}"}
     done = release(tmp_path, playbook, "-e", extra, files=files, **inventory)
     assert done.code == 0, done.output

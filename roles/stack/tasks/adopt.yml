@@ -1,26 +1,21 @@
 ---
 # An entry point, for a stack that somebody else deployed. It has to be a plain stack file.
-- name: Adopt | Read the stack configuration
-  monsterstack.swarm._release_plan:
-    step: config
-  register: __stack_config
-
 - name: Adopt | Compare the stack file with what runs, and record that
   monsterstack.swarm.stack_adoption:
     stack: "{{ stack_name }}"
-    document: "{{ __stack_config.document }}"
-    images: "{{ __stack_config.images }}"
+    document: "{{ stack_document }}"
+    images: "{{ stack_images }}"
     built: "{{ stack_built }}"
-    settings: "{{ __stack_config.settings }}"
+    settings: "{{ stack_settings }}"
     secret_names: "{{ stack_secrets | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}))
-      | combine(__stack_config.secrets_kept) }}"
-    config_names: "{{ __stack_config.configs | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}),
+      | combine(stack_secrets_kept) }}"
+    config_names: "{{ stack_configs | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}),
       kind='config') }}"
-    configs: "{{ __stack_config.configs }}"
-    tag: "{{ __stack_config.release_tag }}"
-    tag_from: "{{ __stack_config.tag_from }}"
+    configs: "{{ stack_configs }}"
+    tag: "{{ stack_release_tag }}"
+    tag_from: "{{ stack_tag_from }}"
     who: "{{ stack_who }}"
-    force: "{{ __stack_config.force }}"
+    force: "{{ stack_force }}"
   register: stack_adopted
 
 - name: Adopt | Print the result

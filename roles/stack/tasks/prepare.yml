@@ -9,12 +9,6 @@
   ansible.builtin.include_tasks: inspect.yml
   when: stack_plan.work.inspect.inspects
 
-- name: Prepare | Read the stack configuration for the hooks
-  monsterstack.swarm._release_plan:
-    step: config
-  register: __stack_config
-  when: stack_plan.work.hooks | length > 0
-
 - name: Prepare | Run the hook before the release
   ansible.builtin.include_tasks: hook.yml
   vars:

@@ -212,7 +212,7 @@ def rows(path: str, key: Key) -> Iterator[str]:
 def test_the_page_is_the_schema() -> None:
     """After a change of the schema: the table that this wants is the one for the page."""
     page = (PROJECT / "docs/stack-file.md").read_text(encoding="utf-8")
-    table = "\n".join(["| key | kind | what it says |", "|---|---|---|", *rows("", SCHEMA)])
+    table = "\n".join(["| key | kind | meaning |", "|---|---|---|", *rows("", SCHEMA)])
     assert table in page
 
 

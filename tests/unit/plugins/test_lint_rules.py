@@ -591,7 +591,7 @@ def test_the_page_lists_the_rules() -> None:
     """After a change of the rules: the table that this wants is the one for the page."""
     page = (PROJECT / "docs/lint.md").read_text(encoding="utf-8")
     rows = [f"| `{name}` | {rule.level} | {rule.help} |" for name, rule in RULES.items()]
-    assert "\n".join(["| rule | severity | what breaks it |", "|---|---|---|", *rows]) in page
+    assert "\n".join(["| rule | severity | finds |", "|---|---|---|", *rows]) in page
 
 
 MANY = {
