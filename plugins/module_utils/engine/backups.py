@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A node's scheduled backups from outside: the program of the role volume_backup, and its files."""
+"""Run the backup program of the role volume_backup on a node, and read its state files."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ MISSING = (
 
 
 class BackupError(Exception):
-    """A message for the operator."""
+    """A backup operation failed; the message is meant for the operator."""
 
 
 def unit(job: str, kind: str) -> str:
@@ -34,7 +34,7 @@ def unit(job: str, kind: str) -> str:
 
 
 def program(*arguments: str) -> str:
-    """The program's output. Raises BackupError with its message."""
+    """Run swarm-backup and return its output. Raises BackupError with its error message."""
     code, output, errors = commands.run([PROGRAM, *arguments])
     if code:
         raise BackupError(MISSING if code == commands.NOT_STARTED else " ".join(errors.split()))
@@ -42,7 +42,7 @@ def program(*arguments: str) -> str:
 
 
 def status(job: str) -> dict[str, Any]:
-    """What the program recorded of a job's last run; empty if there is nothing."""
+    """Return the recorded status of a job's last run, or {} if there is none."""
     try:
         return dict(json.loads((STATE / f"{job}.status").read_text("utf-8")))
     except (OSError, ValueError):
@@ -61,7 +61,7 @@ def state_file(folder: str, name: str) -> Path:
 
 
 def left_out(patterns: Mapping[str, Sequence[str]] | None = None) -> list[dict[str, str]] | None:
-    """The data that no backup takes: name, problem, remedy. None if the program cannot tell.
+    """Return [{name, problem, remedy}] for data that no backup covers, or None on failure.
 
     `patterns` has the lists `include` and `exclude`, in place of the installed ones.
     """

@@ -19,17 +19,17 @@ from typing import Any
 from urllib.parse import quote, urlencode
 
 DEFAULT_HOST = "unix:///var/run/docker.sock"
-# The newest interface these modules were written against; older engines get their own.
+# These modules were written against this API version; an older engine gets its own version.
 NEWEST_API = (1, 45)
 # Writes of a whole spec. The engine clears the fields that are newer than the request's API version
 # (moby, adjustForAPIVersion), so these use the engine's own.
 WHOLE_SPEC = re.compile(r"/(services/[^/]+|nodes/[^/]+|swarm)/update$")
-# The first request of a client asks nothing that takes time: an engine that lets it wait longer
-# hangs. Seen: dockerd under SIGSTOP lets every connection open and answers none.
+# The first request is only a ping, so an engine that takes longer than this hangs. Observed:
+# dockerd under SIGSTOP accepts connections and never responds.
 PING_SECONDS = 10.0
 
-# A manager whose leader has just gone says it of what it was to write: nothing was written (etcd's
-# raft, ErrProposalDropped). Seen where six machines pulled images at once on two cores.
+# A manager that just lost its leader reports this, and has written nothing (etcd's raft,
+# ErrProposalDropped). It was observed when six machines pulled images at once on two cores.
 DROPPED = "proposal dropped"
 DROPPED_SECONDS = 30.0
 
@@ -37,9 +37,9 @@ ENGINE_OPTIONS: dict[str, Any] = {"docker_host": {"type": "str", "default": DEFA
 
 
 class EngineError(Exception):
-    """The engine refused a request, or could not be asked.
+    """The engine rejected a request, or could not be reached.
 
-    `status` is the HTTP status, or 0 when there was no answer at all.
+    `status` is the HTTP status, or 0 if there was no response.
     """
 
     def __init__(self, status: int, message: str) -> None:
@@ -87,12 +87,12 @@ class Engine:
             self.api_version = headers.get("api-version", "1.41")
             own = tuple(int(part) for part in self.api_version.split("."))
             if own > NEWEST_API:
-                self._refuse_too_new()
+                self._reject_too_new()
             self._prefix = f"/v{'.'.join(map(str, min(own, NEWEST_API)))}"
         return self._prefix
 
-    def _refuse_too_new(self) -> None:
-        """A newer engine still speaks older interfaces, but not all of them."""
+    def _reject_too_new(self) -> None:
+        """Raise EngineError if the engine no longer supports NEWEST_API."""
         body, _headers = self._send("GET", "/version", None, {}, self._timeout, None)
         self.min_api_version = str(json.loads(body).get("MinAPIVersion") or "")
         least = tuple(int(part) for part in self.min_api_version.split(".") if part)
@@ -115,13 +115,13 @@ class Engine:
         limit: int | None,
     ) -> tuple[bytes, dict[str, str]]:
         if self._end is not None:
-            # Never 0: that would mean not to wait at all.
+            # The timeout is never 0, which would make the socket non-blocking.
             timeout = min(timeout, max(0.1, self._end - time.monotonic()))
         connection = _SocketConnection(self._path, timeout)
         try:
             connection.request(method, path, body, headers)
-            answer = connection.getresponse()
-            data = answer.read(limit) if limit else answer.read()
+            response = connection.getresponse()
+            data = response.read(limit) if limit else response.read()
         except (OSError, http.client.HTTPException) as error:
             raise EngineError(
                 0,
@@ -130,9 +130,9 @@ class Engine:
             ) from error
         finally:
             connection.close()
-        if answer.status >= 400:
-            raise EngineError(answer.status, _message(data))
-        return data, {name.lower(): value for name, value in answer.getheaders()}
+        if response.status >= 400:
+            raise EngineError(response.status, _message(data))
+        return data, {name.lower(): value for name, value in response.getheaders()}
 
     def raw(
         self,
@@ -146,8 +146,8 @@ class Engine:
     ) -> bytes:
         """Send one request and return the body, at most `limit` bytes of it.
 
-        Query values that are not text are sent as JSON, as the engine's filters want it. What a
-        manager drops while another one begins to lead is sent again. Raises EngineError.
+        Non-string query values are sent as JSON, as the engine's filters require. A request that a
+        manager drops during a leader change is retried. Raises EngineError.
         """
         prefix = self._negotiate()
         if WHOLE_SPEC.match(path):
@@ -170,9 +170,9 @@ class Engine:
                 time.sleep(1)
 
     def stream(self, path: str, query: dict[str, str], seconds: float) -> Iterator[bytes]:
-        """GET an answer piece by piece, for so many seconds at most.
+        """Send a GET request and yield the response in chunks, for at most `seconds`.
 
-        Raises TimeoutError when they are over before the answer is, and EngineError.
+        Raises TimeoutError if the response takes longer, and EngineError.
         """
         target = f"{self._negotiate()}{quote(path)}?{urlencode(query)}"
         end = time.monotonic() + seconds
@@ -180,10 +180,10 @@ class Engine:
         try:
             connection.request("GET", target)
             wire = connection.sock
-            answer = connection.getresponse()
-            if answer.status >= 400:
-                raise EngineError(answer.status, _message(answer.read()))
-            while piece := answer.read1(65536):
+            response = connection.getresponse()
+            if response.status >= 400:
+                raise EngineError(response.status, _message(response.read()))
+            while piece := response.read1(65536):
                 yield piece
                 if time.monotonic() >= end:
                     raise TimeoutError
@@ -198,18 +198,18 @@ class Engine:
             connection.close()
 
     def forward(self, method: str, target: str) -> tuple[bytes, dict[str, str]]:
-        """(body, headers by their names in small letters) of a question that another client asks.
+        """Forward another client's request, and return (body, headers by lower-case name).
 
         `target` has that client's own version and query. Raises EngineError.
         """
         return self._send(method, target, None, {}, self._timeout, None)
 
     def get(self, path: str, **query: Any) -> Any:
-        """GET and parse the JSON answer."""
+        """Send a GET request and parse the JSON response."""
         return json.loads(self.raw("GET", path, query))
 
     def find(self, path: str, **query: Any) -> Any:
-        """As `get`, and None for what is not there: what was listed may be gone a moment later."""
+        """Like `get`, but return None for a 404: a listed object may be gone a moment later."""
         try:
             return self.get(path, **query)
         except EngineError as error:
@@ -218,12 +218,12 @@ class Engine:
             raise
 
     def post(self, path: str, body: Any, **query: Any) -> Any:
-        """POST JSON; the parsed answer, or None when there is none."""
+        """POST JSON and return the parsed response, or None if it is empty."""
         data = self.raw("POST", path, query, body)
         return json.loads(data) if data.strip() else None
 
     def delete(self, path: str) -> None:
-        """DELETE."""
+        """Send a DELETE request."""
         self.raw("DELETE", path)
 
 

@@ -1,28 +1,28 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Programs on a host, without losing what they print: for modules."""
+"""Run programs from a module without losing their output."""
 
 from __future__ import annotations
 
 import subprocess
 from collections.abc import Callable, Sequence
 
-NOT_STARTED = 127  # as a shell says it
+NOT_STARTED = 127  # a shell's exit code for a missing command
 
 
 def run(
     command: Sequence[str], text: str | None = None, folder: str | None = None
 ) -> tuple[int, str, str]:
-    """(return code, stdout, stderr) of a program in `folder` that gets `text` on its stdin.
+    """Run a program in `folder` with `text` on stdin; return (exit code, stdout, stderr).
 
     A program that cannot be started has the code 127 and the reason as its stderr.
 
-    Ansible's own `run_command` looks for output, then whether the process has ended, and does not
-    look for output again (ansible-core 2.21, module_utils/basic.py). What a program that takes more
-    than a second prints in between is lost, with the code 0: seen twice on busy machines.
+    Ansible's `run_command` reads output, then checks whether the process has ended, and does not
+    read again (ansible-core 2.21, module_utils/basic.py). If a program takes over a second, output
+    between those steps is lost, with exit code 0. This was observed twice on busy machines.
     """
     try:
-        # The one place that may: run_command is what loses it.
+        # subprocess is allowed here, because run_command can lose output.
         done = subprocess.run(  # pylint: disable=ansible-bad-function
             command,
             input=text or "",
@@ -40,7 +40,7 @@ def run(
 def follow(
     command: Sequence[str], read: Callable[[str], None], folder: str | None = None
 ) -> tuple[int, str]:
-    """(return code, stderr) of a program; `read` gets each line of its stderr as it comes."""
+    """Run a program, pass each stderr line to `read` at once, and return (exit code, stderr)."""
     lines: list[str] = []
     try:
         with subprocess.Popen(  # pylint: disable=ansible-bad-function

@@ -13,7 +13,7 @@ from collections.abc import Callable
 def detach(work: Callable[[], None], failed: Callable[[str], object] | None = None) -> None:
     """Do the work in a process of its own, in a session of its own; returns at once.
 
-    `failed` gets the traceback of what the work raises; without it nobody hears of that.
+    If `work` raises, `failed` gets the traceback; without `failed` the error is lost.
     """
     pid = os.fork()
     if pid:
@@ -21,7 +21,7 @@ def detach(work: Callable[[], None], failed: Callable[[str], object] | None = No
         return
     try:
         os.setsid()
-        # Its parent has ended: nobody waits for it, and no terminal can become its own.
+        # After a second fork, no parent waits for the process and it cannot acquire a terminal.
         if os.fork():
             os._exit(0)
         # Ansible's workers hand signals on to their whole group.
@@ -31,7 +31,7 @@ def detach(work: Callable[[], None], failed: Callable[[str], object] | None = No
         null = os.open(os.devnull, os.O_RDWR)
         for descriptor in (0, 1, 2):
             os.dup2(null, descriptor)
-        # Whoever waits for the end of the task's output would wait for this process too.
+        # With inherited pipes open, a reader of the task's output would wait for this process.
         os.closerange(3, 4096)
         work()
     except BaseException:

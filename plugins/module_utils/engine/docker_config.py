@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The Docker command's own configuration on a host, where its logins are: for modules."""
+"""Read and override the logins in the Docker client's configuration on a host."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from . import commands
 
 
 def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[str, Any] | None:
-    """One of the Docker command's credential helpers; None when it knows nothing."""
+    """Return a registry's login from a Docker credential helper, or None if it has none."""
     path = module.get_bin_path(f"docker-credential-{program}")
     if not path:
         return None
-    rc, answer, _err = commands.run([path, "get"], registry)
+    rc, output, _err = commands.run([path, "get"], registry)
     try:
-        known = json.loads(answer) if rc == 0 else None
+        known = json.loads(output) if rc == 0 else None
     except ValueError:
         return None
     return known if isinstance(known, dict) else None
@@ -59,7 +59,7 @@ def with_login(config: Mapping[str, Any], login: Mapping[str, str]) -> dict[str,
 def other_login(module: AnsibleModule, login: Mapping[str, str] | None) -> Iterator[None]:
     """Make the Docker commands of this block use a login that is not stored.
 
-    Services get the stored login when they are deployed, so a short-lived token must not be it.
+    Deployed services get the stored login, so a short-lived token must not be stored.
     """
     if not login:
         yield
@@ -67,9 +67,9 @@ def other_login(module: AnsibleModule, login: Mapping[str, str] | None) -> Itera
     config, before = with_login(read_config(module), login), dict(os.environ)
     with tempfile.TemporaryDirectory(dir=module.tmpdir) as folder:
         # Plugins, contexts and builders stay those of the user.
-        for one in Path("~/.docker").expanduser().glob("*"):
-            if one.is_dir():
-                Path(folder, one.name).symlink_to(one)
+        for entry in Path("~/.docker").expanduser().glob("*"):
+            if entry.is_dir():
+                Path(folder, entry.name).symlink_to(entry)
         Path(folder, "config.json").write_text(json.dumps(config), encoding="utf-8")
         os.environ["DOCKER_CONFIG"] = folder
         try:

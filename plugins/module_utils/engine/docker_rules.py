@@ -16,11 +16,11 @@ from typing import Any
 from . import commands
 
 BRIDGES = {"docker0", "docker_gwbridge"}
-# An engine with a bridge has both. It adds DOCKER-USER and DOCKER-INGRESS again while it runs, so
-# those prove nothing. DOCKER-FORWARD came with Docker 28.
+# An engine with a bridge has both jumps. It re-adds DOCKER-USER and DOCKER-INGRESS while it runs,
+# so those chains prove nothing. DOCKER-FORWARD came with Docker 28.
 JUMPS = (r"^-A PREROUTING .*-j DOCKER$", r"^-A FORWARD .*-j DOCKER(-FORWARD)?$")
-# The host's choice first; it may have been changed since the engine started. Unlike `iptables -S`,
-# these create no table.
+# The host's default backend comes first, but may have changed since the engine started. Unlike
+# `iptables -S`, these programs create no table.
 PROGRAMS = ("iptables-save", "iptables-nft-save", "iptables-legacy-save")
 
 

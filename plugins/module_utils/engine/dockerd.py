@@ -164,7 +164,7 @@ def summarise_engine(
         "containerd_root": containerd_root(containerd),
         "firewall_backend": (reported.get("FirewallBackend") or {}).get("Driver")
         or (settings or {}).get("firewall-backend"),
-        # Without the proxy's address, which may have a password.
+        # The proxy's address is omitted, because it may contain a password.
         "proxy": {
             "https": bool(reported.get("HttpsProxy")),
             "no_proxy": reported.get("NoProxy") or "",

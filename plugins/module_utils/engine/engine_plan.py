@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the role docker_engine has to do on a host, by what host_info saw there."""
+"""Plan the work of the role docker_engine on a host, from host_info's facts."""
 
 from __future__ import annotations
 
@@ -37,12 +37,11 @@ class Wanted:
 
 @dataclass(frozen=True)
 class Plan:
-    """`parts`: what the host needs, of peers, install, configure, kernel and idle. `packages`:
-    those it lacks. `settings`: daemon.json as it should be. `kept`: the engine keeps what somebody
-    else gave it. `restarts`: a node of a running cluster gets new settings. `install` and `upgrade`
-    are packages.Packages and packages.Upgrade. `peer_commands` open its ufw or firewalld. `idle` is
-    an idle.Plan.
-    """
+    """The role's work on one host. `parts` lists the needed steps: peers, install, configure,
+    kernel, idle. `packages` are missing, and `settings` is the desired daemon.json. `kept` means
+    that an engine set up by others keeps its settings, and `restarts` that a running cluster node
+    gets new ones. `install`, `upgrade` and `idle` hold a packages.Packages, a packages.Upgrade and
+    an idle.Plan. `peer_commands` open the host's ufw or firewalld."""
 
     parts: list[str]
     packages: list[str]
@@ -76,10 +75,10 @@ def make_plan(
     kernel = wanted.sysctl_sha256 if wanted.sysctl is None else sysctl.digest(wanted.sysctl)
     written = engine["daemon_json"] or {}
     settings = engine_settings(written, flags=engine["flags"], **wanted.settings)
-    # The file, or what the engine that runs has read of it.
+    # Either daemon.json differs, or the running engine has not read it yet.
     differs = bool(engine["settings_unread"]) or written != settings
     in_cluster = bool(engine["running"]) and seen["swarm"]["state"] != "inactive"
-    # New settings would restart it, and with it what runs there.
+    # New settings would restart an engine that others set up, and all its containers.
     foreign = SYSCTL_FILE not in files and (in_cluster or engine["containers"] > 0)
     kept = differs and foreign and not wanted.take_over
     configures = differs and not kept
@@ -88,14 +87,14 @@ def make_plan(
         "install": bool(install.missing) or not engine["running"],
         "configure": configures,
         "kernel": seen.get("sysctl_sha256", files.get(SYSCTL_FILE)) != kernel and not kept,
-        "idle": timeout.work,  # also beside an engine that is kept: nothing restarts
+        "idle": timeout.work,  # also for a kept engine, because this restarts nothing
     }
     return Plan(
         parts=[part for part, is_needed in needed.items() if is_needed],
         packages=install.missing,
         settings=settings,
         kept=kept,
-        # A dry run shows the change in its usual place, unless it is about restarts alone.
+        # A dry run shows the change in the configure step instead, unless `take_over` is set.
         restarts=configures and in_cluster and (wanted.take_over or not wanted.dry),
         refusals=[f"{host}: {text}" for text in [*install.refusals, *timeout.refusals]]
         + (engine_refusals(settings, seen, host) if configures else []),

@@ -10,11 +10,11 @@ from collections.abc import Iterable, Sequence
 from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
 
 TABLE = "inet monsterstack_swarm"
-# Loads also where there is no such table; nftables takes a file whole or not at all.
+# This loads even if the table is missing, which matters because nftables loads a file atomically.
 REMOVAL = f"table {TABLE}\ndelete table {TABLE}\n"
-REVERT_SECONDS = 45  # after which a host takes back rules that no new login has confirmed
+REVERT_SECONDS = 45  # a host then rolls back rules that no new login has confirmed
 EVERYWHERE = ("0.0.0.0/0", "::/0")
-BRIDGES = ("docker0", "docker_gwbridge", "br-*")  # what Docker calls its own
+BRIDGES = ("docker0", "docker_gwbridge", "br-*")  # the names of Docker's bridges
 DOCKERS = 'oifname { "docker0", "docker_gwbridge" }'
 
 Networks = dict[int, list[str]]
@@ -23,8 +23,8 @@ Networks = dict[int, list[str]]
 def networks(texts: Iterable[str], what: str) -> Networks:
     """Addresses and networks by IP version, without overlaps; `what` names them in an error.
 
-    Raises ValueError for whatever is neither: nftables would look a name up, at boot too, and load
-    no rule at all where there is no answer.
+    Raises ValueError for any other text: nftables would resolve a name, at boot too, and load no
+    rule at all if the lookup fails.
     """
     found: dict[int, list[ipaddress.IPv4Network | ipaddress.IPv6Network]] = {4: [], 6: []}
     for text in texts:
@@ -54,11 +54,11 @@ def rules(
     extra: Iterable[str] = (),
     peer_ports: Iterable[int] = (),
 ) -> str:
-    """The file: what comes in to the host itself, and what is forwarded to containers.
+    """Return the nftables file for traffic to the host and traffic forwarded to containers.
 
-    `nodes` are the addresses of all nodes, `node_ports` published TCP ports that nodes alone may
-    reach, `published_from` the networks that may reach the other ones, `extra` rules of the
-    operator for what comes in, before ours, `peer_ports` TCP ports of the host for the nodes.
+    `nodes` are all nodes' addresses. Only nodes may reach the published TCP ports `node_ports` and
+    the host's TCP ports `peer_ports`. The networks `published_from` may reach the other published
+    ports. `extra` are the operator's input rules, which come before the collection's.
     """
     inside = networks(nodes, "docker_engine_firewall_nodes")
     world = networks(published_from, "docker_engine_published_from")
@@ -72,7 +72,7 @@ def rules(
         "  chain swarm {",
         f"    tcp dport {_ports({CLUSTER_PORT, GOSSIP_PORT, *peer_ports})} accept",
         f"    udp dport {_ports({GOSSIP_PORT, data_port})} accept",
-        # 112 is VRRP, by number: not every host has a list of such names.
+        # VRRP is given as 112, because not every host has a list of protocol names.
         "    meta l4proto { esp, 112 } accept",
         "  }",
         "  chain input {",
@@ -81,7 +81,7 @@ def rules(
         "    ct state invalid drop",
         '    iifname "lo" accept',
         *(f"    {rule}" for rule in extra),
-        # Not br-*: that may be the host's own way to the world (br-lan).
+        # br-* is left out, because such a bridge may be the host's uplink (br-lan).
         '    iifname { "docker0", "docker_gwbridge" } accept',
         "    meta l4proto { icmp, ipv6-icmp } accept",
         "    udp sport 67 udp dport 68 accept",
@@ -98,8 +98,8 @@ def rules(
     if ports := sorted(set(node_ports)):
         lines.append(f"    meta l4proto tcp ct original proto-dst {_ports(ports)} drop")
     lines += [
-        # Whoever routes through this node asks for a container itself, and for no published port.
-        # Of br-* some are ways to the world.
+        # Traffic without DNAT is routed straight to a container, not to a published port. br-* is
+        # exempt, because such a bridge may be an uplink.
         *_from("published", world, f"{DOCKERS} ct status dnat return"),
         f"    {DOCKERS} drop",
         *_from("published", world, "return"),

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Folders of a host that may be on a network file system whose server does not answer."""
+"""Inspect a host's folders, which may be on an unresponsive network file system."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ T = TypeVar("T")
 SECONDS = 40  # longer than a mount may take
 SPARE_BYTES = 256 * 2**20  # what a copy leaves free for the engine
 TIMED_OUT = "the server does not respond"
-# In the working directory: as root, or as its owner for a server that squashes root.
+# This tests a write to the working directory as root, then as its owner in case of root squash.
 WRITE = """
 try() {
   "$@" sh -c 'f=$(mktemp .write-test.XXXXXX) || exit
@@ -30,7 +30,7 @@ try env || try setpriv --reuid="$(stat -c %u .)" --regid="$(stat -c %g .)" --cle
 
 
 def within(work: Callable[[], T], seconds: float = SECONDS) -> T:
-    """The result of a function that may hang in the kernel. Raises OSError, also after the time."""
+    """Call a function that may hang in the kernel. Raises OSError, also on timeout."""
     results: list[T] = []
     errors: list[OSError] = []
 
@@ -68,7 +68,7 @@ def is_empty(path: str) -> bool:
 
 
 def size_of(folder: str | os.PathLike[str]) -> int:
-    """Bytes on the disk. Files that vanish meanwhile make du fail, and still print the sum."""
+    """Return the disk usage in bytes. If files vanish, du fails but still prints the sum."""
     output = commands.run(["du", "--summarize", "--block-size=1", str(folder)])[1]
     return int(output.split()[0]) if output else 0
 
@@ -80,7 +80,7 @@ def is_remote(path: str) -> bool:
 
 
 def look(path: str) -> dict[str, bool]:
-    """{empty, remote} of a path; nothing for one that does not exist. Raises OSError."""
+    """Return {empty, remote} for a path, or {} if it does not exist. Raises OSError."""
     try:
         os.stat(path)
     except (FileNotFoundError, NotADirectoryError):
@@ -89,7 +89,7 @@ def look(path: str) -> dict[str, bool]:
 
 
 def why_unmounted() -> str:
-    """Why the shared storage is not there, or an empty text. An automount is mounted by this."""
+    """Return why the shared storage is unavailable, or "". This triggers an automount."""
 
     def mounted() -> bool:
         if not look(SHARED_ROOT).get("remote"):
@@ -106,11 +106,11 @@ def why_unmounted() -> str:
 def try_shared(path: str, read_only: bool) -> str:
     """Why a path on the mounted shared storage cannot be written to, or an empty text."""
     script = f'cd "$1" 2>/dev/null || cd {SHARED_ROOT} || exit{WRITE}'
-    return "" if read_only else _tried(["sh", "-c", script, "sh", path])
+    return "" if read_only else _error_of(["sh", "-c", script, "sh", path])
 
 
 def try_nfs(options: Mapping[str, Any], read_only: bool) -> str:
-    """The same for the `driver_opts` of a volume, mounted as Docker does it, where nobody sees."""
+    """Mount `driver_opts` as Docker does, in a private namespace; return the error or ""."""
     flags = str(options.get("o", "")).split(",")
     try:
         flags = [_resolved(flag) for flag in flags]
@@ -119,7 +119,7 @@ def try_nfs(options: Mapping[str, Any], read_only: bool) -> str:
     script = 'mount -i -n -t "$1" -o "$2" -- "$3" /mnt && cd /mnt || exit'
     given = [str(options["type"]), ",".join(flags), str(options.get("device", ""))]
     script += "" if read_only else WRITE
-    return _tried(["unshare", "--mount", "sh", "-c", script, "sh", *given])
+    return _error_of(["unshare", "--mount", "sh", "-c", script, "sh", *given])
 
 
 def _resolved(flag: str) -> str:
@@ -127,10 +127,10 @@ def _resolved(flag: str) -> str:
     return f"addr={socket.getaddrinfo(name, None)[0][4][0]}" if key == "addr" else flag
 
 
-def _tried(command: list[str]) -> str:
+def _error_of(command: list[str]) -> str:
     code, _output, error = commands.run(["timeout", "--signal=KILL", str(SECONDS), *command])
     if code in (-9, 124, 137):
         return TIMED_OUT
-    # The first line of the error, without the random name of the file: nodes then say the same.
+    # Keep the error's first line without the random file name, so that all nodes report the same.
     reason = next(iter(error.splitlines()), f"exit code {code}").rpartition(": ")[2].rstrip(".")
     return reason if code else ""

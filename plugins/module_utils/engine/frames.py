@@ -14,9 +14,9 @@ HEADER = 8
 
 
 def frames(pieces: Iterable[bytes]) -> Iterator[tuple[int, bytes]]:
-    """(stream, text) of each frame as it comes in; without frames the lines, as stream 1.
+    """Yield (stream, text) for each frame; unframed input is yielded by line as stream 1.
 
-    A text has its newline, unless the engine cut a long line. What breaks off is given as it is.
+    A text includes its newline, unless the engine cut a long line. A truncated end is yielded too.
     """
     left, framed = b"", False
     for piece in pieces:

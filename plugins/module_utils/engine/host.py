@@ -16,7 +16,7 @@ from . import swarm_spec
 # The role docker_engine writes this file before a host joins a cluster, so an engine without it was
 # not set up by this collection.
 SYSCTL_FILE = "/etc/sysctl.d/90-monsterstack-swarm.conf"
-# The role swarm leaves it on a node from before its join until the paths to it have been checked.
+# The role swarm creates this file before a node joins, and removes it once its paths are checked.
 UNCHECKED_FILE = "/etc/monsterstack-swarm-unchecked"
 STACK_LABEL = "com.docker.stack.namespace"
 ON_LABEL = re.compile(r"\s*node\.labels\.([\w.-]+)\s*==\s*true\s*", re.IGNORECASE)
@@ -93,7 +93,7 @@ def expects_peers(swarm: Mapping[str, Any]) -> bool:
     """Return whether a node should have gossip peers; `swarm` must include its `nodes`."""
     if swarm["state"] != "active":
         return False
-    # The only manager lists its workers as unknown until they have come back to it.
+    # A single manager lists its workers as unknown until they reconnect.
     others = [n for n in swarm["nodes"] if n["id"] != swarm["node_id"] and n["status"] != "down"]
     return bool(others) or not swarm["control_available"]
 

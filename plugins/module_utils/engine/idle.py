@@ -14,7 +14,7 @@ NAME = "monsterstack-swarm-idle-timeout"
 UNIT = f"/etc/systemd/system/{NAME}.service"
 PROGRAM = f"/usr/local/lib/{NAME}.py"
 KERNEL_DEFAULT = 900
-# Connection tracking forgets the connection then (nf_conntrack_tcp_timeout_established).
+# Connection tracking forgets a connection after this time (nf_conntrack_tcp_timeout_established).
 LONGEST = 432_000
 
 _UNIT_TEXT = """\
@@ -63,27 +63,27 @@ def look() -> dict[str, bool]:
 
 
 def plan(seen: Mapping[str, Any], timeout: object, program: str) -> Plan:
-    """`seen` is the result of host_info, `timeout` the user's input, `program` the source text."""
+    """Plan the service from host_info's result, the user's timeout and the program's source."""
     if not str(timeout).isdecimal() or int(str(timeout)) > LONGEST:
         refusal = (
             f"docker_engine_idle_timeout is '{timeout}'. Set it to a whole number of seconds up to "
             f"{LONGEST} (5 days), or to 0 for the kernel's {KERNEL_DEFAULT} seconds."
         )
         return Plan(refusals=[refusal])
-    seconds, there = int(str(timeout)), seen["files"]
+    seconds, found = int(str(timeout)), seen["files"]
     command = [_python(seen.get("python_path", "")), "-IS", PROGRAM]
     if not seconds:
         reset = [*command, str(KERNEL_DEFAULT), "--once"]
-        return Plan(work=UNIT in there or PROGRAM in there, reset=reset)
+        return Plan(work=UNIT in found or PROGRAM in found, reset=reset)
     unit = _UNIT_TEXT.format(command=" ".join([*command, str(seconds)]), name=NAME)
     files = {PROGRAM: program, UNIT: unit}
     written = all(
-        there.get(path) == hashlib.sha256(text.encode()).hexdigest() for path, text in files.items()
+        found.get(path) == hashlib.sha256(text.encode()).hexdigest() for path, text in files.items()
     )
     state = seen.get("idle_timeout") or {}
     return Plan(work=not (written and state.get("running") and state.get("enabled")), files=files)
 
 
 def _python(path: str) -> str:
-    """Ansible finds /usr/bin/python3.N, which an upgrade of the distribution removes."""
+    """Prefer /usr/bin/python3 to Ansible's python3.N, which a distribution upgrade removes."""
     return "/usr/bin/python3" if not path or path.startswith("/usr/bin/python3") else path

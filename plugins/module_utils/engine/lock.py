@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who works on a stack or on the whole cluster right now, and whether that is still true.
+"""Lock a stack or the whole cluster, and find out whether a lock's owner is still alive.
 
-A lock is a Swarm config: the managers give a name once, whoever asks. Its content, the owner, never
-changes; its labels do, so that the owner can renew it. Every time of a lock (created, updated) is
-the managers' own clock: the clocks of two controllers are never compared.
+A lock is a Swarm config, because the managers keep config names unique. Its content names the owner
+and never changes; the owner renews the lock by changing a label. All times of a lock come from the
+managers' clock, so the clocks of two controllers are never compared.
 """
 
 from __future__ import annotations
@@ -24,35 +24,35 @@ from typing import Any
 from .client import EngineError, epoch
 from .specs import update
 
-# macOS has none; there ps and sysctl tell about processes.
+# macOS has no /proc, so ps and sysctl are used there.
 HAS_PROC = platform.system() == "Linux"
 
-# On every lock.
+# Every lock has this label.
 LABEL = "monsterstack.swarm.lock"
 # Seconds that a lock holds after it was renewed. Locks of older versions have no such label: they
 # are never renewed, and hold for OLD_SECONDS.
 LEASE = "monsterstack.swarm.lease"
-# When it was renewed: a label that changes, because the time that counts is the config's own.
+# A renewal changes this label only to advance the config's UpdatedAt, the time that counts.
 RENEWED = "monsterstack.swarm.renewed"
 STACK = "com.docker.stack.namespace"
-# No stack's lock is called like this: those end with _lock.
+# This name cannot collide with a stack's lock, whose name ends with _lock.
 CLUSTER = "monsterstack.swarm.lock"
 
-# Renewed often enough to survive the loss of a manager's leader or a slow connection.
+# Renewals are frequent enough to survive a leader change or a slow connection.
 LEASE_SECONDS = 120
 RENEW_SECONDS = 20.0
-# A lease that has run out is believed to be over only after nobody has renewed it for this long
-# before our eyes: the clock of one manager may be wrong.
+# An expired lease counts as over only after this run has seen no renewal for this long, because a
+# manager's clock may be wrong.
 WATCH_SECONDS = 45.0
 OLD_SECONDS = 7200
-# A run's locks are believed to be gone only when they are missing for this long. A leader answers
-# from its election on, also while it still applies its log, so its lists may lack what is new. Read
-# in swarmkit's raft.go (only writes wait for caughtUp); no such list has been recorded.
+# A run's locks count as lost only if they are missing for this long. A new leader responds while it
+# still applies its log, so its lists may lack new objects. This follows from swarmkit's raft.go
+# (only writes wait for caughtUp) and has not been observed.
 MISSING_SECONDS = 10.0
 
 
 class LockLostError(Exception):
-    """This run had a lock and has it no more; the text is for people."""
+    """This run has lost its lock; the message is meant for the user."""
 
 
 def config_name(stack: str | None) -> str:
@@ -62,12 +62,11 @@ def config_name(stack: str | None) -> str:
 
 @dataclass(frozen=True)
 class Owner:
-    """A deployer: a process on a controller.
+    """A lock's owner: a process on a controller.
 
-    `place` names the running system that process ids belong to, `machine` its installation,
-    `begun` when the process began (all opaque; empty where they cannot be known, `machine` also in
-    locks of older versions). `at` is that controller's clock, in seconds since 1970: to be shown,
-    never compared.
+    `place` identifies the boot and PID namespace, `machine` the installation, and `begun` the
+    process's start. All three are opaque, and empty if unknown; older versions' locks have no
+    `machine`. `at` is the controller's time in seconds since 1970, for display only.
     """
 
     user: str
@@ -77,7 +76,7 @@ class Owner:
     begun: str
     at: float
     machine: str = ""
-    playbook: str = ""  # what it plays, to be shown; empty in locks of older versions
+    playbook: str = ""  # for display; empty in locks of older versions
 
     def __str__(self) -> str:
         machine = f" (machine {self.machine[:8]})" if self.machine else ""
@@ -86,7 +85,7 @@ class Owner:
 
 
 def owner_from(data: Mapping[str, Any]) -> Owner:
-    """The owner that a lock names. Raises ValueError for what is no lock of ours."""
+    """Parse a lock's content into its owner. Raises ValueError for invalid content."""
     try:
         owner = Owner(
             user=str(data["user"]),
@@ -100,7 +99,7 @@ def owner_from(data: Mapping[str, Any]) -> Owner:
         )
     except (KeyError, TypeError, ValueError, OverflowError) as error:
         raise ValueError(f"its content cannot be read ({error!r})") from error
-    # kill() means something else by 0 and below.
+    # For kill(), an id of 0 or less means a group of processes.
     if not 0 < owner.pid < 2**31:
         raise ValueError(f"its content cannot be read (process {owner.pid})")
     return owner
@@ -109,7 +108,7 @@ def owner_from(data: Mapping[str, Any]) -> Owner:
 def this_owner(
     pid: int, proc: Path = Path("/proc"), etc: Path = Path("/etc"), playbook: str = ""
 ) -> Owner:
-    """The process `pid` of this host, which plays `playbook`, as an owner."""
+    """Return the Owner for the local process `pid`, which runs `playbook`."""
     try:
         user = getpass.getuser()
     except (KeyError, OSError):
@@ -127,7 +126,7 @@ def this_owner(
 
 
 def machine(etc: Path = Path("/etc")) -> str:
-    """This installation: two controllers may have one host name. Empty where there is none."""
+    """Return the machine id, or "". It tells apart two controllers with one host name."""
     try:
         return (etc / "machine-id").read_text(encoding="ascii", errors="replace").strip()
     except OSError:
@@ -135,7 +134,7 @@ def machine(etc: Path = Path("/etc")) -> str:
 
 
 def _output(*command: str) -> str:
-    """What a program of the system prints, the same for every user; empty if it fails."""
+    """Return a system program's output in a fixed environment, or "" if it fails."""
     environment = {"PATH": "/bin:/usr/bin:/sbin:/usr/sbin", "LC_ALL": "C", "TZ": "UTC"}
     try:
         done = subprocess.run(  # pylint: disable=ansible-bad-function
@@ -152,7 +151,7 @@ def ps(pid: int, column: str) -> str:
 
 
 def place(proc: Path = Path("/proc")) -> str:
-    """This boot of this system and its process ids: another container has others."""
+    """Return an id of this boot and PID namespace, which differs between containers."""
     if not HAS_PROC:
         return _output("sysctl", "-n", "kern.bootsessionuuid")
     try:
@@ -165,8 +164,8 @@ def place(proc: Path = Path("/proc")) -> str:
 def begun(pid: int, proc: Path = Path("/proc")) -> str:
     """When a process began, in ticks since the boot (proc(5), field 22 of stat).
 
-    Empty if it is gone, and for another user's where /proc hides those (hidepid). Without
-    /proc it is the time that ps prints.
+    The result is empty if the process is gone, or is another user's and hidden (hidepid). Without
+    /proc, it is the time that ps prints.
     """
     if not HAS_PROC:
         return ps(pid, "lstart")
@@ -175,7 +174,7 @@ def begun(pid: int, proc: Path = Path("/proc")) -> str:
 
 
 def _stat(pid: int, proc: Path) -> list[str]:
-    """The fields of stat behind the name: first the state. None of a process that is hidden."""
+    """Return the fields of /proc/PID/stat from the state on, or [] if they are unreadable."""
     try:
         stat = (proc / str(pid) / "stat").read_text()
     except OSError:
@@ -185,16 +184,16 @@ def _stat(pid: int, proc: Path) -> list[str]:
 
 
 def ended(pid: int, proc: Path = Path("/proc")) -> bool:
-    """Whether a process has ended and only its number is left, until its parent asks for its end.
+    """Return whether a process is a zombie: it has exited, but its parent has not reaped it.
 
-    In a container whose first process asks for nobody's (`sleep infinity`) that is for ever."""
+    A zombie stays forever in a container whose first process never reaps (`sleep infinity`)."""
     if not HAS_PROC:
         return ps(pid, "state").startswith("Z")
     return _stat(pid, proc)[:1] in (["Z"], ["X"])
 
 
 def exists(pid: int) -> bool:
-    """Whether there is a process with this id, whosever it is."""
+    """Return whether a process with this id exists, under any user."""
     try:
         os.kill(pid, 0)
     except ProcessLookupError:
@@ -209,7 +208,7 @@ def runs(
 ) -> bool:
     """Whether the process `pid` that began at `since` still runs here.
 
-    Where /proc is silent the kernel is asked by kill(pid, 0), which hides nobody.
+    If /proc lacks the process, kill(pid, 0) decides, because it also sees hidden processes.
     """
     if ended(pid, proc):
         return False
@@ -220,10 +219,10 @@ def runs(
 
 
 def gone(owner: Owner, here: Owner, still_runs: bool) -> str | None:
-    """Why an owner is gone for certain, as far as `here` (this run) can see; None if it may live.
+    """Return why an owner is certainly gone, or None if it may be alive. `here` is this run.
 
-    A process can be looked for only where it was started: on the same boot, in the same process
-    ids, of the same installation. Of all others the lease alone says whether they live.
+    A process can be checked only from the same boot, PID namespace and installation. For any other
+    owner, only the lease shows whether it is alive.
     """
     if not owner.place or owner.place != here.place or still_runs:
         return None
@@ -259,11 +258,11 @@ class Lock:
 
     @property
     def end(self) -> float:
-        """When it ends unless it is renewed."""
+        """The time at which the lock expires unless it is renewed."""
         return self.renewed + (OLD_SECONDS if self.lease is None else self.lease)
 
     def describe(self, now: float) -> dict[str, Any]:
-        """For the controller and for people: what a refusal and the playbook locks.yml show."""
+        """Return the lock's details for the controller, as rejections and locks.yml show them."""
         try:
             owner = str(owner_from(self.content))
         except ValueError as problem:
@@ -293,8 +292,8 @@ def from_config(config: Mapping[str, Any]) -> Lock:
         lease = float(labels[LEASE]) if LEASE in labels else None
     except (TypeError, ValueError):
         lease = None
-    # A label is anybody's to write: what is no length of time, or longer than any that we write, is
-    # none. The lock holds as one without the label, neither for ever nor for no time.
+    # Anyone can write a label, so an invalid or overlong lease counts as a missing label. The lock
+    # then neither lasts forever nor expires at once.
     if lease is not None and not 0 < lease <= OLD_SECONDS:
         lease = None
     created = epoch(config.get("CreatedAt") or "")
@@ -320,8 +319,8 @@ def new_config(stack: str | None, owner: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def in_the_way(locks: Iterable[Lock], stack: str | None, owner: Mapping[str, Any]) -> list[Lock]:
-    """The locks of others that forbid this one: for a stack its own and the cluster's, for the
-    cluster every lock there is. Two stacks are no obstacle to each other."""
+    """Return other owners' conflicting locks. A stack conflicts with its own lock and the
+    cluster's, but not with another stack's. The cluster conflicts with every lock."""
     return [
         lock
         for lock in locks
@@ -331,7 +330,7 @@ def in_the_way(locks: Iterable[Lock], stack: str | None, owner: Mapping[str, Any
 
 
 def refusal(wanted: str, others: Sequence[Mapping[str, Any]], waited: float) -> str:
-    """What is told to whoever finds other locks (as `Lock.describe` gives them) in the way."""
+    """Return the error message for conflicting locks, given as results of `Lock.describe`."""
     held = "; ".join(map(held_by, others))
     still = f"after {waited:.0f} s of waiting " if waited else ""
     needs = (
@@ -345,12 +344,12 @@ def refusal(wanted: str, others: Sequence[Mapping[str, Any]], waited: float) -> 
 
 
 def held_by(lock: Mapping[str, Any]) -> str:
-    """Which lock that is and whose, as `Lock.describe` gives it."""
+    """Format the scope and owner of a lock, given as a result of `Lock.describe`."""
     return f"the {lock['scope']} is locked by {line(lock)}"
 
 
 def line(lock: Mapping[str, Any]) -> str:
-    """Owner, age and end of a lock, as `Lock.describe` gives it."""
+    """Format the owner, age and expiry of a lock, given as a result of `Lock.describe`."""
     left = lock["ends"]
     end = f"ends in {left} s" if left > 0 else f"ended {-left} s ago"
     if lock["renewed"] is None:
@@ -362,18 +361,18 @@ def line(lock: Mapping[str, Any]) -> str:
 
 
 def find_all(engine: Any) -> list[Lock]:
-    """Every lock there is. Raises EngineError."""
+    """Return all locks, sorted by name. Raises EngineError."""
     found = engine.get("/configs", filters={"label": [LABEL]})
     return sorted((from_config(config) for config in found), key=lambda lock: lock.name)
 
 
 def give_back(engine: Any, stack: str | None, owner: Mapping[str, Any]) -> bool:
-    """Remove one's own lock."""
+    """Release the lock if `owner` holds it, and return whether it did."""
     name = config_name(stack)
-    mine = [one for one in find_all(engine) if one.name == name]
-    for one in mine:
-        if same(one.content, owner):
-            remove(engine, one.id)
+    mine = [lock for lock in find_all(engine) if lock.name == name]
+    for lock in mine:
+        if same(lock.content, owner):
+            remove(engine, lock.id)
             return True
     return False
 
@@ -388,9 +387,9 @@ def remove(engine: Any, object_id: str) -> None:
 
 
 def renew(engine: Any, owner: Mapping[str, Any]) -> list[str]:
-    """Renew every lock of this owner; their names. Raises EngineError.
+    """Renew every lock of this owner, and return their names. Raises EngineError.
 
-    Where there is none, it takes MISSING_SECONDS to say so.
+    An empty list is returned only after MISSING_SECONDS without a lock.
     """
     end = time.monotonic() + MISSING_SECONDS
     while not (names := _renew_listed(engine, owner)) and time.monotonic() < end:
@@ -413,7 +412,7 @@ def _renew_listed(engine: Any, owner: Mapping[str, Any]) -> list[str]:
         except EngineError as error:
             if error.status == 404:  # somebody removed it a moment ago
                 continue
-            # Whoever was quicker is another part of this run: then it is renewed.
+            # A version conflict means that another part of this run has just renewed the lock.
             if "out of sequence" not in str(error):
                 raise
         names.append(lock.name)
@@ -421,10 +420,10 @@ def _renew_listed(engine: Any, owner: Mapping[str, Any]) -> list[str]:
 
 
 class Renewal:
-    """A module that waits on a manager renews the locks of its run: whatever becomes of the
-    controller, they hold as long as this module works.
+    """Renews a run's locks from a module that waits on a manager. The locks then hold as long as
+    the module runs, even if the controller fails.
 
-    `owner` is what the action plugin hands on; without one (nobody took a lock) nothing is done.
+    `owner` comes from the action plugin. It is None if no lock was taken, and nothing is renewed.
     """
 
     def __init__(self, engine: Any, owner: Mapping[str, Any] | None) -> None:
@@ -433,13 +432,13 @@ class Renewal:
         self._had = bool(owner)
 
     def keep(self) -> None:
-        """To be called in every round of waiting. Raises LockLostError."""
+        """Renew the locks if due; call this in every polling round. Raises LockLostError."""
         if not self._owner or time.monotonic() < self._next:
             return
         try:
             names = renew(self._engine, self._owner)
         except EngineError:
-            return  # a change of the leader: asked again in the next round
+            return  # the leader may be changing; the next round retries
         self._next = time.monotonic() + RENEW_SECONDS
         if not names:
             raise LockLostError(LOST)

@@ -36,11 +36,7 @@ class Request:
 
 @dataclass(frozen=True)
 class Packages:
-    """`source`: where the engine is or will be from; present where nobody here manages it.
-    `missing`: packages to install. `engine`: the one among them whose version has to be chosen.
-    `pip`: whether libraries come from pip. `repository`: whether Docker's has to be set up.
-    `kernel_modules`: the missing package of the running kernel, which repositories may drop.
-    """
+    """The installation plan. `source` is the engine's origin, or present if it is unmanaged."""
 
     source: str
     missing: list[str] = field(default_factory=list)
@@ -57,7 +53,7 @@ def origin(seen: Mapping[str, Any]) -> str:
 
 
 def plan(seen: Mapping[str, Any], distribution: Mapping[str, Any], request: Request) -> Packages:
-    """What a host lacks. An installed engine keeps its source and its version."""
+    """Return the packages that a host lacks. An installed engine keeps its source and version."""
     commands, system = seen.get("commands") or {}, (seen.get("os") or {}).get("pretty_name")
     refusals = _bad_inputs(request)
     wanted: list[str] = []
@@ -87,7 +83,7 @@ def plan(seen: Mapping[str, Any], distribution: Mapping[str, Any], request: Requ
         buildx = {"docker": DOCKER_BUILDX, "distribution": distribution.get("buildx")}.get(source)
         if buildx:
             wanted += [buildx] if buildx not in wanted else []
-        # A cluster that runs may have all of its images.
+        # A running cluster may already have all its images, and then needs no buildx.
         elif request.builds and not (refusals or request.packages or _in_swarm(seen)):
             refusals.append(
                 "images are built on the managers, and its Docker has no buildx. Install the "
@@ -131,7 +127,7 @@ def _kernel_modules(seen: Mapping[str, Any], distribution: Mapping[str, Any]) ->
 
 
 def manages_repository(seen: Mapping[str, Any]) -> bool:
-    """Whether Docker's repository is ours to set up: apt fails on one that is listed twice."""
+    """Return whether the role sets up Docker's repository; apt fails if it is listed twice."""
     files = seen.get("docker_sources") or []
     return any(file in OWN_SOURCES for file in files) or not (files or origin(seen) == "docker")
 
@@ -153,7 +149,7 @@ def _bad_inputs(request: Request) -> list[str]:
 
 
 def pinned(names: Sequence[str], version: str, manager: str) -> list[str]:
-    """The names as the package manager takes them, those of the engine with its version.
+    """Return the package names for apt or dnf, with the engine's packages pinned to `version`.
 
     Docker's engine and client share one version string with apt; with dnf their epochs differ.
     """
@@ -166,9 +162,9 @@ def pinned(names: Sequence[str], version: str, manager: str) -> list[str]:
 
 @dataclass(frozen=True)
 class Upgrade:
-    """`source`: where the packages come from; present: the engine is left alone. `engine`: the
-    packages that get the chosen version. `others`: those that get their newest. `remove`: the
-    other source's, where the inventory asks for a change of source."""
+    """The upgrade plan. `source` is the packages' origin; present leaves the engine alone. The
+    `engine` packages get the chosen version, and `others` their newest. `remove` has the old
+    source's packages if the inventory changes the source."""
 
     source: str
     engine: list[str] = field(default_factory=list)
@@ -179,7 +175,7 @@ class Upgrade:
 
 
 def upgrade(seen: Mapping[str, Any], distribution: Mapping[str, Any], request: Request) -> Upgrade:
-    """What an upgrade works on. Only a source that the inventory names replaces another one."""
+    """Plan an upgrade. The source changes only if the inventory names another one."""
     now = origin(seen)
     source = now if request.source == "auto" else request.source
     if "present" in (now, source) or not distribution or not _engine(source, distribution):

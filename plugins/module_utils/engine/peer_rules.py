@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Swarm's ports between the nodes, in a firewall that the host already has: ufw or firewalld.
 
-A rule is the text `ADDRESS PORT/PROTOCOL` or `ADDRESS PROTOCOL`. Ours bear a mark, a comment in
-ufw and a priority in firewalld, so those of a removed node can go and all others stay.
+A rule is the text `ADDRESS PORT/PROTOCOL` or `ADDRESS PROTOCOL`. A comment (ufw) or a priority
+(firewalld) marks the collection's rules, so a removed node's can be deleted while others stay.
 """
 
 from __future__ import annotations
@@ -47,14 +47,14 @@ def parse_firewalld(text: str) -> list[str]:
     """Our rules in a zone's file, as firewalld writes it."""
     rules = []
     for body in re.findall(rf'<rule [^>]*priority="{PRIORITY}"[^>]*>(.*?)</rule>', text, re.DOTALL):
-        said = dict(re.findall(r'(\w+)="([^"]*)"', body))
-        channel = said.get("value") or f"{said.get('port')}/{said.get('protocol')}"
-        rules.append(f"{said.get('address')} {channel}")
+        fields = dict(re.findall(r'(\w+)="([^"]*)"', body))
+        channel = fields.get("value") or f"{fields.get('port')}/{fields.get('protocol')}"
+        rules.append(f"{fields.get('address')} {channel}")
     return rules
 
 
 def look() -> dict[str, Any]:
-    """{name, rules, vrrp, ipv6} of the firewall that is on; name is None without one."""
+    """Return {name, rules, vrrp, ipv6} of the active firewall; name is None without one."""
     if re.search(r"^ENABLED=yes", read("/etc/ufw/ufw.conf") or "", re.MULTILINE) and os.path.exists(
         "/usr/sbin/ufw"
     ):
@@ -69,7 +69,7 @@ def look() -> dict[str, Any]:
 
 
 def changes(name: str | None, there: Collection[str], rules: Collection[str]) -> list[list[str]]:
-    """The commands that lead from the rules that are `there` to the wanted ones."""
+    """Return the commands that turn the existing rules (`there`) into `rules`."""
     add = [rule for rule in rules if rule not in there]
     remove = [rule for rule in there if rule not in rules]
     if name == "ufw":

@@ -14,9 +14,9 @@ def private(name: str, flags: int) -> int:
 
 
 def write(path: Path, text: str) -> None:
-    """Whole or not at all, and on the disk when this returns."""
+    """Write a private file atomically, and flush it to the disk."""
     part = path.with_name(f".{path.name}.part")
-    part.unlink(missing_ok=True)  # of a run that was interrupted
+    part.unlink(missing_ok=True)  # an interrupted run may have left it
     with open(part, "x", encoding="utf-8", opener=private) as file:
         file.write(text)
         file.flush()

@@ -23,7 +23,7 @@ VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's pa
 EVENT, LOG, STATUS, END = "event", "log", "status", "end"
 # Each batch costs the host an SSH session, so a status alone is sent less often.
 EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
-# How long a finished module waits for a reader of its last events: if none came yet, and otherwise.
+# A finished module waits FIRST_SECONDS for a reader if none has come yet, else LAST_SECONDS.
 FIRST_SECONDS, LAST_SECONDS = 3.0, 10.0
 # A batch fits into the pipe's buffer, so writing never blocks.
 MOST_EVENTS, MOST_CHARACTERS = 20, 400
@@ -91,7 +91,7 @@ def _sender(path: str) -> Sender:
 
 
 def _write(path: str, data: bytes) -> None:
-    """Raises OSError unless a pipe of the login user has a reader: anyone can write to /tmp."""
+    """Write only to the login user's pipe with a reader, as /tmp is public. Raises OSError."""
     pipe = os.open(path, os.O_WRONLY | os.O_NONBLOCK | os.O_NOFOLLOW)
     try:
         found = os.fstat(pipe)

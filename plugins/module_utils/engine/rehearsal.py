@@ -30,29 +30,29 @@ def rehearsed(
 ) -> dict[str, dict[str, Any]]:
     """The Specs of the services that `docker stack deploy` would write, by their names in Swarm.
 
-    The client is the real one, and what it asks is answered by the engine; what it writes goes
-    nowhere. `coming` are names of secrets and configs that are taken for there. Raises
-    ComposeError, with the client's words.
+    The real client runs against a proxy that forwards reads to the engine and discards writes. The
+    proxy lists the secrets and configs in `coming` as if they existed. Raises ComposeError with the
+    client's message.
     """
     with (
         tempfile.TemporaryDirectory(prefix="stack-") as folder,
-        _Stage(f"{folder}/docker.sock", engine, coming or {}) as stage,
+        _Proxy(f"{folder}/docker.sock", engine, coming or {}) as proxy,
     ):
-        threading.Thread(target=stage.serve_forever, daemon=True).start()
-        # It does not wait for tasks that never start. Clients before 26.0 never wait.
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        # The client must not wait for tasks, which never start. Clients before 26.0 never wait.
         for flags in (["--detach=true"], []):
             command = [docker, "-H", f"unix://{folder}/docker.sock", "stack", "deploy", *flags]
             command += ["--resolve-image", "never", "-c", "-", stack]
             rc, _output, error = commands.run(command, text)
             if "unknown flag" not in error:
                 break
-        stage.shutdown()
+        proxy.shutdown()
     if rc:
         raise ComposeError(f"it cannot be deployed: {' '.join(error.split())}")
-    return stage.services
+    return proxy.services
 
 
-class _Stage(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
+class _Proxy(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
     daemon_threads = True
 
     def __init__(self, path: str, engine: Engine, coming: Mapping[str, Collection[str]]) -> None:
@@ -65,36 +65,36 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     """One connection of the client."""
 
     protocol_version = "HTTP/1.1"
-    server: _Stage
+    server: _Proxy
 
     def log_message(self, *_args: Any) -> None:
-        """Nobody reads it."""
+        """Discard the request log."""
 
     def do_GET(self) -> None:
-        """What the engine answers."""
+        """Forward the request to the engine, and add the `coming` objects to its lists."""
         try:
             body, headers = self.server.engine.forward(self.command, self.path)
         except EngineError as problem:
-            self._answer(problem.status or 502, json.dumps({"message": str(problem)}).encode())
+            self._respond(problem.status or 502, json.dumps({"message": str(problem)}).encode())
             return
         kind = re.sub(r"[?].*", "", self.path).rpartition("/")[2]
         if names := self.server.coming.get(kind):
-            there = [*json.loads(body), *({"ID": one, "Spec": {"Name": one}} for one in names)]
-            body = json.dumps(there).encode()
-        self._answer(200, body, headers)
+            listed = [*json.loads(body), *({"ID": one, "Spec": {"Name": one}} for one in names)]
+            body = json.dumps(listed).encode()
+        self._respond(200, body, headers)
 
     def do_HEAD(self) -> None:
-        """The same without a body."""
+        """Respond as to GET, without a body."""
         self.do_GET()
 
     def do_POST(self) -> None:
-        """Notes a service, and says that all is done."""
+        """Record a service's Spec, and report success without writing anything."""
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"] or 0)) or b"{}")
         if re.search(r"/services/(create|[^/]+/update)([?]|$)", self.path):
             self.server.services[body["Name"]] = body
-        self._answer(201, b'{"ID": "rehearsed", "Id": "rehearsed"}')
+        self._respond(201, b'{"ID": "rehearsed", "Id": "rehearsed"}')
 
-    def _answer(self, status: int, body: bytes, headers: Mapping[str, str] | None = None) -> None:
+    def _respond(self, status: int, body: bytes, headers: Mapping[str, str] | None = None) -> None:
         self.send_response_only(status)
         for name, value in (headers or {"content-type": "application/json"}).items():
             if name not in _OF_THE_CONNECTION:

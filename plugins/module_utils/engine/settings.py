@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""daemon.json as it should be: what the host has stays, unless somebody says otherwise."""
+"""Compute the desired daemon.json. The host's settings stay unless an input overrides them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .dockerd import DATA_ROOT
 _NAMESPACE = re.compile(r"/\d+\.\d+$")
 
 LOG_DRIVER = "json-file"
-# What an engine gets that says nothing of its own: without them logs fill the disk.
+# An engine without its own log options gets these, so that logs do not fill the disk.
 LOG_OPTS = {"max-size": "10m", "max-file": "3"}
 
 
@@ -30,12 +30,11 @@ def engine_settings(
     flags: Collection[str] = (),
     mtu: int = 0,
 ) -> dict[str, Any]:
-    """The settings of an engine: what is there already, added to it what the inputs say.
+    """Return the engine's existing settings merged with the role's inputs.
 
-    Defaults only fill what is missing. Lists of the inputs come before those of the host. `config`
-    is laid over all of it; a key that it sets to None is removed. What is among the engine's
-    `flags` gets no default: with both it does not start. `mtu` is that of the links between
-    the nodes; 0 leaves it alone.
+    Defaults only fill missing keys. The inputs' list entries come before the host's. `config`
+    overrides everything, and its None values remove keys. A key in `flags` gets no default, because
+    dockerd does not start with both. `mtu` is the MTU between the nodes; 0 leaves it unchanged.
     """
     settings: dict[str, Any] = dict(existing or {})
     if "no-new-privileges" not in flags:
@@ -43,16 +42,16 @@ def engine_settings(
     before = settings.get("log-driver") or LOG_DRIVER
     driver = config.get("log-driver", before) or LOG_DRIVER
     if driver != before:
-        settings.pop("log-opts", None)  # those of another driver keep the engine from starting
+        settings.pop("log-opts", None)  # another driver's options would keep dockerd from starting
     logs = not {"log-driver", "log-opts"} & set(flags)
     if logs:
         settings["log-driver"] = driver
     if logs and driver == LOG_DRIVER:
-        asked = {"max-size": log_max_size, "max-file": str(log_max_file) if log_max_file else ""}
+        given = {"max-size": log_max_size, "max-file": str(log_max_file) if log_max_file else ""}
         settings["log-opts"] = {
             **LOG_OPTS,
             **(settings.get("log-opts") or {}),
-            **{key: value for key, value in asked.items() if value},
+            **{key: value for key, value in given.items() if value},
         }
     for key, ours in (("registry-mirrors", mirrors), ("insecure-registries", insecure)):
         if ours:
@@ -75,7 +74,7 @@ def _with_mtu(settings: Mapping[str, Any], mtu: int, flags: Collection[str]) -> 
     changed: dict[str, Any] = {
         "default-network-opts": {**drivers, **({"overlay": overlay} if overlay else {})} or None
     }
-    # Builds download through the default bridge. One that somebody else has set stays.
+    # Builds download through the default bridge. An MTU that the user set for it is kept.
     if "mtu" not in flags and settings.get("mtu") in (None, engine_mtu(settings)):
         changed["mtu"] = mtu if mtu < DEFAULT_MTU else None
     return changed
@@ -84,8 +83,8 @@ def _with_mtu(settings: Mapping[str, Any], mtu: int, flags: Collection[str]) -> 
 def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: str) -> list[str]:
     """Why an engine must not get these settings, each with its remedy; `info` is host_info's.
 
-    `dockerd --validate` accepts them all. With some an engine can be in no swarm, with others it
-    starts in an empty folder: without its volumes, and no longer as a node.
+    `dockerd --validate` accepts all these settings. Some keep the engine out of any swarm; others
+    start it in an empty data folder, without its volumes and its swarm membership.
     """
     found: list[str] = []
     if settings.get("live-restore"):
@@ -110,15 +109,15 @@ def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: 
     holds = info["swarm"]["state"] != "inactive" or info["volumes"] or engine["containers"]
     written, current = engine["daemon_json"] or {}, engine["data_root"]
     root = _NAMESPACE.sub("", current)
-    wished = settings.get("data-root") or DATA_ROOT
-    if wished == (written.get("data-root") or DATA_ROOT):
-        # The same folder behind a link. An engine that stands still has no flags to read: where
-        # the file names no folder, its unit has named this one.
-        wished = engine["next_root"] if engine["running"] or "data-root" in written else root
-    moves = wished.rstrip("/") != root and "data-root" not in engine["flags"]
+    wanted = settings.get("data-root") or DATA_ROOT
+    if wanted == (written.get("data-root") or DATA_ROOT):
+        # A symlink may lead to the same folder. A stopped engine's flags cannot be read: if
+        # daemon.json names no folder, the current one comes from the systemd unit.
+        wanted = engine["next_root"] if engine["running"] or "data-root" in written else root
+    moves = wanted.rstrip("/") != root and "data-root" not in engine["flags"]
     if holds and moves:
         found.append(
-            f"its engine keeps its data in {root}. With data-root {wished} it would start without "
+            f"its engine keeps its data in {root}. With data-root {wanted} it would start without "
             "its volumes and its place in the swarm. Set data-root to "
             f"{root} in docker_engine_config, or move the data first: docs/nodes.md, Another disk "
             "for Docker."

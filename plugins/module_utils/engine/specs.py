@@ -10,7 +10,7 @@ from typing import Any
 
 from .client import Engine, EngineError
 
-# Each try reads the object again, so one more writer is enough for one more try.
+# Each attempt reads the object again, so each concurrent writer costs one more attempt.
 UPDATE_TRIES = 8
 
 
@@ -19,16 +19,16 @@ def update(
 ) -> dict[str, Any]:
     """Write the wanted spec of `/swarm`, `/nodes/ID` or `/services/ID`, made from the present one.
 
-    Reads it again when somebody else was quicker; writes nothing when nothing is to change.
-    Returns the spec. Raises EngineError.
+    A version conflict causes a retry with a fresh read. An unchanged spec is not written. Returns
+    the spec. Raises EngineError.
     """
     for attempt in range(UPDATE_TRIES):
-        there = engine.get(path)
-        spec = wanted(there["Spec"])
-        if spec == there["Spec"]:
+        current = engine.get(path)
+        spec = wanted(current["Spec"])
+        if spec == current["Spec"]:
             break
         try:
-            engine.post(f"{path}/update", spec, version=str(there["Version"]["Index"]))
+            engine.post(f"{path}/update", spec, version=str(current["Version"]["Index"]))
             break
         except EngineError as error:
             if "out of sequence" not in str(error) or attempt == UPDATE_TRIES - 1:
@@ -45,18 +45,18 @@ def same_node(node: Mapping[str, Any], wanted: str) -> bool:
 def rewrite(
     engine: Engine, path: str, why_not: Callable[[dict[str, Any]], str], headers: dict[str, str]
 ) -> str:
-    """Write the spec of `/services/ID` that is there once more, for what only the headers carry.
+    """Write the unchanged spec of `/services/ID` again, to apply what only `headers` carry.
 
-    `why_not` looks at the service and says why it must be left alone, or "". Returns that text.
+    `why_not` returns the reason to skip the service, or "", and this function returns that text.
     Raises EngineError.
     """
     for attempt in range(UPDATE_TRIES):
-        there = engine.get(path)
-        if why := why_not(there):
+        current = engine.get(path)
+        if why := why_not(current):
             return why
-        version = {"version": str(there["Version"]["Index"])}
+        version = {"version": str(current["Version"]["Index"])}
         try:
-            engine.raw("POST", f"{path}/update", version, there["Spec"], headers)
+            engine.raw("POST", f"{path}/update", version, current["Spec"], headers)
             break
         except EngineError as error:
             if "out of sequence" not in str(error) or attempt == UPDATE_TRIES - 1:

@@ -12,20 +12,20 @@ from ..model.compose import ComposeError
 from ..model.redaction import redacted
 from . import commands
 
-# The client's own log, where it goes to no terminal: time="…" level=warning msg="…".
+# Without a terminal, the client logs warnings as: time="…" level=warning msg="…".
 CLIENT_WARNING = re.compile(r'level=warning msg="((?:[^"\\]|\\.)*)"')
 
 
 def normalised(docker: str, text: str) -> tuple[dict[str, Any], list[str]]:
-    """A compose file as this host's client (`docker`, its path) understands it, and what it warns
-    of. Raises ComposeError."""
+    """Return a compose file as the client at the path `docker` normalises it, and the client's
+    warnings. Raises ComposeError."""
     rc, output, error = commands.run([docker, "stack", "config", "-c", "-"], text)
     if rc:
         raise ComposeError(f"the compose file is not valid: {' '.join(redacted(error).split())}")
     try:
         return compose.load(output), CLIENT_WARNING.findall(error)
     except ImportError as missing:
-        # Only this needs it: whoever reads releases does not.
+        # PyYAML is needed only here, not for reading release records.
         raise ComposeError(
             "this host has no PyYAML, which reads compose files: install python3-yaml."
         ) from missing

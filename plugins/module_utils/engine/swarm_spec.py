@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A swarm's own settings (its Spec): one of them changed and all others kept, and those that are 0.
+"""Change single settings in a swarm's Spec, and repair settings that were reset to 0.
 
-The engine takes what is posted as the whole Spec. Whoever posts a part of it sets the rest to 0, as
-`community.docker.docker_swarm` does, and earlier versions of this collection did with it.
+The engine treats a posted Spec as complete, so a partial one sets the rest to 0.
+`community.docker.docker_swarm` does that, and earlier versions of this collection used it.
 """
 
 from __future__ import annotations
@@ -13,9 +13,9 @@ from typing import Any
 
 HISTORY = "Orchestration.TaskHistoryRetentionLimit"
 HEARTBEAT = "Dispatcher.HeartbeatPeriod"
-# What `docker swarm init` gives a new swarm, by section and key (seen: Docker 26.1; swarmkit's
-# raft.DefaultRaftConfig, dispatcher.DefaultHeartBeatPeriod, ca.DefaultNodeCertExpiration). Of
-# KeepOldSnapshots, labels and a log driver nothing is the default, so nothing is no sign of harm.
+# These are the defaults of `docker swarm init` (observed with Docker 26.1; swarmkit's
+# raft.DefaultRaftConfig, dispatcher.DefaultHeartBeatPeriod, ca.DefaultNodeCertExpiration).
+# KeepOldSnapshots, labels and the log driver are empty by default, so they cannot show a reset.
 DEFAULTS: dict[str, int] = {
     HISTORY: 5,
     "Raft.SnapshotInterval": 10000,
@@ -29,7 +29,7 @@ _HARM = {
     HISTORY: "a failed task is forgotten at once, so a verdict sees no errors",
     "Raft.SnapshotInterval": "the managers' Raft log grows forever",
 }
-# Times in nanoseconds, as Go counts them; people read seconds and days.
+# Go stores these times in nanoseconds; messages show seconds and days.
 _UNITS = {
     "Dispatcher.HeartbeatPeriod": (10**9, "seconds"),
     "CAConfig.NodeCertExpiry": (86400 * 10**9, "days"),
@@ -37,7 +37,7 @@ _UNITS = {
 
 
 def value_of(spec: Mapping[str, Any], key: str) -> Any:
-    """A setting such as `Raft.SnapshotInterval`; the engine leaves out many a 0, which is None."""
+    """Return a setting such as `Raft.SnapshotInterval`, or None if the engine omits its 0."""
     section, name = key.split(".")
     return (spec.get(section) or {}).get(name)
 
@@ -66,10 +66,9 @@ def with_heartbeat(spec: Mapping[str, Any], seconds: int) -> dict[str, Any]:
 
 
 def zeros(spec: Mapping[str, Any] | None) -> list[str]:
-    """The settings that are 0 and that nobody sets to 0; of no Spec nothing is known.
+    """Return the settings that were reset to 0 by accident, or [] without a Spec.
 
-    A history of 0 tasks can be somebody's wish. Beside another 0 it is the work of a post that left
-    the rest out.
+    A task history of 0 may be intended. It counts as a reset only if another setting is 0 too.
     """
     if not spec:
         return []
@@ -78,7 +77,7 @@ def zeros(spec: Mapping[str, Any] | None) -> list[str]:
 
 
 def repaired(spec: Mapping[str, Any]) -> dict[str, Any]:
-    """The whole Spec with the default for each of its zeros; equal to the given one without any."""
+    """Return the Spec with the default restored for each setting in `zeros`."""
     result = dict(spec)
     for key in zeros(spec):
         result = with_value(result, key, DEFAULTS[key])
@@ -86,7 +85,7 @@ def repaired(spec: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def in_words(key: str, value: Any) -> str:
-    """A setting's value for people: `5`, `90 days`, `false`."""
+    """Format a setting's value for messages: `5`, `90 days`, `false`."""
     if isinstance(value, bool):
         return str(value).lower()
     if key in DEFAULTS:
@@ -96,7 +95,7 @@ def in_words(key: str, value: Any) -> str:
 
 
 def complaint(keys: Sequence[str]) -> str:
-    """What is wrong with these zeros, and what mends them, in one sentence each."""
+    """Return the problem and the remedy for settings that were reset to 0."""
     harm = [text for key, text in _HARM.items() if key in keys]
     defaults = ", ".join(f"{key} {in_words(key, DEFAULTS[key])}" for key in keys)
     return (

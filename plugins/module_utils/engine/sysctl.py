@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The file of kernel settings: what the host accepts of the wanted ones."""
+"""Build the sysctl file from the desired kernel settings that the host accepts."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from pathlib import Path
 
-# Upper limits, of which more does no harm: a host that has a higher one keeps it.
+# A higher value of these limits does no harm, so a host that has one keeps it.
 LIMITS = re.compile(
     r"fs\.(file-max|nr_open|aio-max-nr|inotify\.max_\w+)|vm\.max_map_count|net\.core\.somaxconn"
     r"|net\.ipv[46]\.neigh\.default\.gc_thresh\d|net\.netfilter\.nf_conntrack_max"
 )
 _HEAD = "# Written by monsterstack.swarm: edits are lost with its next run.\n"
-# Only in a file that differs from the wanted one, so that the next run knows it is done.
+# This marks a file that differs from the desired one, so that the next run does not rewrite it.
 _WANTED = "# wanted: "
 
 
@@ -26,7 +26,7 @@ def text_of(values: Mapping[str, object]) -> str:
 
 
 def digest(values: Mapping[str, object]) -> str:
-    """What `made_for` says of a file that was written for these values."""
+    """Return the hash that `made_for` gives for a file written for these values."""
     return made_for(text_of(values))
 
 
@@ -37,7 +37,7 @@ def made_for(text: str) -> str:
 
 
 def place(name: str) -> Path:
-    """Where a setting is. With a slash before any dot, dots are part of a name (sysctl.d(5))."""
+    """Return a setting's path. If a slash precedes any dot, dots are literal (sysctl.d(5))."""
     slashed = "/" in name.partition(".")[0]
     return Path("/proc/sys", name if slashed else name.translate(str.maketrans("./", "/.")))
 
@@ -55,9 +55,9 @@ def in_force(text: str, read: Callable[[Path], str | None]) -> bool:
 
 
 def higher(wanted: Mapping[str, object], now: Mapping[str, str], earlier: str) -> dict[str, str]:
-    """The limits that the host has set higher than wanted; `earlier` is our file as it is.
+    """Return the limits that the host has set higher than wanted; `earlier` is the old file.
 
-    A value that an earlier run set on request is ours to lower.
+    A value that an earlier run set on request is left out, so that it can be lowered.
     """
     return {
         name: now[name]

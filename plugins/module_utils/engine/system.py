@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a rented server brings with it: its packages, its kernel, its first boot."""
+"""Inspect a host's packages, its kernel features and the state of cloud-init."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 def read(path: Path | str) -> str | None:
-    """A file's text, or None when it is missing or not ours to read."""
+    """Return a file's text, or None if the file is missing or unreadable."""
     try:
         return Path(path).read_text(encoding="utf-8", errors="replace")
     except OSError:
@@ -42,7 +42,7 @@ def _run(*command: str) -> tuple[int, str, str]:
 
 
 def package_manager() -> str:
-    """apt, dnf, or '' for another one. Each can be installed beside the other."""
+    """Return "apt", "dnf" or "". If both are installed, the distribution's own wins."""
     names = ("dnf", "apt") if os.path.exists("/etc/redhat-release") else ("apt", "dnf")
     return next((name for name in names if os.path.exists(f"/usr/bin/{name}")), "")
 
@@ -106,7 +106,7 @@ def is_loadable(code: int, plan: str) -> bool:
 
 
 def esp_answer(code: int, error: str) -> bool | None:
-    """What the attempt to add an ESP association says of the kernel; None if it says nothing."""
+    """Infer ESP support from an attempt to add an association; None if it is inconclusive."""
     if code == 0:
         return True
     return False if re.search(r"type not found|Protocol not supported", error) else None
@@ -120,7 +120,7 @@ def kernel_features() -> dict[str, Any]:
 
     esp: bool | None = has("esp4", "/sys/module/esp4")
     if not esp:
-        # Built in, or the host's of a container. The association ends with its own namespace.
+        # ESP may be built in, or loaded on a container's host. Test it in a temporary namespace.
         state = [
             "src",
             "192.0.2.1",

@@ -16,7 +16,7 @@ from collections.abc import Mapping, Sequence
 
 from . import commands
 
-# Of the network, the image and the containers.
+# The network, the image and the containers all have this name.
 NAME = "monsterstack-move"
 CONFIG = "/run/monsterstack-move.conf"
 DAEMON = """\
@@ -50,11 +50,11 @@ PARTIAL, VANISHED = 23, 24
 
 
 class TransferError(Exception):
-    """What went wrong, for people."""
+    """A transfer failed; the message is meant for the user."""
 
 
 def docker(*words: str) -> str:
-    """What Docker's client prints. Raises TransferError."""
+    """Run Docker's client and return its output. Raises TransferError."""
     code, output, error = commands.run(["docker", *words])
     if code:
         raise TransferError(f"docker {words[0]} failed: {' '.join(error.split())}")
@@ -73,7 +73,7 @@ def make_image() -> None:
 
 
 def in_container(folders: Mapping[str, str], read_only: bool, *more: str) -> list[str]:
-    """The words after `docker` that run a program with these folders, by their paths inside."""
+    """Return the `docker` arguments for a container with {container path: host path} mounted."""
     mode = ",readonly" if read_only else ""
     return [
         *("run", f"--name={NAME}", f"--network={NAME}", "--pull=never"),
@@ -117,7 +117,7 @@ def rsync(source: str, folder: str, more: Sequence[str] = ()) -> tuple[int, str,
 
 
 def copy(source: str, folder: str, more: Sequence[str] = (), live: bool = False) -> None:
-    """One pass; with `live` files may change meanwhile. Raises TransferError."""
+    """Copy a folder once; with `live`, files may change meanwhile. Raises TransferError."""
     for _attempt in range(3):
         code, _output, error = rsync(source, folder, more)
         if code == 0 or (live and code == VANISHED):

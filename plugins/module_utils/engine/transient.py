@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Errors that pass while the managers elect a leader or another client writes too."""
+"""Recognise and retry the transient errors of a leader election or a concurrent write."""
 
 from __future__ import annotations
 

@@ -60,7 +60,7 @@ def parse(text: str) -> Version | None:
 
 
 def dotted(version: Version) -> str:
-    """28.5.2."""
+    """Format a version as 28.5.2."""
     return ".".join(map(str, version))
 
 
@@ -89,10 +89,10 @@ def bugs_of(text: str, encrypted: bool = True) -> list[KnownBug]:
 
 
 def choose(offered: Iterable[str], pin: str = "", encrypted: bool = True) -> str:
-    """Of a repository's package versions the newest that matches the pin and blocks no cluster.
+    """Return the newest offered version that matches the pin and has no blocking bug.
 
-    One without any known bug is preferred, also where that bug would do no harm yet. Of equal
-    engine versions the first counts. Raises ValueError with the reason where there is none.
+    A version without any known bug is preferred, even if the bug would do no harm yet. Among equal
+    engine versions the first wins. Raises ValueError with the reason if no version qualifies.
     """
     versions = {text: version for text in offered if (version := parse(text))}
     start = tuple(int(part) for part in pin.split(".") if part)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The addresses of a node: by which it is reached, by which Swarm knows it, which are its own.
+"""Find a node's addresses: for the controller, for Swarm, and on the node's interfaces.
 
 `variables` are a host's variables in the inventory, `info` is host_info's result for it.
 """
@@ -14,7 +14,7 @@ from typing import Any
 
 # The variable in which the playbooks register each host's host_info.
 HOST_INFO = "survey_host"
-# Interfaces that Docker makes on every node, with addresses that are the same on all.
+# Docker creates these interfaces on every node, with the same addresses everywhere.
 DOCKERS = re.compile(r"docker\d*|docker_gwbridge|br-[0-9a-f]{12}|veth.*")
 
 
@@ -28,11 +28,11 @@ def is_ip(text: object) -> bool:
 
 
 def network_of(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
-    """An address, or a network with a prefix length, as Swarm and Traefik mean it; None for others.
+    """Parse an address or a CIDR network as Swarm and Traefik do; return None if it is invalid.
 
-    As Go's net.ParseIP and net.ParseCIDR read it, which swarmkit's manager/constraint calls: bits
-    behind the prefix do not count, netmasks and zones are none, and ::ffff:192.0.2.7 is an IPv4
-    address.
+    The rules are those of Go's net.ParseIP and net.ParseCIDR, which swarmkit's manager/constraint
+    calls: bits after the prefix are ignored, netmasks and zones are invalid, and ::ffff:192.0.2.7
+    is an IPv4 address.
     """
     _address, slash, prefix = text.partition("/")
     if "%" in text or (slash and not re.fullmatch(r"\d+", prefix, re.ASCII)):
@@ -48,7 +48,7 @@ def network_of(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network | Non
 
 
 def with_port(address: str, port: int) -> str:
-    """address:port as Docker takes it: IPv6 in brackets (RFC 3986, 3.2.2)."""
+    """Format address:port for Docker, with IPv6 in brackets (RFC 3986, 3.2.2)."""
     bare = address.strip("[]")
     return f"[{bare}]:{port}" if ":" in bare else f"{bare}:{port}"
 
@@ -69,7 +69,7 @@ def reached_at(name: str, variables: Mapping[str, Any]) -> str:
 
 
 def _of_interface(text: str, info: Mapping[str, Any] | None) -> str | None:
-    """Docker takes the name of an interface for an address, with or without a port."""
+    """Return the address of INTERFACE[:PORT], which Docker accepts in place of an address."""
     name = text.partition(":")[0]
     entries = [e for e in (info or {}).get("addresses") or [] if e.get("interface") == name]
     entries.sort(key=lambda entry: ":" in entry["address"])
@@ -79,17 +79,17 @@ def _of_interface(text: str, info: Mapping[str, Any] | None) -> str | None:
 def swarm_address(
     name: str, variables: Mapping[str, Any], info: Mapping[str, Any] | None
 ) -> str | None:
-    """The literal address by which the other nodes reach a node; None where nothing tells it.
+    """Return the literal address by which other nodes reach a node, or None if it is unknown.
 
-    The inventory's swarm_advertise_address, else the address that the node has in its Swarm, else
-    ansible_host, else, where that is a name, the only address that the host has.
+    The order is: swarm_advertise_address, the node's current address in its Swarm, ansible_host,
+    and, if ansible_host is a name, the host's only address.
     """
-    wished = str(variables.get("swarm_advertise_address") or "")
-    if wished:
-        bare = wished.strip("[]")
+    advertised = str(variables.get("swarm_advertise_address") or "")
+    if advertised:
+        bare = advertised.strip("[]")
         if is_ip(bare):
             return str(ipaddress.ip_address(bare))
-        if found := _of_interface(wished, info):
+        if found := _of_interface(advertised, info):
             return found
     known = str(((info or {}).get("swarm") or {}).get("node_addr") or "")
     if is_ip(known):
@@ -103,8 +103,8 @@ def swarm_address(
 
 
 def local_address(info: Mapping[str, Any], given: str) -> str:
-    """An address that the host itself has, `given` where it is one: a connection from the host to
-    it never leaves the host, also where the world reaches it by another (NAT)."""
+    """Return one of the host's own addresses, preferably `given`. A connection from the host to
+    that address stays local, even if the host is behind NAT."""
     own = own_addresses(info)
     known = str((info.get("swarm") or {}).get("node_addr") or "")
     for address in (given, known):
@@ -114,8 +114,8 @@ def local_address(info: Mapping[str, Any], given: str) -> str:
 
 
 def on_interfaces(virtual: Sequence[str], info: Mapping[str, Any], usual: str) -> list[str]:
-    """Virtual IPs as keepalived takes them: one in the network of another interface than `usual`
-    gets `dev`, because its clients hear of a failover only on that interface."""
+    """Format virtual IPs for keepalived. An IP in the network of an interface other than `usual`
+    gets `dev`, because its clients learn of a failover only on that interface."""
     bare = [ipaddress.ip_interface(text).ip for text in virtual]
     networks = [
         (ipaddress.ip_network(f"{one['address']}/{one['prefix']}", strict=False), one["interface"])
@@ -131,7 +131,7 @@ def on_interfaces(virtual: Sequence[str], info: Mapping[str, Any], usual: str) -
 
 
 def usable(text: object) -> str | None:
-    """The address, if a packet from another node can bear it."""
+    """Return the address if it can be the source of another node's packet, else None."""
     bare = str(text).strip("[]")
     if not is_ip(bare):
         return None
@@ -144,10 +144,10 @@ def node_set(
     hostvars: Mapping[str, Mapping[str, Any]],
     nodes: Iterable[str],
 ) -> list[str]:
-    """Every literal address by which a packet of a node may come, never a name: those of the
-    inventory, of the hosts' interfaces and those that the Swarm itself uses.
+    """Return every literal source address that a node's packets may have. The addresses come from
+    the inventory, the hosts' interfaces and the Swarm.
 
-    A node that is silent now is known by what the managers say: it must be let in when it is back.
+    The managers supply the address of an unresponsive node, which needs access when it returns.
     """
     found: set[str | None] = set()
     nodes = list(nodes)
@@ -160,7 +160,7 @@ def node_set(
         found |= {usable(address) for address in own_addresses(info)}
         found |= {usable(node.get("addr")) for node in swarm.get("nodes") or []}
         found |= {usable(manager.rpartition(":")[0]) for manager in swarm.get("managers") or []}
-    # One that moves between the nodes sends nothing by itself, and is on another one tomorrow.
+    # A virtual IP is not a source address, and may move to another node.
     moving = [hostvars[name].get("virtual_address") or [] for name in nodes]
     given = [text for one in moving for text in (one if isinstance(one, list) else [one])]
     found -= {usable(str(text).partition("/")[0]) for text in given}

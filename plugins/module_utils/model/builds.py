@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A service's `build` in one form, whichever of the Compose Specification's it is written in."""
+"""Normalise a service's `build`, which the Compose Specification allows in several forms."""
 
 from __future__ import annotations
 
@@ -42,11 +42,11 @@ _FORMS: dict[str, Callable[[Any], Any]] = {
 
 
 def build_of(value: Any, values: Mapping[str, str], secrets: Mapping[str, Any]) -> dict[str, Any]:
-    """{context, dockerfile, target, args} of a service's `build`, a folder's path in short.
+    """Return {context, dockerfile, target, args} for a `build`, whose short form is a path.
 
-    An argument without a value has that of the variable, or the Dockerfile's own. The keys of
-    _FORMS are there where the file has them, and so is `secrets`: [{id, source, file if it has
-    one}], never with a value. `secrets` is that section of the stack file.
+    An argument without a value takes the variable's value, or the Dockerfile's default. The keys of
+    _FORMS and `secrets` ([{id, source, optional file}], without values) are present only if the
+    file sets them. The parameter `secrets` is that section of the stack file.
     """
     body = value if isinstance(value, Mapping) else {"context": value}
     build = {
@@ -69,7 +69,7 @@ def build_of(value: Any, values: Mapping[str, str], secrets: Mapping[str, Any]) 
 def ignored(value: Any) -> list[str]:
     """Return the keys of a service's `build` that have no effect.
 
-    `provenance` has one as a switch, but its options, such as mode=max, have none.
+    `provenance` works as a switch, but its options, such as mode=max, are ignored.
     """
     keys = [key for key in IGNORED if as_mapping(value).get(key)]
     is_switch = str(as_mapping(value).get("provenance")).lower() in ("true", "false", "mode=min")

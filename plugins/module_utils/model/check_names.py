@@ -20,7 +20,7 @@ SKIPPED = f"(Skipped with {VARIABLE}.)"
 
 
 class Subject(Enum):
-    """What a check looks at. A run cannot work with invalid input, so that is never skipped."""
+    """The subject of a check. Input checks are never skipped: a run needs valid input."""
 
     INPUT = "input"
     HOSTS = "hosts"
@@ -119,7 +119,7 @@ def named(name: str, *groups: Iterable[Finding]) -> list[Finding]:
 
 
 def rejections(name: str, reasons: Iterable[Finding | str]) -> list[str]:
-    """Return a line for each reason, which ends with its own name or else with this one."""
+    """Return a line for each reason, ending with the reason's rule or else with `name`."""
     return [f"{reason} [{getattr(reason, 'rule', '') or name}]" for reason in reasons]
 
 

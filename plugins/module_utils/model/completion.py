@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stack file as it is deployed: with images, replicas, routes and the names of secrets."""
+"""Complete a stack file for deployment with images, replicas, routes and secret names."""
 
 from __future__ import annotations
 
@@ -20,12 +20,11 @@ def completed(
     configs: Mapping[str, str],
     routes: Mapping[str, Mapping[str, str]] | None = None,
 ) -> dict[str, Any]:
-    """A StackFile's document as it is deployed.
+    """Return a StackFile's document as it will be deployed.
 
-    `images` are references by service, `settings` have the replicas under each service's name,
-    `secrets` and `configs` the full names that these have in Swarm. `routes` are labels by service;
-    a service that has some joins the network `edge`. They are None where there is no edge: then
-    labels for a Traefik are the business of whoever runs it.
+    `images` has references by service, and `settings` the replicas by service. `secrets` and
+    `configs` have the full names in Swarm. `routes` has labels by service; such a service joins the
+    network `edge`. Without an edge `routes` is None, and Traefik labels are left unchanged.
     """
     services: dict[str, Any] = {}
     for name, given in as_mapping(document.get("services")).items():
@@ -33,7 +32,7 @@ def completed(
         if name in images:
             body["image"] = images[name]
         if None in (environment := as_mapping(body.get("environment"))).values():
-            # Docker's client would take their values from the shell of the manager.
+            # Docker's client would fill variables without a value from the manager's shell.
             body["environment"] = {k: v for k, v in environment.items() if v is not None}
         if "environment" in body:
             body["environment"] = _as_text(body["environment"])
@@ -53,7 +52,7 @@ def completed(
 
 
 def _as_text(value: Any) -> Any:
-    """An environment whose values Swarm does not mistake for templates."""
+    """Escape an environment's values, so that Swarm does not mistake them for templates."""
     if isinstance(value, Mapping):
         return {name: _as_text(inner) for name, inner in value.items()}
     if isinstance(value, list):
@@ -62,11 +61,11 @@ def _as_text(value: Any) -> Any:
 
 
 def _routed(document: Mapping[str, Any], routes: Mapping[str, Mapping[str, str]]) -> dict[str, Any]:
-    """The document with the labels of its routes, and in the edge's network who needs it."""
+    """Return the document with route labels, and with routed services in the edge's network."""
     networks = dict(as_mapping(document.get("networks")))
     edges = in_edge(networks)
     if routes and not edges:
-        # The stack may have one of its own by that name.
+        # The stack may have its own network called `edge`.
         edges = {EDGE if EDGE not in networks else f"{EDGE}-outside"}
         networks[min(edges)] = {"external": True, "name": EDGE}
     services: dict[str, Any] = {}
@@ -81,15 +80,15 @@ def _routed(document: Mapping[str, Any], routes: Mapping[str, Mapping[str, str]]
             body["ports"] = [one for one in as_list(body.get("ports")) if _stays_open(one, labels)]
         joined = networks_of(body.get("networks"))
         if name in routes and not edges & set(joined):
-            # A service that names no network is in the stack's own one.
+            # A service that names no network is in the stack's default network.
             body["networks"] = {**(joined or {"default": None}), min(edges): None}
         elif edges & set(joined):
             labels = balanced(labels)
         if deploy.get("endpoint_mode") == "dnsrr":
-            # Swarm does not balance for it, and Traefik drops a service that says so.
+            # Swarm does not balance a dnsrr service, and Traefik drops one that has lbswarm.
             labels = {k: v for k, v in labels.items() if not k.lower().endswith(".lbswarm")}
         if edges & set(joined):
-            labels = {k: v for k, v in labels.items() if not _leads_astray(k, v, edges, networks)}
+            labels = {k: v for k, v in labels.items() if not _wrong_network(k, v, edges, networks)}
         services[name] = {**body, "deploy": {**deploy, "labels": labels}} if labels != own else body
     return {**document, "services": services, **({"networks": networks} if networks else {})}
 
@@ -104,11 +103,11 @@ def _stays_open(port: Any, labels: Mapping[str, str]) -> bool:
     return (protocol or "tcp") != "tcp" or f"{EDGE_ONLY}{target}" not in labels
 
 
-def _leads_astray(
+def _wrong_network(
     label: str, value: str, edges: Collection[str], networks: Mapping[str, Any]
 ) -> bool:
-    """Whether a label names another network than the edge's: Traefik reaches no other, and takes
-    any of the service's where it does not know the one that is named."""
+    """Return whether a label names a network other than the edge's. Traefik reaches only the
+    edge's, and picks any network of the service if the named one is unknown."""
     if label.lower() not in ("traefik.docker.network", "traefik.swarm.network"):
         return False
     names = {str(as_mapping(networks.get(one)).get("name") or one) for one in edges}

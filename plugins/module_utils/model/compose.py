@@ -20,7 +20,7 @@ SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 1e-3, "us": 1e-6, "µs": 1e-6
 PORTS = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?")
 # docker/go-units, parseSize.
 SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])(?:i?b)?|b)?", re.IGNORECASE)
-# A colon between the parts of a mount; one letter before it is a drive of Windows.
+# A colon separates the parts of a mount, unless it follows a Windows drive letter.
 _BETWEEN = re.compile(r"(?<!^[a-zA-Z])(?<!:[a-zA-Z]):")
 
 
@@ -31,7 +31,7 @@ _NOT_PLAIN = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 RESTARTS = ("no", "always", "on-failure", "unless-stopped")
 # Images that start a server unless the file gives them a command.
 SERVERS = ("mariadb", "memcached", "mongo", "mysql", "nginx", "postgres", "rabbitmq", "redis")
-MOST_REPLICAS = 9999  # of one service, as scale.yml takes them
+MOST_REPLICAS = 9999  # per service; scale.yml has the same limit
 
 
 class ComposeError(ValueError):
@@ -123,11 +123,11 @@ class Service:
     stop_grace_period: float = 10.0
     environment: Mapping[str, str] = field(default_factory=dict)
     endpoint_mode: str = "vip"
-    limits_files: bool = False  # whether it says how many files it may open
+    limits_files: bool = False  # whether `ulimits` sets nofile
     labels: Mapping[str, str] = field(default_factory=dict)  # of the service
     labels_inside: Mapping[str, str] = field(default_factory=dict)  # of its containers
     command: str = ""  # the words of entrypoint and command
-    ignored: tuple[str, ...] = ()  # options that it has and Swarm ignores
+    ignored: tuple[str, ...] = ()  # the service's options that Swarm ignores
     is_awaited: bool = False  # another service waits for it to complete, so it runs as a job
     may_end: bool = False  # it has `restart: "no"`, and nothing shows that it is a server
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a stack's own file (definition.yml) may say: its keys, their kinds, what they are for."""
+"""Define and validate the keys of a stack's definition.yml."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from .rules import RULES
 from .text import did_you_mean
 
 FILE = "definition.yml"
-# Its name in earlier versions. Docker's users call their stack files so too: those have `services`.
+# The definition's former name. A stack file may have this name too, but contains `services`.
 FORMER_FILE = "stack.yml"
 # The one key of the file; an inventory's settings may use it as a variable.
 VARIABLE = "stack_definition"
-# For its templates: the values of .env, with the inventory's NAME_env over them.
+# The definition's templates read this variable: .env, overridden by the inventory's NAME_env.
 ENV = "stack_env"
 
 
@@ -34,13 +34,12 @@ def _is_pattern(text: str) -> bool:
 
 @dataclass(frozen=True)
 class Key:
-    """What stands under a key.
+    """The schema of one key's value.
 
-    `kind` is text, value (a text, a number, true or false), number, truth, list or dictionary.
-    `each` is what a list has as entries, or a dictionary under names that the stack chooses; `keys`
-    are the names that a dictionary may have. With neither anything may stand in it. With `names`
-    the stack chooses among those only. A value is `like` something, in words, if `fits` says so.
-    `filled` refuses an empty list. `help` begins with the thing and ends without a full stop.
+    `kind` is text, value (any scalar), number, truth, list or dictionary. `each` describes a list's
+    entries, or a dictionary's values under free names, which `names` can restrict. `keys` describes
+    fixed names. Without `each` and `keys`, any content is valid. `fits` tests a value, and `like`
+    describes that test. `filled` rejects an empty list. `help` is a phrase without a full stop.
     """
 
     kind: str
@@ -59,7 +58,7 @@ VALUE = Key("value")
 TEXTS = Key("list", each=TEXT)
 PATTERN = Key("text", like="a regular expression", fits=_is_pattern)
 
-# What an answer must be, in a probe and in a smoke test alike.
+# The probe and the smoke test describe the expected response with these keys.
 ANSWER = {
     "status": Key(
         "number",
@@ -364,7 +363,7 @@ SCHEMA = Key(
     },
 )
 
-# Kind: what it is called, and the kinds of YAML that are right for it.
+# Each kind has a name for messages, and the YAML types that it accepts.
 _KINDS = {
     "text": ("a text", ("a text",)),
     "value": ("a text or a number", ("a text", "a number", "a date", "true or false")),
@@ -386,19 +385,19 @@ _TEMPLATE = re.compile(r"\{[{%]")
 
 
 def inventory_variable(stack: str, part: str) -> str:
-    """What the inventory calls a part of a stack (settings, env): no variable has a dash."""
+    """Return the inventory variable for a stack's settings or env; dashes become `_`."""
     return f"{stack.replace('-', '_')}_{part}"
 
 
 def is_stack_file(content: Any) -> bool:
-    """Whether a file holds what Docker deploys, and not what stands in a definition.yml."""
+    """Return whether a file's content is a stack file rather than a definition."""
     return isinstance(content, Mapping) and "services" in content
 
 
 def check_definition(file: str, content: Any) -> list[Finding]:
-    """All that is wrong with what a stack's `file` holds; values are never in it: some are secret.
+    """Return the errors in a definition file. They quote no values, because some are secret.
 
-    What is a template may become anything, so it is taken as it is.
+    Templates are not checked here, because they may evaluate to anything.
     """
     if not isinstance(content, Mapping) or not isinstance(content.get(VARIABLE), Mapping):
         if is_stack_file(content):
@@ -407,15 +406,15 @@ def check_definition(file: str, content: Any) -> list[Finding]:
             text = f"it has no dictionary {VARIABLE}"
             remedy = "Put all that it says under that key."
         return [error(file, text, remedy)]
-    findings = [_beside(file, str(key)) for key in content if key != VARIABLE]
+    findings = [_stray_key(file, str(key)) for key in content if key != VARIABLE]
     return findings + _check(f"{file}: {VARIABLE}", SCHEMA, content[VARIABLE])
 
 
 def check_evaluated(file: str, definition: Mapping[str, Any]) -> dict[str, list[Finding]]:
-    """{key: what is wrong with it} after the templates were evaluated.
+    """Return a definition's errors by key, after its templates were evaluated.
 
-    A number or a truth may be a text by then, as Ansible makes it. Of `secrets` and
-    `derived_secrets` a definition has only the names here.
+    Ansible may have turned numbers and booleans into strings. `secrets` and `derived_secrets`
+    contain only names at this point.
     """
     found = {}
     for name, value in definition.items():
@@ -445,12 +444,12 @@ def _check_routes(where: str, routes: Sequence[Mapping[str, Any]]) -> list[Findi
 
 
 def check_lint(where: str, wishes: Any) -> list[Finding]:
-    """What is wrong with `lint` of a definition.yml, or with the same from elsewhere."""
+    """Return the errors in `lint` settings, from a definition.yml or from elsewhere."""
     return _check(where, SCHEMA.keys["lint"], wishes)
 
 
-def _beside(file: str, key: str) -> Finding:
-    """A key that stands beside the one that is read."""
+def _stray_key(file: str, key: str) -> Finding:
+    """Return the error for a top-level key other than VARIABLE."""
     if hint := did_you_mean(key, [VARIABLE]):
         remedy = hint
     elif key in SCHEMA.keys:
@@ -464,7 +463,7 @@ def _check(where: str, key: Key, value: Any, evaluated: bool = False) -> list[Fi
     if isinstance(value, str) and _TEMPLATE.search(value) and not evaluated:
         return []
     if not evaluated and not isinstance(value, _PLAIN):
-        return []  # what Ansible Vault has encrypted, which nobody opens here
+        return []  # a value that Ansible Vault encrypted is not decrypted here
     if value is None:
         return [error(where, "it has no value", "Give it one, or take the key out.")]
     wanted, right = _KINDS[key.kind]
@@ -482,15 +481,15 @@ def _check(where: str, key: Key, value: Any, evaluated: bool = False) -> list[Fi
     if key.keys:
         findings += [_unknown(where, str(name), key) for name in value if name not in key.keys]
         findings += [
-            error(f"{where}.{name}", "it is missing", f"Add it: {one.help}.")
-            for name, one in key.keys.items()
-            if one.required and name not in value
+            error(f"{where}.{name}", "it is missing", f"Add it: {schema.help}.")
+            for name, schema in key.keys.items()
+            if schema.required and name not in value
         ]
     if key.names:
         findings += [_no_rule(where, str(name), key) for name in value if name not in key.names]
     for place, inner in value.items() if isinstance(value, Mapping) else ():
-        if one := key.keys.get(place, key.each):
-            findings += _check(f"{where}.{place}", one, inner, evaluated)
+        if schema := key.keys.get(place, key.each):
+            findings += _check(f"{where}.{place}", schema, inner, evaluated)
     if key.kind == "list" and key.each:
         for number, inner in enumerate(value):
             findings += _check(f"{where}[{number}]", key.each, inner, evaluated)
@@ -498,7 +497,7 @@ def _check(where: str, key: Key, value: Any, evaluated: bool = False) -> list[Fi
 
 
 def _reads_as(text: str, kind: str) -> bool:
-    """Whether a text is what a template made of a number or a truth."""
+    """Return whether a string is a number or boolean that a template turned into text."""
     if kind == "truth":
         return text.lower() in ("true", "false")
     return kind == "number" and text.isdecimal()

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""When deprecated names may go, in the forms that argument specs take."""
+"""Build the parts of argument specs that announce the removal of a deprecated name."""
 
 from __future__ import annotations
 

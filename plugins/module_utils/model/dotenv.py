@@ -25,18 +25,18 @@ _BRACE = re.compile(r"[{}\n]")
 
 @dataclass
 class DotEnv:
-    """`incomplete` has the line of each value that uses a variable without a value, or a broken
-    `${`. Compose leaves that part out with a warning, or stops."""
+    """A parsed `.env`. `incomplete` has the line of each value with an unset variable or a broken
+    `${`. Compose omits that part with a warning, or stops."""
 
     values: dict[str, str] = field(default_factory=dict)
     incomplete: dict[str, int] = field(default_factory=dict)
 
 
 def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]) -> DotEnv:
-    """The file's values. Raises ValueError with the line, and never with a value.
+    """Parse a `.env` file. Raises ValueError with the line number, never with a value.
 
-    `given` takes the place of Compose's shell: it wins over the file, also inside other values.
-    `defaults` are for variables that neither has.
+    `given` stands for Compose's shell: it overrides the file, also inside other values. `defaults`
+    apply to variables that are in neither `given` nor the file.
     """
     text = text.removeprefix("\ufeff")
     result = DotEnv()
@@ -50,7 +50,7 @@ def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]
             raise ValueError(f"line {line} is not NAME=VALUE")
         name, place = key[1], key.end()
         if not key[2]:
-            continue  # a name alone only passes on what is given
+            continue  # a bare name only passes on the value from `given`
         try:
             value, place, literal = _value(text, place)
             filler.complete = True
@@ -65,7 +65,7 @@ def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]
 
 
 def _value(text: str, place: int) -> tuple[str, int, bool]:
-    """(the value without quotes and escapes, where it ends, whether it has no variables)."""
+    """Return (the unquoted and unescaped value, its end index, whether it is literal)."""
     quote = text[place : place + 1]
     if quote not in _QUOTED:
         end = len(text) if (end := text.find("\n", place)) < 0 else end
@@ -114,11 +114,11 @@ class _Filler:
 
     def _variable(self, name: str, operator: str, argument: str, depth: int) -> str:
         value = self.given.get(name, self.above.values.get(name, self.defaults.get(name)))
-        there = bool(value) if operator.startswith(":") else value is not None
+        is_set = bool(value) if operator.startswith(":") else value is not None
         self.complete &= name not in self.above.incomplete
-        if operator.endswith("+" if there else "-"):
+        if operator.endswith("+" if is_set else "-"):
             return self.fill(argument, depth + 1)
-        self.complete &= there or operator.endswith("+")
+        self.complete &= is_set or operator.endswith("+")
         self.characters += len(value or "")
         if self.characters > MAX_ALIASED_CHARACTERS:
             raise ValueError(
@@ -128,7 +128,7 @@ class _Filler:
 
 
 def _closing(text: str, place: int) -> int:
-    """Where the brace closes that was opened before, else the line's last one; -1 without any."""
+    """Return the index of the matching `}`, else of the line's last `}`, else -1."""
     depth, last = 1, -1
     for brace in _BRACE.finditer(text, place):
         if brace[0] == "\n":

@@ -29,8 +29,8 @@ class Level(str, Enum):
 class Finding:
     """One result of a check. `where` names a host, `host/variable` or a service.
 
-    `rule` is the name of the lint rule (rules.py) or check (check_names.py). `detail` is what is
-    different in the same finding about another service.
+    `rule` is the name of the lint rule (rules.py) or check (check_names.py). `detail` is the part
+    that differs when several services have the same finding.
     """
 
     level: Level

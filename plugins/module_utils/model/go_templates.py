@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which texts Swarm can fill in as Go templates, and how any other text gets past it.
+"""Recognise the Go templates that Swarm can expand, and escape any other text.
 
 Swarm expands environment values, the host name and mounts (swarmkit, template/expand.go). It
-rejects a service with a text that is no template, and its error has the whole text.
+rejects a service with an invalid template, and its error quotes the whole text.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 ESCAPED = '{{"{{"}}'
-# swarmkit, template/context.go. Labels are read with `index`: Swarm validates without any.
+# From swarmkit, template/context.go. Labels need `index`, because Swarm validates without labels.
 FIELDS = {
     "Service": ("ID", "Name", "Labels"),
     "Node": ("ID", "Hostname", "Platform", "Platform.Architecture", "Platform.OS"),
@@ -19,7 +19,7 @@ FIELDS = {
 }
 _PATHS = {"", *FIELDS, *(f"{top}.{one}" for top, names in FIELDS.items() for one in names)}
 _OPENING = ("block", "define", "if", "range", "with")
-# Go's text/template, and `join` of Swarm's.
+# These are the functions of Go's text/template, and Swarm's `join`.
 _FUNCTIONS = (
     *("and", "call", "eq", "ge", "gt", "html", "index", "join", "js", "le", "len", "lt", "ne"),
     *("not", "or", "printf", "slice", "template", "urlquery"),
@@ -41,7 +41,7 @@ _MEANT = re.compile(r"\{\{[^{}]*(?<![\w.])\.(?:Service|Node|Task)\b")
 
 
 def is_valid(text: str) -> bool:
-    """Whether Swarm takes a text, as far as its words tell; the types of values are not checked."""
+    """Return whether Swarm accepts a template's tokens; the types of values are not checked."""
     blocks: list[str] = []
     variables = {"$"}
     at = 0
@@ -67,7 +67,7 @@ def is_valid(text: str) -> bool:
 
 
 def _action(text: str, at: int) -> tuple[list[str], int]:
-    """The tokens up to the closing braces, and where the text goes on; none for what is broken."""
+    """Return the tokens up to `}}` and the next index; a malformed action has no tokens."""
     tokens: list[str] = []
     at += text[at : at + 1] == "-" and text[at + 1 : at + 2].isspace()
     while not (close := _CLOSE.match(text, at)):
@@ -99,5 +99,5 @@ def _is_known(token: str, variables: set[str], any_field: bool) -> bool:
 
 
 def as_text(value: str) -> str:
-    """An environment value that arrives as it is, unless it is a template, or is meant as one."""
+    """Escape `{{` in an environment value, unless the value is or resembles a Swarm template."""
     return value if is_valid(value) or _MEANT.search(value) else value.replace("{{", ESCAPED)

@@ -38,12 +38,12 @@ class InventoryHost:
     ssh_port: int = 22
     advertise: str | None = None  # swarm_advertise_address
     published_from: tuple[str, ...] = ()  # where the firewall restricts published ports
-    asked_from_here: bool = True  # whether smoke test and probe ask from the controller
+    asked_from_here: bool = True  # whether smoke test and probe run on the controller
     info: Mapping[str, Any] | None = None
 
 
 def inventory_host(name: str, group: str, variables: Mapping[str, Any]) -> InventoryHost:
-    """A host by its variables; without `info` where nobody has looked at it."""
+    """Build a host from its variables; `info` is None until its facts are gathered."""
     info = variables.get(HOST_INFO) or {}
     address = variables.get("ansible_host")
     return InventoryHost(
@@ -63,7 +63,7 @@ def inventory_host(name: str, group: str, variables: Mapping[str, Any]) -> Inven
 
 
 def _published_from(variables: Mapping[str, Any]) -> tuple[str, ...]:
-    """The networks that a host's firewall lets to what is published; empty where it is off."""
+    """Return the networks that may reach published ports; empty if the firewall is off."""
     if not boolean(variables.get("docker_engine_firewall") or False, strict=False):
         return ()
     networks = variables.get("docker_engine_published_from") or ()
@@ -71,19 +71,19 @@ def _published_from(variables: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def ssh_port(variables: Mapping[str, Any]) -> int:
-    """By which the inventory reaches a host; what is no port, check_host_variables says."""
+    """Return a host's SSH port, by default 22; check_host_variables reports invalid ones."""
     given = str(variables.get("ansible_port") or "")
     return int(given) if given.isdecimal() else 22
 
 
 def inventory_labels(variables: Mapping[str, Any]) -> dict[str, str]:
-    """The labels that an inventory gives a host by `zone` and `node_labels`.
+    """Return the labels that the inventory gives a host with `zone` and `node_labels`.
 
-    Whoever asks for a host's zone reads it here. A zone without a name (missing, empty, null) is no
-    zone: no label, and nothing to spread over.
+    All code reads a host's zone from here. A missing, empty or null zone gives no label, so tasks
+    are not spread over it.
     """
     given = variables.get("node_labels")
-    # What is no dictionary is refused by preflight, in the inventory's own words.
+    # Preflight rejects `node_labels` that are not a dictionary, in the inventory's terms.
     labels = {"zone": variables.get("zone"), **(given if isinstance(given, Mapping) else {})}
     if labels["zone"] is None or not str(labels["zone"]).strip():
         del labels["zone"]
@@ -96,14 +96,15 @@ def node_specs(
     pins: Mapping[str, Iterable[str]],
     replaced: Iterable[Mapping[str, str]] = (),
 ) -> list[dict[str, Any]]:
-    """What the inventory says of each node: [{hostname, labels, availability, pins, inherits}].
+    """Return each node's desired state: [{hostname, labels, availability, pins, inherits}].
 
-    `pins` names for each label of which exactly one node has one the nodes that may have it,
-    `replaced` the hosts that were installed anew ({name, id of the earlier node}).
+    `pins` maps each label that exactly one node must have to its candidates. `replaced` lists the
+    reinstalled hosts ({name, id of the earlier node}). An unresponsive host keeps its inventory
+    name. Availability is included only if the inventory sets it, so a manually drained node stays
+    drained.
 
     A host that did not answer goes by its inventory name. Availability is named only where the
-    inventory names it: a node that somebody drained stays drained.
-    """
+    inventory names it: a node that somebody drained stays drained."""
     specs: list[dict[str, Any]] = []
     earlier = {entry["name"]: entry["id"] for entry in replaced}
     for name in nodes:
@@ -127,11 +128,11 @@ def node_addresses(
     nodes: Iterable[str],
     known_to: str = "swarm",
 ) -> dict[str, str]:
-    """The address by which each host that was looked at is known in the Swarm, by name; or by
-    which the controller reaches each; or by which the nodes reach each, silent ones too.
+    """Return addresses by host name. `known_to` selects the view: the Swarm's (only hosts with
+    facts), the controller's, or else the nodes' (unresponsive hosts too).
 
-    One that is in no Swarm goes by the inventory's address, or, where that is a name, by its own
-    first IPv4 address. Of a silent one the others' list of nodes says what the Swarm knows.
+    A host outside a Swarm has the inventory's address or, if that is a name, its first IPv4
+    address. The address of an unresponsive host comes from the managers' node lists.
     """
     found: dict[str, str] = {}
     if known_to == "controller":
@@ -144,17 +145,17 @@ def node_addresses(
         if is_ip(node_addr):
             found[name] = node_addr
             continue
-        known = _listed(hostvars, name) if "swarm" not in info else None
+        known = _listed_address(hostvars, name) if "swarm" not in info else None
         known = known or swarm_address(name, hostvars[name], info)
         own = own_addresses(info)
         found[name] = known or (own[0] if own else reached_at(name, hostvars[name]))
     return found
 
 
-def _listed(hostvars: Mapping[str, Mapping[str, Any]], name: str) -> str | None:
-    """The address of the node of this name in the lists that managers have.
+def _listed_address(hostvars: Mapping[str, Mapping[str, Any]], name: str) -> str | None:
+    """Return the address that the managers' node lists have for this host.
 
-    The inventory may have a whole name, m3.example.org, and the host call itself m3."""
+    The inventory may use a full name, m3.example.org, while the host calls itself m3."""
     short = name.partition(".")[0]
     found = {
         str(node["addr"])
@@ -162,7 +163,7 @@ def _listed(hostvars: Mapping[str, Mapping[str, Any]], name: str) -> str | None:
         for node in ((variables.get(HOST_INFO) or {}).get("swarm") or {}).get("nodes") or []
         if (
             node["hostname"] == name
-            # Two whole names with one beginning are two hosts.
+            # Two full names that share only their first part are different hosts.
             or (
                 (not ("." in node["hostname"] and "." in name))
                 and node["hostname"].partition(".")[0] == short
@@ -178,33 +179,32 @@ def swarm_data_port(
     hostvars: Mapping[str, Mapping[str, Any]],
     nodes: Iterable[str],
 ) -> int:
-    """The UDP port of the overlay networks: what the Swarm was made with, else what the inventory
-    wishes for."""
-    wished = 0
+    """Return the overlay networks' UDP port: the existing Swarm's, else the inventory's."""
+    configured = 0
     for name in nodes:
         info = hostvars[name].get(HOST_INFO) or {}
         if made_with := (info.get("swarm") or {}).get("data_path_port"):
             return int(made_with)
-        # Preflight rejects what is no number.
+        # Preflight rejects a value that is not a number.
         given = str(hostvars[name].get("swarm_data_path_port") or "")
-        wished = wished or (int(given) if given.isdecimal() else 0)
-    return wished or DATA_PORT
+        configured = configured or (int(given) if given.isdecimal() else 0)
+    return configured or DATA_PORT
 
 
 def swarm_mtu(
     hostvars: Mapping[str, Mapping[str, Any]],
     nodes: Iterable[str],
 ) -> int:
-    """The MTU of the links between the nodes: the inventory's, else what the cluster's engines
-    have, else the smallest of the interfaces that the nodes will use, 1500 at most."""
-    wished: list[int] = []
+    """Return the MTU between the nodes: the inventory's, else that of the cluster's engines, else
+    the smallest of the interfaces that the nodes will use, 1500 at most."""
+    configured: list[int] = []
     members: list[int] = []
     links = [DEFAULT_MTU]
     for name in nodes:
         variables = hostvars[name]
         info = variables.get(HOST_INFO) or {}
         given = str(variables.get("swarm_mtu") or "")
-        wished += [int(given)] if given.isdecimal() and int(given) else []
+        configured += [int(given)] if given.isdecimal() and int(given) else []
         if "swarm" not in info:
             continue
         if info["swarm"].get("state", "inactive") != "inactive":
@@ -212,4 +212,4 @@ def swarm_mtu(
         address = local_address(info, swarm_address(name, variables, info) or "")
         own = [one for one in info.get("addresses") or [] if one["address"] == address]
         links += [one["mtu"] for one in own if one.get("mtu")]
-    return min(wished or members or links)
+    return min(configured or members or links)

@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stack's files as documents, with Compose's `include` and `extends` resolved.
+"""Load a stack's files, and resolve Compose's `include` and `extends`.
 
-The rules are the Compose Specification's. Nothing here opens a file: the caller says how.
+The rules are the Compose Specification's. The caller supplies the function that reads files.
 """
 
 from __future__ import annotations
@@ -26,8 +26,8 @@ _REPLACED = ("command", "entrypoint", "test")
 
 @dataclass
 class Project:
-    """`texts` has every file that was read, by its path, the main one first. `documents` are in
-    the order of merging; their relative paths all begin in the main file's folder."""
+    """The loaded files. `texts` has every file by path, the main file first. `documents` are in
+    merge order, and their relative paths start at the main file's folder."""
 
     texts: dict[str, str] = field(default_factory=dict)
     documents: dict[str, dict[str, Any]] = field(default_factory=dict)
@@ -36,7 +36,7 @@ class Project:
 
 
 class _RejectedError(Exception):
-    """Its arguments are where, what and what to do."""
+    """A file is invalid. The arguments are the place, the problem and the remedy."""
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,7 @@ class _Source:
 
 
 def load(paths: Sequence[str], values: Mapping[str, str], read: Callable[[str], str]) -> Project:
-    """The files at these paths, and all that they include or extend.
+    """Load these files, and every file that they include or extend.
 
     `read` gives a file's text, and may raise OSError and UnicodeDecodeError.
     """
@@ -113,7 +113,7 @@ class _Loader:
         return self.parsed[path]
 
     def _included(self, source: _Source, entry: Any) -> list[_Source]:
-        """The files of one entry of `include`. The including file's values win over their .env."""
+        """Return the files of an `include` entry; the parent's values override their .env."""
         where = f"{source.path}: include"
         body = entry if isinstance(entry, Mapping) else {"path": entry}
         if set(body) - {"path", "env_file", "project_directory"} or not body.get("path"):
@@ -134,12 +134,12 @@ class _Loader:
                 found = read_dotenv(text, source.values, values)
             except ValueError as problem:
                 raise _RejectedError(path, str(problem), "Correct it.") from None
-            # Whoever uses an incomplete value is told that it has none.
+            # An incomplete value is dropped, so using it is reported as a missing variable.
             values |= {k: v for k, v in found.values.items() if k not in found.incomplete}
         return [_Source(path, folder, {**values, **source.values}) for path in paths]
 
     def _complete_included(self, source: _Source, document: dict[str, Any]) -> None:
-        """Applies an included file's own folder and variables to what `_service` has not seen."""
+        """Apply an included file's folder and variables to the parts that `_service` skips."""
         for section in document.keys() - {"services"}:
             document[section] = _filled(document[section], source.values)
         for section in ("configs", "secrets"):
@@ -157,7 +157,7 @@ class _Loader:
                 body["environment"] = {**pairs(body["environment"]), **own}
 
     def _service(self, source: _Source, name: str, chain: tuple[str, ...]) -> Any:
-        """A service over the one that it extends, with its variables and paths resolved."""
+        """Return a service merged with its base, with variables and paths resolved."""
         body = _filled(self.parsed[source.path]["services"][name], source.values)
         if not isinstance(body, dict):
             return body
@@ -185,7 +185,7 @@ class _Loader:
         return _extended("", self._service(source, base, (*chain, here)), body)
 
     def _moved(self, source: _Source, path: Any) -> Any:
-        """A path of that file, as seen from the main file's folder."""
+        """Make a path from `source` relative to the main file's folder."""
         if source.folder == self.folder or not isinstance(path, str):
             return path
         if path.startswith(("/", "~", "git@")) or "://" in path:
@@ -230,9 +230,9 @@ def _path(where: str, source: _Source, path: Any) -> str:
 
 
 def _filled(value: Any, values: Mapping[str, str], escape: bool = True) -> Any:
-    """A copy with its variables filled in and, for the reader, its dollars doubled.
+    """Return an interpolated copy; `escape` doubles dollars for the stack file's reader.
 
-    A text with a mistake stays as it is: the reader reports it, unless its service does not run.
+    An invalid string is unchanged: the reader reports it, unless its service does not run.
     """
     if isinstance(value, Mapping):
         return {key: _filled(inner, values, escape) for key, inner in value.items()}
@@ -249,7 +249,7 @@ def _filled(value: Any, values: Mapping[str, str], escape: bool = True) -> Any:
 
 
 def _extended(key: str, base: Any, own: Any) -> Any:
-    """Compose merges other than Docker's client: ports add up, and mounts go by their target."""
+    """Merge as Compose does, unlike Docker's client: ports add up, mounts match by target."""
     if base is None or own is None:
         return base if own is None else own
     if key in _REPLACED:
@@ -267,14 +267,14 @@ def _extended(key: str, base: Any, own: Any) -> Any:
         and own.get("driver", base["driver"]) != base["driver"]
     ):
         return own
-    # Under these keys people choose the names: a network may be called `test`.
+    # Users choose the names under these keys: a network may be called `test`.
     chosen = key in (*_NAMES, "options", "driver_opts")
     both = {k: _extended("" if chosen else k, base[k], own[k]) for k in base if k in own}
     return {**base, **own, **both}
 
 
 def _has_pairs(value: Any) -> bool:
-    """Other values stay as they are, for the reader to reject."""
+    """Return whether a value can be merged as pairs; the reader rejects other values later."""
     return isinstance(value, Mapping) or _is_texts(value)
 
 
@@ -293,7 +293,7 @@ def _long_form(key: str, value: Any) -> Any:
 
 
 def _identity(key: str, entry: Any) -> str:
-    """What makes a later entry of a list replace an earlier one."""
+    """Return the key by which a later list entry replaces an earlier one."""
     if key == "volumes":
         return str(
             entry.get("target") if isinstance(entry, Mapping) else compose.mount(str(entry))[1]

@@ -18,12 +18,12 @@ _BARE_OPERATOR = re.compile(r":?[-?]")
 
 
 class FormatError(ValueError):
-    """A dollar that begins no variable."""
+    """A dollar sign does not start a valid variable."""
 
 
 @dataclass
 class Values:
-    """Where variables get their values, and which of them had none.
+    """The known variables, and a record of the variables that had no value.
 
     `missing` maps a name to the message that the file has for it, or to an empty text.
     """
@@ -32,14 +32,14 @@ class Values:
     missing: dict[str, str] = field(default_factory=dict)
 
     def fill(self, text: str, depth: int = 0) -> str:
-        """The text with values for its variables. Raises FormatError.
+        """Return the text with its variables replaced. Raises FormatError.
 
-        As Docker's client does it: `$$` is a dollar, `${A}` and `$A` are values, `${A-B}` and
-        `${A?B}` look whether A is set, `${A:-B}` and `${A:?B}` whether it has a value too. As the
-        Compose specification has it, `${A+B}` and `${A:+B}` give B where A is there, and B may have
-        variables in braces: a dollar alone belongs to it, as in `${HASH:-$2y$05$…}`. A variable
-        without a value becomes an empty text, and is noted. A dollar that begins none (`$?`) is an
-        error here always; Docker's client drops it where a variable follows.
+        As in Docker's client, `$$` is a dollar, `${A}` and `$A` are values, `${A-B}` and `${A?B}`
+        test whether A is set, and `${A:-B}` and `${A:?B}` whether it is non-empty. As in the
+        Compose specification, `${A+B}` and `${A:+B}` give B if A passes that test. B may contain
+        variables in braces; a bare dollar is literal, as in `${HASH:-$2y$05$…}`. An unset variable
+        becomes "" and is added to `missing`. A dollar that starts no variable (`$?`) is always an
+        error here; Docker's client drops it if a variable follows.
         """
         if depth > MAX_DEPTH:
             raise FormatError(f"a dollar inside more than {MAX_DEPTH} defaults")
@@ -51,7 +51,7 @@ class Values:
         return result + text[place:]
 
     def _variable(self, text: str, start: int, depth: int) -> tuple[str, int]:
-        """(value, where it ends) of what follows a dollar."""
+        """Return (value, end index) of the expression after a dollar sign."""
         if text.startswith("$", start):
             return "$", start + 1
         braces = text.startswith("{", start)
@@ -74,10 +74,10 @@ class Values:
 
     def _value(self, name: str, operator: str, argument: str, depth: int) -> str:
         value = self.known.get(name)
-        there = bool(value) if operator.startswith(":") else value is not None
+        is_set = bool(value) if operator.startswith(":") else value is not None
         if operator.endswith("+"):
-            return self.fill(argument, depth + 1) if there else ""
-        if there:
+            return self.fill(argument, depth + 1) if is_set else ""
+        if is_set:
             return value or ""
         if operator.endswith("-"):
             return self.fill(argument, depth + 1) if "${" in argument else argument
@@ -86,7 +86,7 @@ class Values:
 
 
 def _end(text: str, place: int) -> int:
-    """Where the brace closes that was opened before; -1 where it does not."""
+    """Return the index of the matching closing brace, or -1."""
     depth = 0
     while place < len(text):
         if text.startswith("${", place):
@@ -106,13 +106,13 @@ def _bare_end(text: str, place: int) -> int:
 
 
 def _excerpt(text: str, start: int) -> str:
-    """Enough to find the dollar: the text may be a password."""
+    """Return just enough text to locate the dollar sign: the rest may be a password."""
     end = start + (20 if text.startswith("{", start) else 1)
     return text[start - 1 : end].split("\n", 1)[0]
 
 
 def line_of(text: str, name: str) -> int:
-    """The first line of a stack file that uses a variable, from 1; 0 where none does."""
+    """Return the number of the first line that uses a variable, from 1, or 0 if none does."""
     use = re.compile(rf"(?<!\$)\$(?:\$\$)*\{{?{re.escape(name)}(?![_a-zA-Z0-9])")
     for number, line in enumerate(text.splitlines(), 1):
         if not line.lstrip().startswith("#") and use.search(line):
@@ -121,12 +121,12 @@ def line_of(text: str, name: str) -> int:
 
 
 def _lines(text: str) -> list[str]:
-    """Only a line feed ends a line here: Python knows more characters that do."""
+    """Split at line feeds only; str.splitlines would split at other characters too."""
     return [line.removesuffix("\r") for line in text.removeprefix("\ufeff").split("\n")]
 
 
 def read_env_file(text: str, known: Mapping[str, str]) -> dict[str, str]:
-    """{name: value} of an `env_file`, as Docker's client reads it. Raises ValueError with the line.
+    """Parse an `env_file` as Docker's client does. Raises ValueError with the line number.
 
     Quotes and dollars belong to the value. A name alone takes its value from `known`.
     """

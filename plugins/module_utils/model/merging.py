@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Several stack files as one."""
+"""Merge several stack files into one."""
 
 from __future__ import annotations
 
@@ -13,35 +13,35 @@ from . import compose
 from .findings import Finding, warning
 from .stack_schema import as_list, as_mapping, networks_of, pairs
 
-# Lists whose entries have a name of their own; a later entry takes an earlier one's place.
+# Entries of these lists have a key; a later entry replaces an earlier one with the same key.
 _KEYED = {"ports": "published", "volumes": "target", "secrets": "source", "configs": "source"}
 _MAPPINGS = ("environment", "labels", "deploy.labels", "sysctls", "build.args", "build.labels")
-_LISTS = ("dns", "dns_search", "tmpfs")  # or one text
+_LISTS = ("dns", "dns_search", "tmpfs")  # each may also be a single string
 _WHOLE = ("command", "entrypoint", "healthcheck.test")
 
 
 def merged(
     documents: Iterable[Mapping[str, Any]], remarks: list[Finding] | None = None
 ) -> dict[str, Any]:
-    """Several files as one, as `docker stack deploy -c … -c …` lays them over each other.
+    """Merge documents as `docker stack deploy -c … -c …` does.
 
-    Services are merged, of networks, volumes, secrets and configs the later one counts. A later
-    empty text changes nothing, and `remarks` gets a warning of it. In some places Docker's client
-    does what nobody can want: it joins the commands of two health checks to one that fails, a later
-    `false` or 0 changes nothing, and it loses later options of a log driver or a network.
+    Services are merged; a later network, volume, secret or config replaces the earlier one. A later
+    empty string changes nothing, and adds a warning to `remarks`. Three bugs of Docker's client are
+    not copied: it joins two health check commands into one that fails, ignores a later `false` or
+    0, and loses later options of a log driver or a network.
     """
     result: dict[str, Any] = {}
     for document in documents:
         for section, bodies in document.items():
-            there = result.setdefault(section, {})
-            if not isinstance(bodies, Mapping) or not isinstance(there, Mapping):
+            earlier = result.setdefault(section, {})
+            if not isinstance(bodies, Mapping) or not isinstance(earlier, Mapping):
                 result[section] = bodies
                 continue
-            result[section] = {**there, **bodies}
+            result[section] = {**earlier, **bodies}
             for name in bodies if section == "services" else ():
-                if isinstance(there.get(name), Mapping):
+                if isinstance(earlier.get(name), Mapping):
                     service = _Service(name, [] if remarks is None else remarks)
-                    result[section][name] = service.laid_over("", there[name], bodies[name] or {})
+                    result[section][name] = service.laid_over("", earlier[name], bodies[name] or {})
     return result
 
 
@@ -51,16 +51,16 @@ class _Service:
     remarks: list[Finding]
 
     def laid_over(self, place: str, below: Any, above: Any) -> Any:
-        """Two values at one place of the service, such as deploy.labels."""
+        """Merge the earlier and the later value of one key, such as deploy.labels."""
         if place in _MAPPINGS:
             below, above = pairs(below), pairs(above)
             if place != "environment":
                 return {**below, **above}
-            # A variable that only has its name takes nothing away.
+            # A variable without a value does not remove the earlier value.
             named = {
                 key: below[key] for key in below if above.get(key) is None and below[key] != ""
             }
-            return {**above, **self._both(place, below, {**above, **named})}
+            return {**above, **self._merge_keys(place, below, {**above, **named})}
         if place == "build":
             below, above = (
                 one if isinstance(one, Mapping) else {"context": one} for one in (below, above)
@@ -78,8 +78,8 @@ class _Service:
                 place == "logging"
                 and len({str(one["driver"]) for one in (below, above) if one.get("driver")}) > 1
             ):
-                return above  # its options belong to its own driver
-            return self._both(place, below, above)
+                return above  # the earlier options belong to another driver
+            return self._merge_keys(place, below, above)
         if isinstance(below, list) and isinstance(above, list) and place not in _WHOLE:
             return _joined(place, below, above)
         if above in ("", []) and below not in ("", [], None):
@@ -89,7 +89,7 @@ class _Service:
             return below
         return above
 
-    def _both(
+    def _merge_keys(
         self, place: str, below: Mapping[str, Any], above: Mapping[str, Any]
     ) -> dict[str, Any]:
         both = {
@@ -101,7 +101,7 @@ class _Service:
 
 
 def _networks(below: Mapping[str, Any], above: Mapping[str, Any]) -> dict[str, Any]:
-    """A network that is only named keeps its settings; any later setting ends its aliases."""
+    """Merge networks. A bare name keeps the earlier settings; new settings drop old aliases."""
     result = {**below, **above}
     for name in below.keys() & above.keys():
         kept = {key: value for key, value in as_mapping(below[name]).items() if key != "aliases"}
@@ -121,22 +121,22 @@ def _hosts(value: Any) -> list[Any]:
 
 def _joined(place: str, below: list[Any], above: list[Any]) -> list[Any]:
     if place not in _KEYED:
-        return [*below, *(one for one in above if one not in below)]
+        return [*below, *(entry for entry in above if entry not in below)]
     entries = [*below, *above]
     if place == "ports":
-        single = [_single_ports(one) for one in entries]
-        counts = Counter(_entry(place, one) for ports in single for one in ports)
+        single = [_single_ports(entry) for entry in entries]
+        counts = Counter(_entry(place, entry) for ports in single for entry in ports)
         # A range stays as it is written, unless one of its ports is replaced.
         entries = [
             port
-            for one, ports in zip(entries, single)
-            for port in (ports if any(counts[_entry(place, p)] > 1 for p in ports) else [one])
+            for entry, ports in zip(entries, single)
+            for port in (ports if any(counts[_entry(place, p)] > 1 for p in ports) else [entry])
         ]
-    return list({_entry(place, one): one for one in entries}.values())
+    return list({_entry(place, entry): entry for entry in entries}.values())
 
 
 def _single_ports(entry: Any) -> list[Any]:
-    """An entry of `ports`, or one for each published port of its range."""
+    """Split an entry of `ports` with a published range into one entry per port."""
     try:
         ports = list(compose.ports_of(entry, ""))
     except compose.ComposeError:
@@ -148,7 +148,7 @@ def _single_ports(entry: Any) -> list[Any]:
 
 
 def _entry(key: str, item: Any) -> Any:
-    """By what an entry of a list is known."""
+    """Return the key that identifies a list entry."""
     if isinstance(item, Mapping):
         entry = item.get(_KEYED[key])
         return None if entry is None else str(entry)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where the data of a mount is: the same answer for a stack file and for a running service."""
+"""Locate a mount's data, in the same way for a stack file and for a running service."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from typing import Any
 from .compose import Compose, Service, Volume
 from .text import sha256
 
-# Before a volume's name: the label of the one node that has its data.
+# This prefix and a volume's name form the label of the node that has the volume's data.
 PIN = "monsterstack.volume."
 # A service label: the volumes and host folders that the service may leave behind.
 MOVABLE = "monsterstack.swarm.movable"
-# Where every node mounts the shared storage, and how the name of a volume on it ends.
+# Every node mounts the shared storage at SHARED_ROOT; the names of its volumes end with SHARED.
 SHARED_ROOT = "/mnt/shared"
 SHARED = "-shared"
 # Types of file systems that several nodes can mount at once.
@@ -29,12 +29,12 @@ COMMON = re.compile(
 )
 # A path in a volume of the engine.
 IN_VOLUME = r".*/volumes/[^/]+/_data(?:/|$)"
-# Paths that no backup takes and no restore writes to. The program swarm-backup has the same.
+# Backups and restores never touch these paths. The program swarm-backup has the same pattern.
 SYSTEM = re.compile(
     r"/(?:etc|home|root|tmp|usr(?:/local|/share)?|var(?:/cache|/lib|/log|/spool|/tmp)?)?"
     r"|/etc/(?:fstab|group|g?shadow|hostname|hosts|localtime|machine-id|os-release|passwd|pki"
     r"|resolv[.]conf|ssl|timezone)|.*[.]sock"
-    # These with all that is in them.
+    # The following folders match with all their contents.
     rf"|(?!{IN_VOLUME})(?:/(?:boot|dev|proc|run|sys|(?:usr/(?:local/)?)?(?:s?bin|lib(?:32|64|exec)?))"
     r"|/var/(?:lock|run|log/journal|lib/(?:containerd|docker|dpkg|rpm|swarm-backup|systemd))"
     r"|/etc/(?:apt|cron[^/]*|docker|netplan|network|pam[.]d|security|ssh|ssl/certs|sudoers[^/]*"
@@ -62,7 +62,7 @@ class Mount:
 
     @property
     def path(self) -> str:
-        """The host's folder or file behind it, or an empty text."""
+        """The host folder or file that is mounted, or ""."""
         if self.kind == "bind":
             return self.name.rstrip("/") or "/"
         is_bind = self.driver == "local" and {"bind", "rbind"} & set(self.flags)
@@ -70,24 +70,24 @@ class Mount:
 
     @property
     def is_shared(self) -> bool:
-        """Whether it is on the cluster's shared storage."""
+        """Whether the mount is on the cluster's shared storage."""
         return f"{self.path}/".startswith(f"{SHARED_ROOT}/")
 
     @property
     def is_remote(self) -> bool:
-        """Whether every node finds the same data in it."""
+        """Whether the mount has the same data on every node."""
         networked = self.options.get("type", "").startswith(NETWORK_TYPES)
         return self.is_shared or networked or self.driver != "local"
 
     @property
     def is_plain(self) -> bool:
-        """Whether it is a volume in the engine's own folder, as far as its definition tells."""
+        """Whether the mount is defined as a volume in the engine's own folder."""
         local = self.kind == "volume" and self.driver == "local" and not self.options
         return local and "{{" not in self.name
 
     @property
     def is_data(self) -> bool:
-        """Whether something that a service stored, or was given, can be in it."""
+        """Whether the mount can hold data that a service stored or was given."""
         if "{{" in self.name or self.options.get("type") == "tmpfs":
             return False
         system = self.path.endswith(".sock") or bool(COMMON.fullmatch(self.path))
@@ -95,7 +95,7 @@ class Mount:
 
     @property
     def place(self) -> str:
-        """Its data for people. Two mounts with the same place on one node have the same data."""
+        """The data's location, for messages. On one node, equal places mean the same data."""
         if self.path:
             return self.path
         device = self.options.get("device", "") if self.driver == "local" else ""
@@ -103,7 +103,7 @@ class Mount:
 
 
 def normal(path: str) -> str:
-    """An absolute path without doubled and trailing slashes; any other text as it is."""
+    """Remove doubled and trailing slashes from an absolute path; leave other text unchanged."""
     return posixpath.normpath("/" + path.lstrip("/")) if path.startswith("/") else path
 
 
@@ -120,7 +120,7 @@ def is_affected(mounted: str, read_only: bool, path: str) -> bool:
 
 
 def volume_stem(name: str) -> str:
-    """How the names of the volumes begin that a restore makes for a volume or host path."""
+    """Return the name prefix of the volumes that a restore creates for a volume or path."""
     if not name.startswith("/"):
         return name
     return f"folder{re.sub('[^A-Za-z0-9_.]+', '-', name)[:100]}-{sha256(name)[:6]}"
@@ -134,7 +134,7 @@ def volume_name(stack: str, key: str, body: Mapping[str, Any]) -> str:
 
 
 def of_volume(stack: str, compose: Compose, volume: Volume) -> Mount:
-    """One entry under `volumes` of a service."""
+    """Return the Mount for one entry of a service's `volumes`."""
     if volume.kind != "volume":
         return Mount(volume.kind, volume.source, volume.target, volume.read_only)
     body = compose.volumes.get(volume.source) or {}
@@ -156,20 +156,20 @@ def of_service(stack: str, compose: Compose, service: Service) -> list[Mount]:
 
 
 def of_spec(spec: Mapping[str, Any]) -> list[Mount]:
-    """The same of a service's Spec."""
+    """Return the named volumes and bind mounts in a service's Spec."""
     container = (spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}
     return [
         Mount(
-            one["Type"],
-            one["Source"],
-            one.get("Target", ""),
-            bool(one.get("ReadOnly")),
+            mount["Type"],
+            mount["Source"],
+            mount.get("Target", ""),
+            bool(mount.get("ReadOnly")),
             driver.get("Name") or "local",
             driver.get("Options") or {},
         )
-        for one in container.get("Mounts") or ()
-        for driver in [(one.get("VolumeOptions") or {}).get("DriverConfig") or {}]
-        if one.get("Source") and one.get("Type") in ("volume", "bind")
+        for mount in container.get("Mounts") or ()
+        for driver in [(mount.get("VolumeOptions") or {}).get("DriverConfig") or {}]
+        if mount.get("Source") and mount.get("Type") in ("volume", "bind")
     ]
 
 
@@ -190,6 +190,6 @@ def pin_constraint(volume: str) -> str:
 
 
 def pinned_volume(constraint: str) -> str:
-    """The volume of such a constraint; an empty text for any other constraint."""
+    """Return the volume that a pin constraint names, or "" for any other constraint."""
     found = re.fullmatch(rf"node\.labels\.{re.escape(PIN)}(\S+) == true", constraint)
     return found[1] if found else ""

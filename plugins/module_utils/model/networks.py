@@ -53,7 +53,7 @@ def task_ids(service: Mapping[str, Any]) -> set[str]:
 
 
 def is_encrypted(network: Mapping[str, Any] | None) -> bool:
-    """Whether a stack file's network asks for encryption; Docker does not read the value."""
+    """Return whether a stack file's network sets `encrypted`; Docker ignores the value."""
     return "encrypted" in ((network or {}).get("driver_opts") or {})
 
 

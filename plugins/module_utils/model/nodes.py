@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Labels and availability of a swarm's nodes: which node is meant, and what is to change."""
+"""Match hosts to a swarm's nodes, and compute the changes to their labels and availability."""
 
 from __future__ import annotations
 
@@ -8,25 +8,25 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-# On a node while it is being worked on: the availability that it goes back to. So whoever takes up
-# an interrupted run knows it.
+# During maintenance, this node label holds the availability to restore, so that a later run can
+# finish an interrupted one.
 MAINTENANCE = "monsterstack.swarm.maintenance"
-# Before a pin's name, on a node that stays: the operator has given the pin's data up, and no node
-# has the pin yet.
+# This prefix and a pin's name label a remaining node when the operator has given up the pin's data
+# and no node has the pin yet.
 GIVEN_UP = "monsterstack.swarm.given-up."
 
 
 @dataclass(frozen=True)
 class Desired:
-    """What one node is to look like; `node_id` wins over `hostname`; None leaves a thing alone."""
+    """A node's desired state. `node_id` overrides `hostname`; None means no change."""
 
     hostname: str | None
     node_id: str | None
     labels: Mapping[str, str]
     availability: str | None
-    pins: Sequence[str] = ()  # labels of which one node has each, and this one may
+    pins: Sequence[str] = ()  # pin labels for which this node is a candidate
     inherits: str | None = None  # id of the node whose labels it takes over
-    forgets: Collection[str] = ()  # labels that have done their work
+    forgets: Collection[str] = ()  # obsolete labels to remove
 
     @property
     def name(self) -> str:
@@ -34,9 +34,9 @@ class Desired:
 
 
 def node_name(node: Mapping[str, Any]) -> str:
-    """What people call a node of Docker's list: its host name, or its id.
+    """Return a node's name for messages: its host name, or else its id.
 
-    A node that has not joined to the end has no name (moby#39411)."""
+    A node that has not finished joining has no host name (moby#39411)."""
     return str((node.get("Description") or {}).get("Hostname") or node["ID"])
 
 
@@ -46,7 +46,7 @@ def label_text(value: Any) -> str:
 
 
 def read_desired(given: Mapping[str, Any]) -> Desired:
-    """One entry of what swarm_nodes takes, in which whatever is optional may be missing."""
+    """Parse one entry of swarm_nodes' input; optional keys may be missing."""
     return Desired(
         hostname=given.get("hostname"),
         node_id=given.get("id"),
@@ -60,10 +60,10 @@ def read_desired(given: Mapping[str, Any]) -> Desired:
 def find_node(
     desired: Desired, nodes: Sequence[Mapping[str, Any]]
 ) -> tuple[Mapping[str, Any] | None, str | None]:
-    """The ready node that is meant as (node, None), or (None or the node, why it will not do yet).
+    """Return (the matching ready node, None), or (the node or None, why it is not usable).
 
-    A reinstalled machine leaves a Down twin of the same host name: among several, the one that is
-    ready counts (moby#24106).
+    A reinstalled machine leaves a stale Down node with the same host name, so the ready node is
+    chosen among several (moby#24106).
     """
     if desired.node_id:
         found = [node for node in nodes if node["ID"] == desired.node_id]
@@ -72,7 +72,7 @@ def find_node(
             node
             for node in nodes
             if (node.get("Description") or {}).get("Hostname") == desired.hostname
-            # For a quarter of a minute the managers list a node that has left as ready.
+            # The managers list a node as ready for about 15 s after it has left.
             and node["ID"] != desired.inherits
         ]
     ready = [node for node in found if _state(node) == "ready"]
@@ -101,17 +101,17 @@ def wanted_spec(
     purge_labels: bool = False,
     protected: Collection[str] = (),
 ) -> dict[str, Any]:
-    """A node's Spec as it is to be; equal to the given one when nothing is to change.
+    """Return a node's desired Spec, which equals `spec` if nothing needs to change.
 
-    A protected label stands for data on the node's disk: no purge takes it away.
+    A protected label stands for data on the node's disk, so it is never purged.
     """
-    there = dict(spec.get("Labels") or {})
+    current = dict(spec.get("Labels") or {})
     kept = {
         name: value
-        for name, value in there.items()
+        for name, value in current.items()
         if name in {MAINTENANCE, *protected} or name.startswith(GIVEN_UP)
     }
-    labels = kept if purge_labels else there
+    labels = kept if purge_labels else current
     labels.update(desired.labels)
     labels = {name: value for name, value in labels.items() if name not in desired.forgets}
     return {
@@ -126,33 +126,33 @@ def inherit(
     found: Sequence[Mapping[str, Any] | None],
     nodes: Sequence[Mapping[str, Any]],
 ) -> list[Desired]:
-    """The same with the labels and availability of the earlier nodes that some take over.
+    """Return `desired` with the labels and availability inherited from replaced nodes.
 
-    What the inventory says wins, then what the node itself has (`found`). An earlier node that is
-    gone has nothing to give any more.
+    The inventory takes precedence, then the node's own values (`found`). Nothing is inherited from
+    a node that was already removed.
     """
     specs = {node["ID"]: node.get("Spec") or {} for node in nodes}
     result: list[Desired] = []
-    for one, node in zip(desired, found):
-        spec = specs.get(one.inherits or "")
+    for wanted, node in zip(desired, found):
+        spec = specs.get(wanted.inherits or "")
         if spec:
             own = left_to((node or {}).get("Spec") or {}, spec)
             inherited = set(spec.get("Labels") or {}) - {MAINTENANCE}
             labels = {name: own["Labels"][name] for name in inherited}
-            one = replace(
-                one,
-                labels={**labels, **one.labels},
-                availability=one.availability or own["Availability"],
+            wanted = replace(
+                wanted,
+                labels={**labels, **wanted.labels},
+                availability=wanted.availability or own["Availability"],
             )
-        result.append(one)
+        result.append(wanted)
     return result
 
 
 def left_to(own: Mapping[str, Any], earlier: Mapping[str, Any]) -> dict[str, Any]:
-    """A node's Spec with the labels and the availability of the earlier one whose place it takes.
+    """Return a node's Spec with the labels and availability of the node that it replaces.
 
-    What it says itself counts more. Of an earlier one in maintenance the label says what it was
-    before that.
+    The node's own values take precedence. If the replaced node was in maintenance, its MAINTENANCE
+    label supplies the availability.
     """
     labels = dict(earlier.get("Labels") or {})
     was = labels.pop(MAINTENANCE, None) or earlier.get("Availability") or "active"
@@ -170,14 +170,13 @@ def place_pins(
     nodes: Sequence[Mapping[str, Any]],
     given_up: Sequence[str] = (),
 ) -> list[Desired]:
-    """The same with each pin's label on one node: where it is, else on the first that may have it.
+    """Return `desired` with each pin's label on its current node, else on the first candidate.
 
-    A pin stays on a node that carries it even when that node is Down or no longer named: what is
-    stored there must not be parted from its task by an edit of an inventory. Before any node has
-    it, labels that the inventory gives a node come first.
+    A pin stays on its node even if that node is Down or no longer listed: editing the inventory
+    must not separate a task from its data. For a pin that no node has yet, the inventory's own
+    labels take precedence.
 
-    Pins whose data are `given_up` and that no node may have yet are noted on the first node, until
-    one has them.
+    A `given_up` pin without a candidate is noted on the first node until a node has the pin.
     """
     holders = {
         label: node["ID"]
@@ -185,25 +184,25 @@ def place_pins(
         for label, value in ((node.get("Spec") or {}).get("Labels") or {}).items()
         if value == "true"
     }
-    for one, node in zip(desired, found):
-        for label, value in one.labels.items():
+    for wanted, node in zip(desired, found):
+        for label, value in wanted.labels.items():
             if value == "true":
-                holders.setdefault(label, node["ID"] if node else one.name)
+                holders.setdefault(label, node["ID"] if node else wanted.name)
     placed: list[Desired] = []
-    for one, node in zip(desired, found):
-        own = node["ID"] if node else one.name
-        labels = {pin: "true" for pin in one.pins if holders.setdefault(pin, own) == own}
-        placed.append(replace(one, labels={**one.labels, **labels}))
+    for wanted, node in zip(desired, found):
+        own = node["ID"] if node else wanted.name
+        labels = {pin: "true" for pin in wanted.pins if holders.setdefault(pin, own) == own}
+        placed.append(replace(wanted, labels={**wanted.labels, **labels}))
     done = [GIVEN_UP + label for label in holders]
     notes = {GIVEN_UP + label: "true" for label in given_up if label not in holders}
     return [
-        replace(one, forgets=done, labels={**one.labels, **({} if number else notes)})
-        for number, one in enumerate(placed)
+        replace(wanted, forgets=done, labels={**wanted.labels, **({} if number else notes)})
+        for number, wanted in enumerate(placed)
     ]
 
 
 def visible(spec: Mapping[str, Any]) -> dict[str, Any]:
-    """The part of a node's Spec that is shown before and after."""
+    """Return the part of a node's Spec that the diff shows."""
     return {
         "labels": dict(sorted((spec.get("Labels") or {}).items())),
         "availability": spec.get("Availability", "active"),
@@ -216,9 +215,9 @@ def as_wanted(
     purge_labels: bool = False,
     protected: Collection[str] = (),
 ) -> bool:
-    """Whether swarm_nodes would find nothing to do; `listed` are nodes as host_info lists them.
+    """Return whether swarm_nodes would change nothing; `listed` are host_info's nodes.
 
-    Who takes over the labels of an earlier node has them to get, whatever the list says.
+    A node that inherits from a replaced node always counts as a change.
     """
     if any(one.get("inherits") for one in given):
         return False
@@ -235,17 +234,17 @@ def as_wanted(
     found = [find_node(one, nodes) for one in desired]
     if any(problem for _node, problem in found):
         return False
-    there = [node for node, _problem in found if node]
-    placed = place_pins(inherit(desired, there, nodes), there, nodes)
+    matched = [node for node, _problem in found if node]
+    placed = place_pins(inherit(desired, matched, nodes), matched, nodes)
     return all(
         visible(wanted_spec(node["Spec"], one, purge_labels, protected)) == visible(node["Spec"])
-        for one, node in zip(placed, there)
+        for one, node in zip(placed, matched)
     )
 
 
 @dataclass(frozen=True)
 class Heir:
-    """A ready node, what its Down twins leave to it, and the twins with their roles."""
+    """A ready node, its Spec after inheriting, and the stale nodes that it replaces."""
 
     node: Mapping[str, Any]
     spec: Mapping[str, Any]
@@ -253,9 +252,9 @@ class Heir:
 
 
 def undecided(nodes: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Host names of which one node is ready and another is neither up nor down yet.
+    """Return the host names that have both a ready node and a node in the state "unknown".
 
-    A new leader lists what it has not heard of as "unknown" for up to a minute, then as down.
+    A new leader lists an unresponsive node as "unknown" for up to a minute, then as down.
     """
     names = {
         state: {(n.get("Description") or {}).get("Hostname") for n in nodes if _state(n) == state}
@@ -265,25 +264,25 @@ def undecided(nodes: Sequence[Mapping[str, Any]]) -> list[str]:
 
 
 def heirs(nodes: Sequence[Mapping[str, Any]]) -> list[Heir]:
-    """Nodes that took the place of others of the same host name.
+    """Return the nodes that replaced stale nodes with the same host name.
 
-    A machine that left or was reinstalled joins under a new id, and its old entry stays behind
-    with the labels that placements rely on (moby#24106). What the ready one says itself counts
-    more; of several twins the youngest. One that was drained by hand stays so.
+    A machine that left or was reinstalled joins under a new id, and its stale entry keeps the
+    labels that placement relies on (moby#24106). The ready node's values take precedence, then the
+    newest stale node's. A manually drained node stays drained.
     """
     found: list[Heir] = []
     for node in nodes:
         name = (node.get("Description") or {}).get("Hostname")
         same = [one for one in nodes if (one.get("Description") or {}).get("Hostname") == name]
-        twins = sorted(
+        stale = sorted(
             (one for one in same if _state(one) == "down"), key=lambda one: one.get("CreatedAt", "")
         )
         ready = [one for one in same if _state(one) == "ready"]
-        if _state(node) != "ready" or not twins or len(ready) > 1:
+        if _state(node) != "ready" or not stale or len(ready) > 1:
             continue
         labels: dict[str, str] = {}
-        for one in twins:
+        for one in stale:
             labels.update((one.get("Spec") or {}).get("Labels") or {})
-        last = {**(twins[-1].get("Spec") or {}), "Labels": labels}
-        found.append(Heir(node, left_to(node["Spec"], last), tuple(twins)))
+        last = {**(stale[-1].get("Spec") or {}), "Labels": labels}
+        found.append(Heir(node, left_to(node["Spec"], last), tuple(stale)))
     return found

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Secrets and configs of a stack under names that tell their content apart without telling it."""
+"""Name a stack's secrets and configs by their content, without revealing the content."""
 
 from __future__ import annotations
 
@@ -18,15 +18,15 @@ NAME_PATTERN = re.compile(r"[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?")
 HASH_DIGITS = 12
 # A service in one of these states may still go back to its previous spec.
 UNDER_WAY = ("updating", "paused", "rollback_started", "rollback_paused")
-# Bytes that Swarm no longer takes: swarmkit, manager/controlapi, MaxSecretSize and MaxConfigSize.
+# Swarm rejects this many bytes or more (swarmkit, manager/controlapi, Max{Secret,Config}Size).
 SECRET_LIMIT, CONFIG_LIMIT = 500 * 1024, 1000 * 1024
 
-# What a secret or config holds, fit for JSON: a text, or {base64, template_driver if it has one}.
+# The content of a secret or config as JSON: a string, or {base64, optional template_driver}.
 Content = Union[str, dict[str, str]]
 
 
 def content_of(data: bytes, template_driver: str = "") -> Content:
-    """These bytes as a text where that says it all."""
+    """Return bytes as Content: a string if they are UTF-8 and have no template driver."""
     if not template_driver:
         with contextlib.suppress(UnicodeDecodeError):
             return data.decode()
@@ -39,7 +39,7 @@ def _is_encoded(value: Any) -> bool:
 
 
 def content_bytes(value: Any) -> bytes:
-    """What Swarm stores of a Content; any other value counts as its text. Raises ValueError."""
+    """Return the bytes of a Content, or of any other value as a string. Raises ValueError."""
     return base64.b64decode(value["base64"]) if _is_encoded(value) else str(value).encode()
 
 
@@ -49,11 +49,11 @@ def template_driver(value: Any) -> str:
 
 
 def full_name(stack: str, name: str, key: str, value: Any, kind: str = "secret") -> str:
-    """`<stack>_<name>_<hash>`: a keyed hash of name and value, so that nobody without the key can
-    try out passwords against it (docker_secret's own label can be tried). Of a config's name as
-    much stays as Swarm has room for; a secret is looked up by its name, so all of it must fit.
+    """Return `<stack>_<name>_<hash>`. The hash of name and value is keyed, so passwords cannot be
+    guessed from it, as they can from docker_secret's label. A config's name is truncated to fit; a
+    secret is looked up by its name, so the whole name must fit.
 
-    Raises ValueError, "problem: remedy", when Swarm would not take the name or the value.
+    Raises ValueError, "problem: remedy", if Swarm would reject the name or the value.
     """
     data, driver = content_bytes(value), template_driver(value)
     head = f"{name} {driver}" if driver else name
@@ -81,28 +81,28 @@ def full_names(
     adopted: Mapping[str, str] | None = None,
     kind: str = "secret",
 ) -> dict[str, str]:
-    """The full name by short name, of {short name: value}. Raises ValueError as full_name does.
+    """Map {short name: value} to {short name: full name}. Raises ValueError like full_name.
 
-    `adopted` has the names that somebody else gave, by those of full_name that they stand for.
+    `adopted` maps a generated name to the name of an adopted object that is used instead.
     """
     made = {name: full_name(stack, name, key, value, kind) for name, value in values.items()}
     return {name: (adopted or {}).get(full, full) for name, full in made.items()}
 
 
 def short_name(stack: str, full: str) -> str | None:
-    """The short name in a full one, or None for what is no name of full_name's."""
+    """Extract the short name from a result of full_name; return None for any other name."""
     found = re.fullmatch(rf"{re.escape(stack)}_(.+)_[0-9a-f]{{{HASH_DIGITS}}}", full)
     return found[1] if found else None
 
 
 def labels(stack: str, kind: str, name: str) -> dict[str, str]:
-    """The labels by which a stack's objects are found again; `docker stack rm` knows the first."""
+    """Return the labels that identify a stack's object; `docker stack rm` uses the first."""
     return {"com.docker.stack.namespace": stack, f"monsterstack.swarm.{kind}": name}
 
 
 def used_names(services: Collection[Mapping[str, Any]], kind: str) -> set[str]:
-    """Names of the secrets or configs that any service mounts, or may mount again: until an update
-    has ended, Swarm can put back what was before it."""
+    """Return the names of the secrets or configs that services mount or may mount again: until an
+    update has ended, Swarm can roll back to the previous spec."""
     key, name = ("Secrets", "SecretName") if kind == "secret" else ("Configs", "ConfigName")
     specs = [service["Spec"] for service in services]
     specs += [
@@ -121,7 +121,7 @@ def used_names(services: Collection[Mapping[str, Any]], kind: str) -> set[str]:
 def obsolete(
     objects: Iterable[Mapping[str, Any]], used: set[str], kind: str, keep: Iterable[str]
 ) -> dict[str, str]:
-    """Those of our objects that nobody needs any more, as {id: name}."""
+    """Return {id: name} of the collection's objects that are neither used nor kept."""
     needed = used | set(keep)
     return {
         item["ID"]: item["Spec"]["Name"]

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where Swarm may put a task: placement constraints, and whether reservations find room."""
+"""Predict where Swarm can place tasks, from placement constraints and free capacity."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ LABEL_PREFIXES = ("node.labels.", "engine.labels.")
 
 
 class ConstraintError(ValueError):
-    """A constraint that Swarm would refuse or that can never be true."""
+    """A constraint that Swarm would reject or that can never be true."""
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,7 @@ class Constraint:
 
 @dataclass(frozen=True)
 class Node:
-    """What the scheduler looks at. CPU in cores, memory in bytes, both what is still free."""
+    """A node as the scheduler sees it. `cpus` (cores) and `memory` (bytes) are free capacity."""
 
     name: str
     role: str = "worker"
@@ -55,16 +55,16 @@ class Node:
     os: str = "linux"
     arch: str = "x86_64"
     available: bool = True
-    down: bool = False  # its managers do not hear it, or do not know yet
-    memory_total: int = 0  # with what is taken; 0 where it is not known
-    engine: str = ""  # its version
-    cpus_total: float = 0.0  # as memory_total
+    down: bool = False  # the managers list the node as down or unknown
+    memory_total: int = 0  # includes reserved memory; 0 if unknown
+    engine: str = ""  # the engine's version
+    cpus_total: float = 0.0  # includes reserved cores; 0 if unknown
     offers: frozenset[tuple[str, str]] | None = None  # (kind, name) of plugins, generic resources
 
 
 @dataclass(frozen=True)
 class Demand:
-    """What a service asks of the scheduler; CPU in cores and memory in bytes per task.
+    """A service's scheduling requirements; CPU in cores and memory in bytes per task.
 
     `replicas` is None for a global service: one task on every node that its constraints allow.
     """
@@ -79,7 +79,7 @@ class Demand:
 
 @dataclass(frozen=True)
 class Shortage:
-    """A service that does not fit: how many of its tasks found room, and why the others did not."""
+    """A service that does not fit: how many tasks were placed, and why the others were not."""
 
     service: str
     wanted: int
@@ -88,7 +88,7 @@ class Shortage:
 
 
 def parse_constraint(text: str) -> Constraint:
-    """Raises ConstraintError, in the user's words."""
+    """Parse a placement constraint. Raises ConstraintError with a message for the user."""
     match = PATTERN.fullmatch(text)
     if not match:
         raise ConstraintError(
@@ -115,7 +115,7 @@ def parse_constraint(text: str) -> Constraint:
 
 
 def read_constraints(texts: Iterable[str]) -> tuple[list[Constraint], list[str]]:
-    """(the constraints that can be read, what is wrong with the others)."""
+    """Return (the valid constraints, the error messages for the invalid ones)."""
     read: list[Constraint] = []
     problems: list[str] = []
     for text in texts:
@@ -127,7 +127,7 @@ def read_constraints(texts: Iterable[str]) -> tuple[list[Constraint], list[str]]
 
 
 def _same_ip(given: str, wanted: str) -> bool | None:
-    """Whether a node's address is the wanted one or in the wanted network; None if that is none."""
+    """Return whether an address equals or lies in `wanted`, or None if `wanted` is invalid."""
     network, own = network_of(wanted), network_of(given)
     if network is None:
         return None
@@ -138,7 +138,7 @@ def satisfies(node: Node, constraint: Constraint) -> bool:
     """Whether a node meets one constraint; a missing label counts as an empty one."""
     key = constraint.key
     if key == "node.ip":
-        # What is no address fits no node, negated or not.
+        # An invalid address matches no node, even if the constraint is negated.
         same = _same_ip(node.ip, constraint.value)
         return same is not None and same != constraint.negated
     plain = {
@@ -189,7 +189,7 @@ def node_from_api(node: Mapping[str, Any]) -> Node:
 
 
 def _offers(description: Mapping[str, Any]) -> frozenset[tuple[str, str]] | None:
-    """None for a node that has not listed its plugins."""
+    """Return a node's plugins and generic resources, or None if it has listed no plugins."""
     plugins = (description.get("Engine") or {}).get("Plugins") or ()
     generic = (description.get("Resources") or {}).get("GenericResources") or ()
     found = {(f"{one['Type'].lower()} driver", one["Name"]) for one in plugins}
@@ -200,11 +200,11 @@ def _offers(description: Mapping[str, Any]) -> frozenset[tuple[str, str]] | None
 
 
 def fit(demands: Sequence[Demand], nodes: Sequence[Node]) -> list[Shortage]:
-    """The services whose reservations find no room; empty when all do.
+    """Return the services whose reservations exceed the free capacity.
 
-    Places like Swarm does (one task after the other on the node with the fewest tasks of that
-    service), the services with the least choice first. Swarm takes them in no fixed order, so what
-    does not fit here does not fit there; a very tight cluster may pass here and still be tight.
+    As in Swarm, each task goes to the node with the fewest tasks of its service. The most
+    constrained services go first. Swarm uses no fixed order, so a shortage here is also one in
+    Swarm, but a nearly full cluster may pass here and still run short.
     """
     return _place(demands, nodes)[0]
 
@@ -217,21 +217,21 @@ def room_for_one_more(demands: Sequence[Demand], nodes: Sequence[Node], service:
     return [
         node.name
         for node in eligible(nodes, demand.constraints)
-        if _takes(demand, left[node.name]) and (not limit or counts[service][node.name] < limit)
+        if _fits_in(demand, left[node.name]) and (not limit or counts[service][node.name] < limit)
     ]
 
 
 Left = dict[str, tuple[float, int]]
 
 
-def _takes(demand: Demand, left: tuple[float, int]) -> bool:
+def _fits_in(demand: Demand, left: tuple[float, int]) -> bool:
     return left[0] >= demand.cpus - 1e-9 and left[1] >= demand.memory
 
 
 def _place(
     demands: Sequence[Demand], nodes: Sequence[Node]
 ) -> tuple[list[Shortage], Left, dict[str, dict[str, int]]]:
-    """(what lacks room, CPU and memory left by node, tasks by service and node)."""
+    """Return (shortages, free CPU and memory by node, task counts by service and node)."""
     left: Left = {node.name: (node.cpus, node.memory) for node in nodes}
     shortages: list[Shortage] = []
     counts: dict[str, dict[str, int]] = {}
@@ -242,7 +242,7 @@ def _place(
     for demand in sorted(demands, key=choice):
         places = eligible(nodes, demand.constraints)
         count = counts[demand.service] = dict.fromkeys((node.name for node in places), 0)
-        # A global service that no node may have is no less without a place than another one.
+        # A global service without an eligible node counts as a shortage too.
         wanted = max(1, len(places)) if demand.replicas is None else demand.replicas
         limit = 1 if demand.replicas is None else demand.max_per_node
         placed = 0
@@ -250,7 +250,7 @@ def _place(
             open_to = [
                 name
                 for name in count
-                if (not limit or count[name] < limit) and _takes(demand, left[name])
+                if (not limit or count[name] < limit) and _fits_in(demand, left[name])
             ]
             if not open_to:
                 break
@@ -272,5 +272,5 @@ def _reason(name: str, count: int, limit: int, cpus: float, memory: int) -> str:
 
 
 def mebibytes(size: int) -> str:
-    """A size in bytes for people."""
+    """Format a size in bytes as MiB."""
     return f"{size // 2**20} MiB"

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the managers still agree when one of them goes: Raft needs more than half of all."""
+"""Check whether the quorum survives the loss of a manager: Raft needs a majority."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Node = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Managers:
-    """How many managers a swarm counts, and how many of them answer the others."""
+    """The number of a swarm's managers, and the number of reachable ones."""
 
     total: int
     reachable: int
@@ -29,7 +29,7 @@ class Managers:
 
     @property
     def spare(self) -> int:
-        """How many more may fail."""
+        """The number of further managers that may fail without losing the quorum."""
         return self.reachable - self.needed
 
     def __str__(self) -> str:
@@ -37,54 +37,54 @@ class Managers:
 
 
 def managers(nodes: Sequence[Node]) -> Managers:
-    """The managers of these nodes."""
+    """Count the managers among these nodes."""
     ours = [node for node in nodes if votes(node)]
     return Managers(len(ours), sum(answers(node) for node in ours))
 
 
 def votes(node: Node) -> bool:
-    """Whether a node is a member of the Raft: one that is to be a manager may not be one yet, and
-    those that --force-new-cluster left behind are none any more. Swarm shows no reachability then.
-    """
+    """Return whether a node is a Raft member. A newly promoted manager may not be a member yet, and
+    managers left behind by --force-new-cluster no longer are. Swarm shows no reachability for
+    either."""
     return node["role"] == "manager" and node.get("reachability") is not None
 
 
 def answers(node: Node) -> bool:
-    """Whether a manager is one that the others reach."""
+    """Return whether the other managers can reach this manager."""
     return node.get("reachability") == "reachable"
 
 
 def with_more(count: Managers, more: int) -> Managers:
-    """The same with so many new managers."""
+    """Return the count after `more` reachable managers are added."""
     return Managers(count.total + more, count.reachable + more)
 
 
 def without(count: Managers, node: Node) -> Managers:
-    """The same when one of them is a manager no more."""
+    """Return the count after `node` is demoted."""
     return count if not votes(node) else Managers(count.total - 1, count.reachable - answers(node))
 
 
 def away(count: Managers, node: Node) -> Managers:
-    """The same while one of them is off and still counts."""
+    """Return the count while `node` is offline but still a member."""
     return replace(count, reachable=count.reachable - answers(node))
 
 
 def refuse_away(nodes: Sequence[Node], node: Node) -> str | None:
-    """Why a node must not be switched off for a while, if that is so."""
+    """Return why a node must not go offline temporarily, or None if it may."""
     if not votes(node):
         return None
     count = managers(nodes)
-    # The only manager has nobody who could go on without it; the tasks do run on.
+    # A single manager may go offline: no other could take over, and the tasks keep running.
     if count.total == 1 or away(count, node).enough:
         return None
     return (
         f"{node['hostname']} must stay: {count}, and without it {away(count, node).reachable} "
-        f"would be left. {_silent(nodes)}"
+        f"would be left. {_remedy(nodes)}"
     )
 
 
 def refuse_demotion(nodes: Sequence[Node], node: Node, count: Managers | None = None) -> str | None:
-    """Why a node must stay a manager, if that is so; `count` where others go or come before."""
+    """Return why a node must stay a manager, or None. `count` reflects earlier role changes."""
     if not votes(node):
         return None
     count = count or managers(nodes)
@@ -98,11 +98,11 @@ def refuse_demotion(nodes: Sequence[Node], node: Node, count: Managers | None = 
         return None
     return (
         f"{node['hostname']} must stay a manager: without it {left.reachable} of {left.total} "
-        f"would respond, and {left.needed} are needed. {_silent(nodes)}"
+        f"would respond, and {left.needed} are needed. {_remedy(nodes)}"
     )
 
 
-def _silent(nodes: Sequence[Node]) -> str:
+def _remedy(nodes: Sequence[Node]) -> str:
     names = [n["hostname"] for n in nodes if votes(n) and not answers(n)]
     if not names:
         return "Add a manager first."

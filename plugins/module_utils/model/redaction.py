@@ -34,7 +34,7 @@ def redacted(text: str, variables: Iterable[str] = ()) -> str:
     """`text` without the values of `variables` (`NAME=value`), as they are or quoted by Go."""
     text = _INTERPOLATION.sub(rf"\1: {HIDDEN}", text)
     text = _TEMPLATE.sub(r"the value of \1 has {{, and is not a valid Swarm template", text)
-    # The longest first: one value may be a part of another.
+    # Replace the longest value first, because one value may contain another.
     pairs = sorted((one.partition("=")[::2] for one in variables), key=lambda one: -len(one[1]))
     for name, value in pairs:
         for form in (json.dumps(value, ensure_ascii=False)[1:-1], value) if value else ():

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Image references, the login that a registry wants, and what its refusals mean."""
+"""Parse image references, find a registry's login, and classify registry errors."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from urllib.parse import urlencode
 
 # The tag of an OCI reference (distribution specification, "Pulling manifests").
 TAG_PATTERN = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9._-]{0,127}")
-# What Docker takes for an image: a registry with its port, a path in small letters, a tag, a digest
+# An image reference has a registry with its port, a lower-case path, a tag and a digest
 # (distribution/reference, "Grammar").
 _WORD = r"[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*"
 REFERENCE = re.compile(
@@ -23,9 +23,9 @@ REFERENCE = re.compile(
 )
 
 HUB = "docker.io"
-# Under this key `docker login` stores the login of the registry that needs no name.
+# `docker login` stores the login for Docker Hub under this key.
 HUB_KEY = "https://index.docker.io/v1/"
-# A registry's name of an architecture for the kernel's.
+# This maps the kernel's architecture names to those of registries.
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm"}
 # The label of a built image that has the hash of its sources.
 SOURCES = "monsterstack.swarm.sources"
@@ -57,20 +57,20 @@ def sources_of(images: Iterable[Mapping[str, Any]]) -> dict[str, str]:
     """{name:tag or name@digest: hash of the sources} of the engine's /images/json."""
     return {
         name: seed
-        for one in images
-        if (seed := (one.get("Labels") or {}).get(SOURCES))
-        for name in [*(one.get("RepoTags") or ()), *(one.get("RepoDigests") or ())]
+        for image in images
+        if (seed := (image.get("Labels") or {}).get(SOURCES))
+        for name in [*(image.get("RepoTags") or ()), *(image.get("RepoDigests") or ())]
     }
 
 
 def image_name(image: str) -> str:
-    """`postgres` of `registry.example.com/library/postgres:16`."""
+    """Return the last part of an image's name: `postgres` for `library/postgres:16`."""
     return parse_reference(image).name.rpartition("/")[2]
 
 
 def familiar(name: str) -> str:
-    """The name of an image as Docker's client writes it into a service, whatever a file has:
-    `docker.io/library/redis` is `redis` there (distribution/reference, FamiliarName)."""
+    """Shorten an image name as Docker's client does in a service spec: `docker.io/library/redis`
+    becomes `redis` (distribution/reference, FamiliarName)."""
     for prefix in (f"{HUB}/", f"index.{HUB}/", "library/"):
         name = name.removeprefix(prefix)
     return name
@@ -95,22 +95,22 @@ def login_for(
     config: Mapping[str, Any],
     ask_helper: Callable[[str, str], Mapping[str, Any] | None],
 ) -> dict[str, str] | None:
-    """The login for a registry from docker's config.json, as the engine wants it, or None.
+    """Return a registry's login from Docker's config.json in the engine's format, or None.
 
-    `ask_helper(program suffix, registry)` asks a credential helper; the order (helper of the
-    registry, common store, file) is the Docker command's own.
+    `ask_helper(program suffix, registry)` calls a credential helper. The order is that of Docker's
+    client: the registry's helper, the common store, the file.
     """
     key = login_key(registry)
     helper = (config.get("credHelpers") or {}).get(key) or config.get("credsStore")
     if helper:
-        answer = ask_helper(helper, key)
-        if answer:
-            token = answer.get("Username") == "<token>"
-            secret = str(answer.get("Secret", ""))
+        response = ask_helper(helper, key)
+        if response:
+            token = response.get("Username") == "<token>"
+            secret = str(response.get("Secret", ""))
             if token:
                 return {"identitytoken": secret, "serveraddress": key}
             return {
-                "username": str(answer.get("Username", "")),
+                "username": str(response.get("Username", "")),
                 "password": secret,
                 "serveraddress": key,
             }
@@ -136,23 +136,22 @@ def login_header(login: Mapping[str, str] | None) -> dict[str, str]:
 
 
 def token_url(challenge: str) -> str:
-    """Where a registry wants a token from, with all that the request says; "" where it wants none.
+    """Return the URL, with its query, that issues a registry's token; "" if none is needed.
 
-    `challenge` is its WWW-Authenticate, as the distribution project's "Token Authentication
-    Specification" has it: Bearer realm="https://…",service="…",scope="repository:NAME:pull".
-    """
+    `challenge` is the WWW-Authenticate header, as in the distribution project's "Token
+    Authentication Specification": Bearer
+    realm="https://…",service="…",scope="repository:NAME:pull"."""
     scheme, _space, rest = challenge.partition(" ")
     if scheme.lower() != "bearer":
         return ""
-    said = dict(re.findall(r'(\w+)="([^"]*)"', rest))
-    realm = said.pop("realm", "")
-    asked = urlencode({key: said[key] for key in ("service", "scope") if key in said})
-    return f"{realm}{'&' if '?' in realm else '?'}{asked}" if realm else ""
+    fields = dict(re.findall(r'(\w+)="([^"]*)"', rest))
+    realm = fields.pop("realm", "")
+    query = urlencode({key: fields[key] for key in ("service", "scope") if key in fields})
+    return f"{realm}{'&' if '?' in realm else '?'}{query}" if realm else ""
 
 
 def release_tags(tags: Iterable[str]) -> list[str]:
-    """The tags that people gave, in the order that people count in: without those that name
-    sources (`src-…`), and 1.10 after 1.9."""
+    """Return the tags in natural order (1.10 after 1.9), without source tags (`src-…`)."""
     given = {tag for tag in tags if not tag.startswith("src-")}
     return sorted(
         given,
@@ -164,19 +163,19 @@ def release_tags(tags: Iterable[str]) -> list[str]:
 
 
 def classify(status: int, message: str) -> str:
-    """What a failed question for a digest means: not_found, unauthorized, rate_limited or
-    unreachable.
+    """Classify a failed digest request: not_found, unauthorized, rate_limited or unreachable.
 
-    The engine passes the registry's own words on, with a status that depends on its version: the
-    words are looked at first. Registries that hide what one may not see say "denied" for both.
+    The message is checked first: the engine forwards it from the registry, while the status depends
+    on the engine's version. Registries that hide private images respond "denied" for both missing
+    and forbidden ones.
     """
-    said = message.lower()
-    if status == 429 or re.search(r"too ?many ?requests|rate limit", said):
+    lowered = message.lower()
+    if status == 429 or re.search(r"too ?many ?requests|rate limit", lowered):
         return "rate_limited"
-    if "manifest unknown" in said or "name unknown" in said or "not found" in said:
+    if "manifest unknown" in lowered or "name unknown" in lowered or "not found" in lowered:
         return "not_found"
-    if any(word in said for word in ("unauthorized", "authentication required", "denied")):
+    if any(word in lowered for word in ("unauthorized", "authentication required", "denied")):
         return "unauthorized"
-    if "no basic auth credentials" in said or "incorrect username or password" in said:
+    if "no basic auth credentials" in lowered or "incorrect username or password" in lowered:
         return "unauthorized"
     return {404: "not_found", 401: "unauthorized", 403: "unauthorized"}.get(status, "unreachable")

@@ -161,8 +161,8 @@ def ends_at(password: str) -> float | None:
     parts = password.split(".")
     payload, key = (parts[1], "exp") if len(parts) == 3 else (password, "expiration")
     try:
-        said = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
-        return float(said[key])
+        claims = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
+        return float(claims[key])
     except (binascii.Error, ValueError, KeyError, TypeError):
         return None
 

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Mounts of files and folders beside the stack file, which no node has.
+"""Replace mounts of files and folders beside the stack file, which do not exist on the nodes.
 
-What services read becomes configs, one for each file. A folder that they write to becomes a named
-volume. Nothing here opens a file: whoever calls says what lies at a path.
+Files that services read become configs, one for each file. A folder that they write to becomes a
+named volume. The caller supplies all file access.
 """
 
 from __future__ import annotations
@@ -21,35 +21,35 @@ from .objects import CONFIG_LIMIT, Content, content_of
 from .stack_file import StackFile
 from .stack_schema import as_list, as_mapping, source_of
 
-# For one stack. Managers hold every config in memory, of each recorded release, and each task
-# carries the list of its own.
+# These limits apply per stack. Managers keep the configs of every recorded release in memory, and
+# each task carries the list of its configs.
 MOST_FILES, MOST_BYTES = 500, 10 * 2**20
-# Folders of a container that hold data, whatever lies beside the stack file.
+# These container folders count as data, even if the source folder has files.
 DATA = re.compile(
     r"/var/(?:lib|opt)/[^/]+|/(?:bitnami|var/log)(?:/[^/]+)?|/var/lib/postgresql/.*"
     r"|.*/(?:[^/]*[-_.]|pg)?(?:backups?|cache|data|db|logs?|storage|uploads)"
 )
 # Files that only keep a folder in Git.
 PLACEHOLDERS = (".gitignore", ".gitkeep", ".keep", ".DS_Store")
-# Names of files, to tell a missing one from a folder that is yet to be made, such as conf.d.
+# This pattern tells a missing file from a folder that does not exist yet, such as conf.d.
 _FILE = re.compile(r".*[^/]\.(?!data$)[a-zA-Z][a-zA-Z0-9]+|.*/(?:\.env|[A-Z][a-z]+file)")
 _WRITTEN = re.compile(r".*(?:\.(?:db|log|sqlite3?)|/acme\.json)")
-# Swarm stores no empty config, but it mounts what a template gives.
+# Swarm rejects an empty config, but mounts a template that expands to nothing.
 EMPTY = content_of(b'{{""}}', "golang")
 ELSEWHERE = "Put it into the image with `build`, or mount the full path of a folder on the nodes."
 
 
 class Disk(Protocol):
-    """What lies beside the stack file. Paths are relative to it; each method may raise OSError."""
+    """File access with paths relative to the stack file. Each method may raise OSError."""
 
     def kind(self, path: str) -> str:
-        """file, folder, or an empty text where nothing is."""
+        """Return "file", "folder", or "" if the path does not exist."""
 
     def files(self, path: str) -> Iterator[str]:
         """The files at any depth of a folder, relative to it, always in the same order."""
 
     def read(self, path: str, most: int) -> tuple[bytes, bool]:
-        """So many bytes of a file at most, and whether it is executable."""
+        """Return up to `most` bytes of a file, and whether the file is executable."""
 
 
 @dataclass(frozen=True)
@@ -66,11 +66,11 @@ class _Bind:
 
 
 class _RejectedError(Exception):
-    """Has the problem and the remedy."""
+    """A mount cannot be replaced. The arguments are the problem and the remedy."""
 
 
 def carry(stack: StackFile, disk: Disk) -> None:
-    """Replaces the relative mounts of a stack's services, and says in its remarks by what."""
+    """Replace the relative mounts of a stack's services, and add a remark for each."""
     services = as_mapping(stack.document.get("services"))
     by_source: dict[str, list[_Bind]] = {}
     for name, body in services.items():
@@ -81,7 +81,7 @@ def carry(stack: StackFile, disk: Disk) -> None:
     for binds in by_source.values():
         where = f"service {binds[0].service}"
         try:
-            carrier.take(binds)
+            carrier.convert(binds)
         except _RejectedError as problem:
             stack.findings.append(error(where, *problem.args))
         except OSError as problem:
@@ -91,7 +91,7 @@ def carry(stack: StackFile, disk: Disk) -> None:
 
 
 def _parts(entry: Any) -> tuple[str, str, bool]:
-    """(a bind mount's source or an empty text, target, read-only) of an entry under `volumes`."""
+    """Split an entry of `volumes` into (a bind mount's source or "", target, read-only)."""
     if isinstance(entry, Mapping):
         source = str(entry.get("source") or "") if entry.get("type") == "bind" else ""
         target, read_only = str(entry.get("target") or ""), bool(entry.get("read_only"))
@@ -103,7 +103,7 @@ def _parts(entry: Any) -> tuple[str, str, bool]:
 
 
 def _relative(service: str, entry: Any) -> _Bind | None:
-    """None also for a home folder and for a template of Swarm's, which the lint reports."""
+    """Return a relative bind mount, or None. The lint reports `~` paths and Swarm templates."""
     source, target, read_only = _parts(entry)
     if not source or re.match(r"[/\\~]|[a-zA-Z]:", source) or "{{" in source + target:
         return None
@@ -122,8 +122,8 @@ class _Carrier:
         self.volumes: list[str] = []
         self.mounted = self.size = 0
 
-    def take(self, binds: Sequence[_Bind]) -> None:
-        """All mounts of one path. Raises _RejectedError and OSError."""
+    def convert(self, binds: Sequence[_Bind]) -> None:
+        """Replace all mounts of one source path. Raises _RejectedError and OSError."""
         first, writers = binds[0], [one for one in binds if not one.read_only]
         if any(not one.target.startswith("/") or one.target == "/" for one in binds):
             text = f"{first.shown} has no proper place in the container"
@@ -139,7 +139,7 @@ class _Carrier:
             except OSError:
                 if not known:
                     raise
-                filled = True  # a database that ran on this computer keeps its folder to itself
+                filled = True  # a database that ran on the controller left an unreadable folder
             if known or not filled:
                 self._as_volume(binds, filled)
                 return
@@ -195,7 +195,7 @@ class _Carrier:
             target = f"{bind.target}/{file}"
             if not any(_is_below(target, one) for one in inner):
                 self._config(bind, posixpath.normpath(f"{bind.source}/{file}"), target)
-        # It hides the image's own files as a bind mount does, and no write is lost unnoticed.
+        # A read-only tmpfs hides the image's files like a bind mount, and loses no write silently.
         self._replace(bind, {"type": "tmpfs", "target": bind.target, "read_only": True})
         text = f"{bind.shown} is carried to the nodes as read-only configs"
         text += "" if bind.read_only else "; if the service writes there, mount a volume instead"
@@ -232,9 +232,9 @@ class _Carrier:
 
 
 def _targets(body: Mapping[str, Any]) -> set[str]:
-    """Where a service has mounts, configs and secrets: these lie over a folder's own files."""
-    found = {_parts(one)[1] for one in as_list(body.get("volumes"))}
+    """Return the targets of a service's mounts, configs and secrets, which hide other files."""
+    found = {_parts(use)[1] for use in as_list(body.get("volumes"))}
     for section, folder in (("configs", "/"), ("secrets", "/run/secrets")):
-        for one in as_list(body.get(section)):
-            found.add(posixpath.join(folder, str(as_mapping(one).get("target") or source_of(one))))
+        for use in as_list(body.get(section)):
+            found.add(posixpath.join(folder, str(as_mapping(use).get("target") or source_of(use))))
     return found

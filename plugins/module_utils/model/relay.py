@@ -152,22 +152,22 @@ def listeners(stack: str, document: Document) -> dict[str, dict[str, Listener]]:
         for prefix, options in _balancers(labels).items():
             if routes.is_port(port := options.get("server.port", "")):
                 cookie = _cookie(prefix.split(".")[3], _sticky(options))
-                one = Listener(f"{stack}_{name}", int(port), bool(cookie) or not balanced, cookie)
-                found.setdefault(name, {})[prefix] = one
+                entry = Listener(f"{stack}_{name}", int(port), bool(cookie) or not balanced, cookie)
+                found.setdefault(name, {})[prefix] = entry
     return found
 
 
 def numbered(wanted: Iterable[Listener], earlier: Mapping[Listener, int]) -> dict[Listener, int]:
-    """Return a port for each listener. A listener keeps its `earlier` one, and takes no other's."""
+    """Assign each listener a port. Ports in `earlier` stay reserved for their listeners."""
     ports = dict(earlier)
     wanted = sorted(set(wanted))
-    for one in wanted:
-        offset = zlib.crc32(repr(asdict(one)).encode())
-        while one not in ports:
+    for listener in wanted:
+        offset = zlib.crc32(repr(asdict(listener)).encode())
+        while listener not in ports:
             if (port := FIRST_PORT + offset % PORTS) not in ports.values():
-                ports[one] = port
+                ports[listener] = port
             offset += 1
-    return {one: ports[one] for one in wanted}
+    return {listener: ports[listener] for listener in wanted}
 
 
 def placed_on(document: Document) -> str:
@@ -184,7 +184,7 @@ def ports_in(labels: Labels) -> dict[Listener, int]:
 
 
 def relabelled(stack: str, document: Document, ports: Mapping[Listener, int]) -> dict[str, Any]:
-    """Return the services whose Traefik labels can lead to these ports, with such labels."""
+    """Return the services whose listeners are all in `ports`, relabelled to use the relay."""
     changed = {}
     for name, wanted in listeners(stack, document).items():
         if not set(wanted.values()) <= set(ports):
@@ -284,7 +284,7 @@ def service(ports: Mapping[Listener, int], edge: Edge) -> dict[str, Any]:
 def configuration(ports: Mapping[Listener, int], edge: Edge) -> str:
     """Return HAProxy's configuration. Only sticky sessions make it read the requests."""
     lines = ["global", "maxconn 20000", "nbthread 1"]
-    if any(one.cookie for one in ports):
+    if any(listener.cookie for listener in ports):
         lines += [f"tune.bufsize {edge.header_bytes}", "tune.http.maxhdr 1000"]
     lines += [
         "resolvers docker",
@@ -304,18 +304,18 @@ def configuration(ports: Mapping[Listener, int], edge: Edge) -> str:
         *(f"{side}tcpka-{key} 15s" for side in ("cli", "srv") for key in ("idle", "intvl")),
         "default-server resolvers docker resolve-prefer ipv4 init-addr none",
     ]
-    for one, port in sorted(ports.items()):
-        lines += [f"listen {one.service}-{port}", f"bind :{port}"]
-        if one.cookie:
-            name, *attributes = one.cookie.split()
+    for listener, port in sorted(ports.items()):
+        lines += [f"listen {listener.service}-{port}", f"bind :{port}"]
+        if listener.cookie:
+            name, *attributes = listener.cookie.split()
             added = "".join(f" attr {attribute}" for attribute in attributes)
             lines += ["mode http", f"cookie {name} insert indirect nocache dynamic{added}"]
-            lines.append(f"dynamic-cookie-key {one.service}")
-        if one.tasks:
-            target = f"tasks.{one.service}:{one.port}"
+            lines.append(f"dynamic-cookie-key {listener.service}")
+        if listener.tasks:
+            target = f"tasks.{listener.service}:{listener.port}"
             lines.append(f"server-template task {MOST_TASKS} {target}")
         else:
-            lines.append(f"server vip {one.service}:{one.port} init-addr libc,none")
+            lines.append(f"server vip {listener.service}:{listener.port} init-addr libc,none")
     return "\n".join(lines)
 
 

@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Routes from the stack `edge` to the services of others, as the labels that Traefik reads.
+"""Turn routes from the stack `edge` to other stacks' services into Traefik labels.
 
-Labels: "Traefik & Docker Swarm" of Traefik's reference. With `lbswarm` Traefik asks a service at
-its one address in Swarm, which leads to healthy tasks within a second; otherwise it keeps a list of
-tasks of its own, which is as old as `refreshseconds`. Seen: with the list 94 of 3,400 requests were
-lost during a rollout.
+See "Traefik & Docker Swarm" in Traefik's reference. With `lbswarm`, Traefik sends requests to the
+service's virtual IP, which follows healthy tasks within a second. Otherwise it keeps its own task
+list, up to `refreshseconds` old; that lost 94 of 3,400 requests in a measured rollout.
 """
 
 from __future__ import annotations
@@ -21,29 +20,29 @@ from .addresses import network_of
 from .references import image_name
 
 EDGE = "edge"  # the stack and the network
-ANY = "*."  # begins a host that stands for several
+ANY = "*."  # the prefix of a wildcard host
 ENABLE = "traefik.enable"
 # Followed by a container port that is reached through the edge alone, and so is not published.
 EDGE_ONLY = "monsterstack.swarm.edge-only."
-# How long a route can wait for the first byte of an answer before another task is asked: the edge
-# has a transport for each.
+# A route can wait this long for a response's first byte before it tries another task. The edge has
+# a transport for each value.
 WAITS = ("1s", "2s", "5s", "10s")
-# What has such a limit. A form cannot be sent to another task, so the limit would only lose it.
+# Only these methods have the time limit: other requests cannot be retried, and would be lost.
 _PAGES = "(Method(`GET`) || Method(`HEAD`))"
-_FORMS = "_forms"  # ends the name of the router for all else; no route has a name with "_"
-# Middlewares that let only some visitors through.
+_FORMS = "_forms"  # the suffix of the router for other methods; route names never contain "_"
+# These middlewares restrict access.
 _GUARD = re.compile(
     r"traefik\.http\.middlewares\.[^.]+\."
     r"(?:basicauth|digestauth|forwardauth|ipallowlist|ipwhitelist)\..+",
     re.IGNORECASE,
 )
 _PORT = re.compile(r"traefik\.http\.services\.[^.]+\.loadbalancer\.server\.port", re.IGNORECASE)
-# Headers and queries have a name and a value.
+# Header and query matchers are left out, because they take two arguments: a name and a value.
 _SEVERAL = re.compile(r"\b((?:Client|Host|Method|Path)\w*)\(\s*[`\"][^`\"]*[`\"]\s*,")
 _POINTS = re.compile(r"traefik\.http\.routers\.[^.]+\.entrypoints", re.IGNORECASE)
 _ROUTER = re.compile(r"traefik\.http\.routers\.([^.]+)\.rule", re.IGNORECASE)
 _PART = re.compile(r"traefik\.http\.(services|middlewares)\.([^.]+)\.(.+)", re.IGNORECASE)
-DOES = " with "  # parts a middleware's name from its options
+DOES = " with "  # separates a middleware's name from its options
 _BALANCED = re.compile(r"traefik\.(?:swarm|docker)\.lbswarm", re.IGNORECASE)
 _STICKY = re.compile(
     r"traefik\.http\.services\.[^.]+\.loadbalancer\.sticky(?:\..+)?", re.IGNORECASE
@@ -51,44 +50,44 @@ _STICKY = re.compile(
 
 
 def is_route(text: str) -> bool:
-    """Whether visitors can type it, or *.NAME for all names that have one part more."""
+    """Return whether a text is a host, or a wildcard *.NAME for one subdomain level."""
     return is_host(text) or (text.startswith(ANY) and is_host(f"a{text.removeprefix('*')}"))
 
 
 def is_host(text: str) -> bool:
-    """Whether visitors can type it: a name, or an address of IPv4 or IPv6."""
+    """Return whether a text is a host name, or an IPv4 or IPv6 address."""
     name = re.fullmatch(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?", text)
     return bool(name) or (":" in text and "/" not in text and is_network(text))
 
 
 def is_path(text: str) -> bool:
-    """Whether Traefik can find it: it compares paths without their query and their escapes."""
+    """Return whether Traefik can match a path: it compares paths without query and escapes."""
     return bool(re.fullmatch(r"/[^`\s?#%,]*", text))
 
 
 def is_port(number: Any) -> bool:
-    """Whether a service can listen there; digits of a template are right too."""
+    """Return whether a number, or a string of digits from a template, is a valid port."""
     return str(number).isdecimal() and 1 <= int(number) <= 65535
 
 
 def is_network(text: str) -> bool:
-    """Whether it is a network or an address for Traefik.
+    """Return whether Traefik accepts a text as a network or an address.
 
-    It passes a router over that has a network it cannot read, and the next route answers.
+    Traefik skips a router with an invalid network, and the next matching route responds.
     """
     return network_of(text) is not None
 
 
 def is_login(text: str) -> bool:
-    """Whether it is a line of an htpasswd file with a kind of hash that Traefik knows.
+    """Return whether a text is an htpasswd line with a hash type that Traefik supports.
 
-    It takes a comma for the line's end.
+    Commas are rejected, because Traefik splits entries at them.
     """
     return bool(re.fullmatch(r"[^:,\s]+:(\$2[abxy]\$\d\d\$|\$(apr)?1\$|\{SHA\})[^:,\s]+", text))
 
 
 def typed(host: str) -> str:
-    """A host as browsers send it: an address has one spelling there."""
+    """Return a host as browsers send it, with an IP address in its canonical form."""
     try:
         return str(ipaddress.ip_address(host))
     except ValueError:
@@ -96,7 +95,7 @@ def typed(host: str) -> str:
 
 
 def open_host(routes: Iterable[Mapping[str, Any]]) -> str:
-    """The host at which everybody gets every page of a stack as its tasks give it; "" for none."""
+    """Return a host that serves all of a stack's paths directly to any client, or ""."""
     closed_by = ("redirect", "allow", "users")
     whole = (
         typed(str(route["host"]))
@@ -118,7 +117,7 @@ def labels_of(stack: str, routes: Iterable[Mapping[str, Any]]) -> dict[str, dict
     taken: set[str] = set()
 
     def free(service: str, number: int) -> str:
-        """The plain name for a first route, which a further one of another service may want too."""
+        """Reserve an unused name. A numbered name may collide with another service's name."""
         plain = re.sub(r"[^a-z0-9-]", "-", f"{stack}-{service}".lower())
         name = plain if number == 1 else f"{plain}-{number}"
         if name in taken:
@@ -150,14 +149,14 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
     more: dict[str, str] = {}
     if host.startswith(ANY):
         rule = f"HostRegexp(`^[^.]+{re.escape(host.removeprefix('*').lower())}$`)"
-        # The longer rule counts first, and this one is longer than that of one of its names.
-        # Between two of them there is room for the maintenance page.
+        # Traefik prefers longer rules, so this one would beat an exact host without a priority.
+        # Priorities go in steps of 2, which leaves one free for the maintenance page.
         more = {f"{router}.priority": str(2 * len(path.rstrip("/").split("/")))}
     else:
         rule = f"Host(`{typed(host)}`)"
     folder = path.rstrip("/")
     if folder and path != folder:
-        # Many programs serve the same page at both.
+        # Many applications serve the same page with and without the trailing slash.
         rule += f" && (Path(`{folder}`) || PathPrefix(`{path}`))"
     elif folder:
         rule += f" && PathPrefix(`{path}`)"
@@ -201,14 +200,14 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
     if middlewares:
         labels[f"{router}.middlewares"] = ",".join(middlewares)
     wait = route.get("answer_within")
-    return _limited(name, labels, str(wait)) if wait else labels
+    return _with_time_limit(name, labels, str(wait)) if wait else labels
 
 
-def _limited(name: str, labels: Mapping[str, str], wait: str) -> dict[str, str]:
-    """A route as two: pages have a time limit, and all else waits for its task.
+def _with_time_limit(name: str, labels: Mapping[str, str], wait: str) -> dict[str, str]:
+    """Split a route in two: GET and HEAD get a time limit, and other methods get none.
 
-    Traefik has the limit for a whole service. No request fits both rules, so both keep the route's
-    priority, and with it its place among the other routes.
+    Traefik sets the limit per service. No request matches both rules, so both routers keep the
+    route's priority, and with it its rank among the other routes.
     """
     router, service = f"traefik.http.routers.{name}", f"traefik.http.services.{name}"
     rule = labels[f"{router}.rule"]
@@ -230,13 +229,13 @@ def _limited(name: str, labels: Mapping[str, str], wait: str) -> dict[str, str]:
 
 
 def _priority(labels: Mapping[str, str], router: str) -> int:
-    """The highest counts first. Without a label Traefik takes the bytes of the router's rule."""
+    """Return a router's priority; the highest wins. The default is the rule's byte length."""
     label = f"traefik.http.routers.{router}"
     return int(labels.get(f"{label}.priority") or len(labels[f"{label}.rule"].encode()))
 
 
 def _true(value: Any) -> bool:
-    """A template may have made a text of it."""
+    """Return whether a value is true, even if a template turned it into a string."""
     return str(value).lower() == "true"
 
 
@@ -246,36 +245,36 @@ def closed(
     message: str = "",
     allow: Iterable[str] = (),
 ) -> dict[str, str]:
-    """Labels that lead the stack's visitors to the edge's own page; those of `allow` see the stack.
+    """Return labels that send all clients outside `allow` to the edge's maintenance page.
 
-    `routes` are what labels_of gives. The page says `message`, as text, else what it says to
-    visitors of a stack that does not answer. Raises ValueError for what is no network.
+    `routes` is the result of labels_of. The page shows `message` as plain text, or else its text
+    for an unresponsive stack. Raises ValueError for an invalid network.
     """
     name = f"{re.sub('[^a-z0-9-]', '-', stack.lower())}-maintenance-page"
     labels = {
         ENABLE: "true",
         "traefik.swarm.network": EDGE,
         "traefik.swarm.lbswarm": "true",
-        # Traefik wants to know a port, also where it asks nobody there.
+        # Traefik requires a port, although no request goes there.
         f"traefik.http.services.{name}.loadbalancer.server.port": "1",
     }
     if message:
-        # A header's value: letters beyond ASCII are written as HTML has them.
+        # The message travels in a header, so non-ASCII characters become HTML references.
         text = html.escape(message).encode("ascii", "xmlcharrefreplace").decode()
         header = f"traefik.http.middlewares.{name}.headers.customrequestheaders.X-Edge-Message"
         labels[header] = text
     others = [ipaddress.ip_network(text, strict=False) for text in allow]
-    # Each goes just before the route that it closes, and behind what another stack has below it.
+    # Each router ranks just above the route that it closes, and below other stacks' subpaths.
     priorities: dict[str, int] = {}
-    for one in routes.values():
-        for router, rule in rules_of(one).items():
-            priorities[rule] = _priority(one, router) + 1
+    for route_labels in routes.values():
+        for router, rule in rules_of(route_labels).items():
+            priorities[rule] = _priority(route_labels, router) + 1
     for number, (rule, priority) in enumerate(priorities.items(), 1):
         router = f"traefik.http.routers.{name}" + (f"-{number}" if number > 1 else "")
-        but = "".join(f" && !ClientIP(`{network}`)" for network in others)
+        exempt = "".join(f" && !ClientIP(`{network}`)" for network in others)
         labels |= {
-            # In brackets it is not the stack's own rule, which nobody else may have.
-            f"{router}.rule": f"({rule}){but}",
+            # Brackets make the rule differ from the stack's, which no other service may have.
+            f"{router}.rule": f"({rule}){exempt}",
             f"{router}.priority": str(priority),
             f"{router}.service": "pages@file",
         }
@@ -285,7 +284,7 @@ def closed(
 
 
 def balanced(labels: Mapping[str, str]) -> dict[str, str]:
-    """Labels of a service for which Swarm balances, unless they say otherwise.
+    """Add `lbswarm` to an enabled service's labels, unless they set it or sticky sessions.
 
     Traefik takes either labels of `traefik.swarm` or of `traefik.docker`, never both.
     """
@@ -302,14 +301,14 @@ def balanced(labels: Mapping[str, str]) -> dict[str, str]:
 
 
 def guarded_ports(labels: Mapping[str, str]) -> set[int]:
-    """A service's own ports behind a router that asks for a password or lets some networks in."""
-    said = {name.lower(): str(value) for name, value in labels.items()}
-    guards = {name.split(".")[3] for name in said if _GUARD.fullmatch(name)}
-    ports = {name.split(".")[3]: value for name, value in said.items() if _PORT.fullmatch(name)}
+    """Return the container ports behind a router that restricts access by login or network."""
+    lower = {name.lower(): str(value) for name, value in labels.items()}
+    guards = {name.split(".")[3] for name in lower if _GUARD.fullmatch(name)}
+    ports = {name.split(".")[3]: value for name, value in lower.items() if _PORT.fullmatch(name)}
     found: set[int] = set()
     for router in rules_of(labels):
-        used = said.get(f"traefik.http.routers.{router}.middlewares", "").lower().split(",")
-        service = said.get(f"traefik.http.routers.{router}.service", "").lower()
+        used = lower.get(f"traefik.http.routers.{router}.middlewares", "").lower().split(",")
+        service = lower.get(f"traefik.http.routers.{router}.service", "").lower()
         service = service or (next(iter(ports)) if len(ports) == 1 else "")
         if guards & {one.strip().partition("@")[0] for one in used}:
             found |= {int(port) for port in [ports.get(service, "")] if port.isdecimal()}
@@ -317,10 +316,10 @@ def guarded_ports(labels: Mapping[str, str]) -> set[int]:
 
 
 def beside(own: Mapping[str, str], routed: Mapping[str, str]) -> dict[str, str]:
-    """A service's own labels with those of its routes.
+    """Merge a service's own labels with the labels of its routes.
 
-    Traefik refuses a service that has labels of both `traefik.docker` and `traefik.swarm`, and a
-    router that does not say which of two services it leads to.
+    Traefik rejects a service that has both `traefik.docker` and `traefik.swarm` labels, and a
+    router that does not name its service if there are two.
     """
     labels = {**own, **routed}
     if any(name.lower().startswith("traefik.docker.") for name in own):
@@ -335,9 +334,9 @@ def beside(own: Mapping[str, str], routed: Mapping[str, str]) -> dict[str, str]:
 
 
 def misread(labels: Mapping[str, str]) -> list[tuple[str, str]]:
-    """Labels that the edge's Traefik does not read as they are meant: [(what is wrong, remedy)].
+    """Return (problem, remedy) for each label that the edge's Traefik would misread.
 
-    Many files are for Traefik 2, or have entry points of their own.
+    Many stack files were written for Traefik 2, or for other entry points.
     """
     found: list[tuple[str, str]] = []
     routers = rules_of(labels)
@@ -347,7 +346,7 @@ def misread(labels: Mapping[str, str]) -> list[tuple[str, str]]:
         if _POINTS.fullmatch(name):
             points = {one.strip() for one in value.split(",")}
             if "websecure" not in points or points - {"web", "websecure"}:
-                # A router that only redirects would answer there beside the one with the password.
+                # On websecure, a redirect-only router would compete with the password's router.
                 remedy = "Take a router out that leads to HTTPS alone; of others write websecure."
                 text = f"{name} is {value}, and the edge serves only websecure"
                 found.append((text, remedy))
@@ -379,10 +378,10 @@ def rules_of(labels: Mapping[str, str]) -> dict[str, str]:
 
 
 def claims(labels: Mapping[str, str]) -> list[str]:
-    """What Traefik gives one service only: names of routers and services, rules in one spelling.
+    """Return what must be unique in Traefik: router and service names, and normalised rules.
 
-    Two routers may have one rule at two entry points of a Traefik of one's own. Of a middleware
-    the text also tells what it does: several services may have the same one.
+    In a user's own Traefik, two routers may share a rule on different entry points. A middleware's
+    claim includes its options, because services may share an identical middleware.
     """
     found = []
     points = {
@@ -393,7 +392,7 @@ def claims(labels: Mapping[str, str]) -> list[str]:
     rules = rules_of(labels)
     for router, rule in rules.items():
         found.append(f"router {router}")
-        # The two routers of a route with a time limit have its one rule between them.
+        # The two routers of a time-limited route claim their common rule only once.
         if router.endswith(_FORMS) and rule.endswith(f" && !{_PAGES}"):
             continue
         whole = rule.removesuffix(f" && {_PAGES}") if f"{router}{_FORMS}" in rules else rule
@@ -416,10 +415,10 @@ def claims(labels: Mapping[str, str]) -> list[str]:
 
 
 def owner_of(claim: str, taken: Mapping[str, str]) -> str | None:
-    """Who has what this claim cannot be beside, of {claim: owner}.
+    """Return the owner of a conflicting claim in `taken` ({claim: owner}), or None.
 
-    Seen in Traefik: the tasks of two services with one name are mixed, past the password of either;
-    two middlewares of one name and their routers are dropped, so that the open route answers.
+    Observed in Traefik: two services with one name mix their tasks, bypassing either's password.
+    Two middlewares with one name are dropped with their routers, so an open route responds.
     """
     name, does, _options = claim.partition(DOES)
     if not does:
@@ -429,17 +428,17 @@ def owner_of(claim: str, taken: Mapping[str, str]) -> str | None:
 
 
 def are_read(images: Iterable[str]) -> bool:
-    """Whether one of these images is a Traefik. Without one, labels lead nobody anywhere."""
+    """Return whether one of the images is Traefik; without it, route labels have no effect."""
     return any("traefik" in image_name(image) for image in images)
 
 
 def in_edge(networks: Mapping[str, Any]) -> set[str]:
-    """By which names a stack file has the network `edge`, which belongs to no stack."""
+    """Return a stack file's keys for the shared network `edge`, which belongs to no stack."""
     return {name for name, body in networks.items() if _full_name(name, body) == EDGE}
 
 
 def _full_name(name: str, body: Any) -> str:
-    """A network's name in Swarm; "" for one of the stack's own, which begins with the stack's."""
+    """Return a network's name in Swarm, or "" if that name gets the stack's prefix."""
     if not isinstance(body, Mapping):
         return ""
     external = body.get("external")

@@ -30,8 +30,8 @@ def _notice(text: str) -> Rule:
     return Rule(Level.NOTICE, text)
 
 
-# Options that `docker stack deploy` takes and drops: those that something depends on, and those
-# that Swarm has another way for.
+# `docker stack deploy` accepts and drops these options. A service may depend on those in MISSED;
+# Swarm has its own mechanism for those in REPLACED.
 MISSED = (
     "devices",
     "privileged",
@@ -47,7 +47,7 @@ MISSED = (
 )
 REPLACED = ("restart", "links", "external_links", "depends_on", "container_name", "domainname")
 IGNORED = (*MISSED, *REPLACED)
-# Whoever ignores one of these lint rules accepts that such mounts are left behind.
+# Ignoring one of these lint rules allows a service to leave that kind of mount behind.
 MOVES = {"volume-moves": "volume", "bind-moves": "bind"}
 # These rules guess what an application or a proxy does, so `strict` leaves them warnings.
 GUESSES = ("depends-on-missing", "label-unused", "route-neighbour", "volume-writers")
@@ -79,7 +79,7 @@ def excused(
     ]
 
 
-# A name never changes: people's definition.yml have them.
+# A rule's name never changes, because users' definition.yml files refer to it.
 RULES: dict[str, Rule] = {
     # Images
     "image-name": _error("a service without an image, or with an invalid image name"),
@@ -161,7 +161,7 @@ RULES: dict[str, Rule] = {
     "bind-missing": _error("a path of the host that an eligible node does not have"),
     "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),
-    # Places
+    # Placement
     "place-constraint": _error("a constraint that Swarm does not understand"),
     "place-none": _error("a service that no node may run"),
     "place-room": _error("reservations that do not fit"),

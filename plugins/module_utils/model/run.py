@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a run is about before any host is asked: the inventory and the extra variables."""
+"""Derive a run's context from the inventory and extra variables, before any host is contacted."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ REGISTRY_HOST = "registry.swarm.internal"
 
 @dataclass(frozen=True)
 class Folders:
-    """Where the controller keeps what belongs to one inventory.
+    """The controller's folders for one inventory.
 
     `credentials` is the folder in use. It differs from `own_credentials` in a dry run that has not
     copied `earlier_credentials`, where an earlier version kept them ("" with credentials_dir).
@@ -74,7 +74,7 @@ class RunContext:
 
 
 def folders(values: Values, here: str, inventory_dir: str) -> Folders:
-    """They lie beside the inventory's folder, because Ansible would read whatever is in it."""
+    """Return the folders, which lie beside the inventory's: Ansible reads all files in that."""
     source = str(next(iter(values.get("ansible_inventory_sources") or ()), ""))
     beside, earlier = os.path.split(inventory_dir)
     # A file (prod.ini) goes by its own name, because its folder may hold other inventories.
@@ -94,7 +94,7 @@ def folders(values: Values, here: str, inventory_dir: str) -> Folders:
 def run_context(
     values: Values, here: str, kept: Folders, stack: str, listed: int, probe_from: str
 ) -> RunContext:
-    """`listed` counts the inventory's stacks; `probe_from` is the managers' value or ""."""
+    """Build the context. `listed` counts the stacks; `probe_from` is the managers' or ""."""
     managers, workers = (list(values["groups"].get(name, ())) for name in ("managers", "workers"))
     port, namespace = values.get("registry_port"), values.get("registry_path") or ""
     registry = address_of(values.get("registry_host", REGISTRY_HOST), port, namespace)
@@ -133,17 +133,17 @@ def run_context(
 
 
 def path_of(here: str, path: Any) -> str:
-    """A relative path begins in the working directory; Ansible has another rule for each plugin."""
+    """Resolve a path from the working directory; Ansible's own rule differs by plugin."""
     return os.path.join(here, os.path.expanduser(str(path)))
 
 
 def flag(values: Values, name: str, default: bool = False) -> bool:
-    """A variable that is true or false, also as a text."""
+    """Read a boolean variable, which may be given as a string."""
     return bool(boolean(values.get(name, default), strict=False))
 
 
 def whole(value: Any) -> int:
-    """A number as people write it; 0 for what is none."""
+    """Convert a number or a numeric string to an integer; return 0 for anything else."""
     try:
         return int(float(value))
     except (TypeError, ValueError, OverflowError):
@@ -151,5 +151,5 @@ def whole(value: Any) -> int:
 
 
 def names_in(text: Any) -> list[str]:
-    """The names of `w1,w2`."""
+    """Split a comma-separated list of names, such as `w1,w2`."""
     return [name for part in str(text).split(",") if (name := part.strip())]

@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Stack files as people have them (docker-stack.yml), as Docker's client takes them from us.
+"""Turn users' stack files (docker-stack.yml) into a document that Docker's client accepts.
 
-Nothing here opens a file: whoever calls says how one is read.
+The caller supplies the function that reads files.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from .text import did_you_mean
 
 __all__ = ["StackFile", "completed", "merged", "mistakes", "mount_files", "names", "read"]
 
-# Under which names a stack file is looked for; the first that is there counts.
+# A stack file may have these names; the first that exists is used.
 NAMES = (
     "docker-stack",
     "{stack}-stack",
@@ -35,8 +35,8 @@ NAMES = (
     "docker-compose",
 )
 ENDINGS = (".yml", ".yaml")
-# A folder with this file has a template of Ansible's instead. What else lies there is for work on a
-# laptop.
+# A folder with this file uses an Ansible template instead. Its other compose files are for local
+# development.
 TEMPLATE = "compose.yml.j2"
 
 
@@ -47,7 +47,7 @@ _QUOTED = re.compile(r"(['\"]).*\1")
 
 @dataclass
 class StackFile:
-    """One stack as its files have it, variables filled in.
+    """A stack's merged files, with variables filled in.
 
     `document` is what Docker's client takes. Contents of secrets and configs that the files give
     are in `secrets` and `configs`, by their short names. `builds` has what images are built from,
@@ -66,7 +66,7 @@ class StackFile:
 
 
 def names(stack: str) -> list[str]:
-    """The names that a stack's file may have, the first that counts first."""
+    """Return the possible names of a stack's file, in order of precedence."""
     return [name.format(stack=stack) + ending for name in NAMES for ending in ENDINGS]
 
 
@@ -78,7 +78,7 @@ def read(
     *,
     loaded: Mapping[str, dict[str, Any]] | None = None,
 ) -> StackFile:
-    """What several files, {name: text}, say together; later ones lie over earlier ones.
+    """Read and merge several files, {name: text}; later files override earlier ones.
 
     `values` are those of variables; `content` reads a file that a stack file names, by its path,
     and may raise OSError. `profiles` says which services with profiles run. `loaded` has the files'
@@ -158,7 +158,7 @@ def mount_files(
 
 
 def _resting(documents: Iterable[Mapping[str, Any]], profiles: Collection[str]) -> set[str]:
-    """The names of the services that profiles leave out: nobody asks for their variables."""
+    """Return the services that profiles leave out; their variables need no values."""
     own: dict[str, set[str]] = {}
     for document in documents:
         for name, body in as_mapping(document.get("services")).items():
@@ -171,7 +171,7 @@ def _resting(documents: Iterable[Mapping[str, Any]], profiles: Collection[str]) 
 
 
 def _running(document: Mapping[str, Any], profiles: Collection[str]) -> set[str]:
-    """The names of the services without a profile, and of those with one of these."""
+    """Return the services that have no profile, or one of `profiles`."""
     return {
         name
         for name, body in as_mapping(document.get("services")).items()
@@ -181,7 +181,7 @@ def _running(document: Mapping[str, Any], profiles: Collection[str]) -> set[str]
 
 @dataclass
 class _Contents:
-    """Takes what lies beside the stack file: only this computer has it."""
+    """Reads the files that a stack file refers to, which exist only on the controller."""
 
     file: str
     result: StackFile
@@ -189,10 +189,10 @@ class _Contents:
     content: Callable[[str], str | bytes]
 
     def fill_environments(self, document: dict[str, Any], running: Collection[str]) -> None:
-        """Leaves out the other services, and puts values for `env_file` into the environments.
+        """Drop the services that are not `running`, and merge `env_file` into `environment`.
 
-        For each file alone, as Docker's client does it: what a later file names counts more than
-        what an earlier one says itself.
+        As in Docker's client, each file is handled separately: a later file's `env_file` overrides
+        an earlier file's `environment`.
         """
         services = document.get("services")
         if isinstance(services, Mapping):
@@ -203,7 +203,7 @@ class _Contents:
             }
 
     def carry(self) -> None:
-        """Takes contents and builds out of the result's document."""
+        """Extract the builds and the contents of secrets and configs from the document."""
         document = self.result.document
         services = document.get("services")
         if not isinstance(services, Mapping):
@@ -225,14 +225,14 @@ class _Contents:
                 data = self._object(where, body)
                 if data == b"":
                     remedy = "Write something into it, or take it out."
-                    self._find(where, "it is empty, which Swarm refuses", remedy)
+                    self._error(where, "it is empty, which Swarm refuses", remedy)
                 elif data and len(data) >= limit:
                     problem = f"it has {len(data)} bytes, and Swarm takes less than {limit}"
-                    self._find(where, problem, "Shorten it, or put it into an image or a volume.")
+                    self._error(where, problem, "Shorten it, or put it into an image or a volume.")
                 elif data:
                     contents[name] = content_of(data, body.get("template_driver") or "")
 
-    def _find(self, where: str, problem: str, remedy: str) -> None:
+    def _error(self, where: str, problem: str, remedy: str) -> None:
         self.result.findings.append(error(f"{self.file}: {where}", problem, remedy))
 
     def _read(self, where: str, path: Any) -> bytes | None:
@@ -240,27 +240,27 @@ class _Contents:
             data = self.content(str(path))
         except OSError as problem:
             text = f"{path} cannot be read: {problem.strerror or problem}"
-            self._find(where, text, "Put the file there, or correct its name.")
+            self._error(where, text, "Put the file there, or correct its name.")
             return None
         return data.encode() if isinstance(data, str) else data
 
     def _object(self, where: str, body: Mapping[str, Any]) -> bytes | None:
-        """The content of a secret or config that the files give; None for the others."""
+        """Return the content of a secret or config, or None if the files supply none."""
         if body.get("external") or body.get("driver"):
             return None
-        # Swarm takes any name, and no task with another one starts.
+        # Swarm accepts any driver name, but tasks start only with golang.
         if (body.get("template_driver") or "golang") != "golang":
-            self._find(where, "Swarm has no such template_driver", "Write golang.")
+            self._error(where, "Swarm has no such template_driver", "Write golang.")
         if "content" in body:
             if isinstance(body["content"], (str, type(None))):
                 return (body["content"] or "").encode()
             remedy = "Write it in quotes, or as a block behind |."
-            self._find(where, "its content is not text", remedy)
+            self._error(where, "its content is not text", remedy)
             return None
         if name := body.get("environment"):
             if str(name) in self.values:
                 return self.values[str(name)].encode()
-            self._find(where, f"the variable {name} has no value", GIVE.format(name))
+            self._error(where, f"the variable {name} has no value", GIVE.format(name))
             return None
         return self._read(where, body["file"]) if body.get("file") else None
 
@@ -283,7 +283,7 @@ class _Contents:
             if body.get("external") or not {"content", "environment", "file"} & set(body):
                 text = f"the secret {source} has no value that a build could get"
                 remedy = "Define it under `secrets`, with `file` or `environment`."
-                self._find(f"services.{name}.build.secrets", text, remedy)
+                self._error(f"services.{name}.build.secrets", text, remedy)
             elif source not in self.result.build_secrets:
                 data = self._object(f"secrets.{source}", body)
                 self.result.build_secrets[source] = content_of(data or b"")
@@ -302,9 +302,9 @@ class _Contents:
 
     def _env_files(self, where: str, files: Any) -> dict[str, Any]:
         found: dict[str, Any] = {}
-        for one in as_list(files):
-            path = one.get("path") if isinstance(one, Mapping) else one
-            if isinstance(one, Mapping) and one.get("required") is False:
+        for entry in as_list(files):
+            path = entry.get("path") if isinstance(entry, Mapping) else entry
+            if isinstance(entry, Mapping) and entry.get("required") is False:
                 try:
                     self.content(str(path))
                 except OSError:
@@ -315,11 +315,11 @@ class _Contents:
                     str(path), read_env_file((data or b"").decode(), self.values)
                 )
             except UnicodeDecodeError:
-                self._find(
+                self._error(
                     f"{where}.env_file", f"{path} is not saved as UTF-8", "Save it as UTF-8."
                 )
             except ValueError as problem:
-                self._find(f"{where}.env_file", f"{path}: {problem}", "Correct it.")
+                self._error(f"{where}.env_file", f"{path}: {problem}", "Correct it.")
         return found
 
     def _unchanged(self, path: str, own: dict[str, str]) -> dict[str, str]:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The keys of a stack file, the forms of their values, and what Docker's client refuses."""
+"""Define a stack file's keys and value types, and find what Docker's client would reject."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from . import go_templates, start_order
 from .findings import Finding, error
 from .text import did_you_mean
 
-# PAIRS are names with values, as a mapping or as a list of NAME=VALUE. TEXT takes numbers too. TIME
-# is a text with a unit. MODE is a file's, whose digits are octal. Several texts are those that an
-# engine knows: it refuses others when the services before this one have changed already.
+# PAIRS is a mapping or a list of NAME=VALUE. TEXT accepts numbers too. TIME is a string with a
+# unit. MODE is an octal file mode. A tuple lists the values that the engine accepts; it would
+# reject others only after the earlier services have changed.
 ANY, TEXT, WHOLE, NUMBER, TRUTH, PAIRS = "any", "text", "whole", "number", "truth", "pairs"
 MODE, TIME = "mode", "time"
-# What a service has several of; Docker's client takes none of them as one text.
+# These keys of a service take a list; Docker's client rejects a single string.
 _LISTED = (
     *("aliases", "cap_add", "cap_drop", "configs", "constraints", "depends_on", "devices"),
     *("expose", "external_links", "links", "ports", "profiles", "secrets", "security_opt"),
@@ -26,7 +26,7 @@ _UNIQUE = (
     *_LISTED,
     *("dns", "dns_search", "environment", "extra_hosts", "labels", "networks", "sysctls", "tmpfs"),
 )
-_PACE = {
+_UPDATE_SETTINGS = {
     "parallelism": WHOLE,
     "delay": TIME,
     "failure_action": ("pause", "continue", "rollback"),
@@ -49,7 +49,7 @@ _SERVICE: dict[str, Any] = {
     **dict.fromkeys(
         ("credential_spec", "dns", "dns_search", "env_file", "extra_hosts", "tmpfs"), ANY
     ),
-    # Those of the Compose Specification; builds.py says which of them are read.
+    # These keys come from the Compose Specification; builds.py decides which have an effect.
     "build": {
         **dict.fromkeys(
             (
@@ -112,14 +112,14 @@ _SERVICE: dict[str, Any] = {
             "max_attempts": WHOLE,
             "window": TIME,
         },
-        "rollback_config": _PACE,
-        "update_config": _PACE,
+        "rollback_config": _UPDATE_SETTINGS,
+        "update_config": _UPDATE_SETTINGS,
     },
 }
 _EXTERNAL = {"": TRUTH, "name": ANY}
-# The keys of a stack file, each with what its value must be: Docker's client refuses others (docker
-# stack config 28.2, whose schema is 3.13). Under `*` stand names that people choose, under an empty
-# key what the value is where it is no mapping.
+# SHAPE maps a stack file's keys to their types. Docker's client rejects other keys (docker stack
+# config 28.2, schema 3.13). `*` stands for names that the user chooses, and an empty key gives the
+# type of a value that is not a mapping.
 SHAPE: dict[str, Any] = {
     "services": {"*": _SERVICE},
     "networks": {
@@ -156,7 +156,7 @@ SHAPE: dict[str, Any] = {
         }
     },
 }
-# What to do instead, for keys that people use often.
+# These are the remedies for common unsupported keys.
 INSTEAD = {
     "extends": "Only plain stack files can have it. Use an anchor of YAML.",
     "host_ip": (
@@ -171,7 +171,7 @@ INSTEAD = {
 }
 
 
-# Without the value, which may be a password.
+# The message omits the value, which may be a password.
 NO_TEMPLATE = (
     "Swarm reads two opening braces here as a template, and cannot fill this one in",
     "It knows "
@@ -185,7 +185,7 @@ NO_LIST = (
 
 
 def is_no_list(key: Any, value: Any, known: Mapping[str, Any]) -> bool:
-    """Whether it is what a service has as a list, and is none."""
+    """Return whether a service's key needs a list but has another type of value."""
     return (
         key in _LISTED
         and known is not SHAPE
@@ -202,7 +202,7 @@ def no_such_key(where: str, key: str, known: Mapping[str, Any], value: Any) -> F
     return error(where, "a stack file for Swarm has no such key", remedy)
 
 
-# What a value must be, by its kind, as Docker's client says it. It takes no number in quotes.
+# Each kind has a remedy and the types that Docker's client accepts. It rejects quoted numbers.
 _KINDS: dict[str, tuple[str, tuple[type, ...]]] = {
     TEXT: ("a text: put it in quotes", (str,)),
     WHOLE: ("a whole number, without quotes", (int,)),
@@ -215,7 +215,7 @@ _KINDS: dict[str, tuple[str, tuple[type, ...]]] = {
 
 
 def mistakes(value: Any, where: str) -> Iterator[Finding]:
-    """What Docker's client or Swarm would refuse in the form of a document that is deployed."""
+    """Yield the schema errors for which Docker's client or Swarm would reject a document."""
     yield from _mistakes(value, where, SHAPE)
     for name, body in as_mapping(as_mapping(value).get("services")).items():
         place = f"{where}.services.{name}"
@@ -247,10 +247,10 @@ def _expanded(body: Mapping[str, Any], volumes: Mapping[str, Any]) -> Iterator[t
     yield "hostname", body.get("hostname")
     for name, value in pairs(body.get("environment")).items():
         yield f"environment.{name}", value
-    for number, one in enumerate(as_list(body.get("volumes")), 1):
-        source = one.get("source") if isinstance(one, Mapping) else str(one).partition(":")[0]
+    for number, mount in enumerate(as_list(body.get("volumes")), 1):
+        source = mount.get("source") if isinstance(mount, Mapping) else str(mount).partition(":")[0]
         volume = as_mapping(volumes.get(str(source)))
-        texts = [source, one.get("target")] if isinstance(one, Mapping) else [one]
+        texts = [source, mount.get("target")] if isinstance(mount, Mapping) else [mount]
         texts += [volume.get("name"), *pairs(volume.get("driver_opts")).values()]
         for text in (*texts, *pairs(volume.get("labels")).values()):
             yield f"volumes, entry {number}", text
@@ -284,7 +284,7 @@ def _mistakes(value: Any, where: str, shape: Any) -> Iterator[Finding]:
 
 
 def pairs(value: Any) -> dict[str, Any]:
-    """`environment` or `labels`, whichever form they have, as {name: value, None where none is}."""
+    """Return `environment` or `labels` in either form as {name: value or None}."""
     if isinstance(value, Mapping):
         return {str(name): inner for name, inner in value.items()}
     result: dict[str, Any] = {}

@@ -37,7 +37,7 @@ MOVED = {
     "mem_reservation": ("deploy", "resources", "reservations", "memory"),
     "pids_limit": ("deploy", "resources", "limits", "pids"),
 }
-# Those that say nothing about what runs in a swarm.
+# These Compose keys have no effect on what runs in a swarm.
 DROPPED = ("attach", "develop", "pull_policy")
 DROPPED_OF_PORTS = ("app_protocol", "name")
 GIVE = "Write {}=… to .env beside the file, or under NAME_env in the inventory."
@@ -48,7 +48,7 @@ def profiles_of(body: Any) -> list[Any]:
 
 
 class Reader:
-    """One file: its variables, its numbers, and keys that Docker's client does not know."""
+    """Interpolates one stack file, converts its types, and reports unknown keys."""
 
     def __init__(
         self,
@@ -63,7 +63,7 @@ class Reader:
         self.missing: dict[str, str] = {}
 
     def document(self, loaded: dict[str, Any]) -> dict[str, Any]:
-        """Of the file as YAML has it."""
+        """Return the parsed YAML with its variables filled in and its types converted."""
         loaded.pop("name", None)  # the stack's name is its folder's
         services = loaded.get("services")
         if isinstance(services, Mapping):
@@ -71,7 +71,7 @@ class Reader:
                 name: {"profiles": profiles_of(body)} if name in self.resting else _translated(body)
                 for name, body in services.items()
             }
-        taken = self._take("", loaded, SHAPE)
+        taken = self._fill("", loaded, SHAPE)
         for name, message in self.missing.items():
             place = f"{self.name}:{line}" if (line := line_of(self.text, name)) else self.name
             text = f"the variable {name} has no value" + (f" ({message})" if message else "")
@@ -79,15 +79,15 @@ class Reader:
             self.findings.append(error(place, text, remedy))
         return dict(taken)
 
-    def _take(self, where: str, value: Any, shape: Any) -> Any:
-        """The value with its variables filled in, a structure of its own: aliases of YAML share."""
+    def _fill(self, where: str, value: Any, shape: Any) -> Any:
+        """Return an interpolated copy of a value, because YAML aliases may share the original."""
         if isinstance(value, Mapping):
             known = shape if isinstance(shape, Mapping) else {"*": shape if shape == PAIRS else ANY}
             taken = {}
             for key, inner in value.items():
                 place = f"{where}.{key}" if where else str(key)
                 if str(key).startswith("x-") and "*" not in known:
-                    continue  # for people and their anchors
+                    continue  # extension keys only hold the user's notes and anchors
                 if key not in known and "*" not in known:
                     self._unknown(place, str(key), known, inner)
                     continue
@@ -95,29 +95,29 @@ class Reader:
                     taken[key] = self._dependencies(place, inner)
                     continue
                 if is_no_list(key, inner, known):
-                    self._find(place, *NO_LIST)
+                    self._error(place, *NO_LIST)
                     continue
                 if inner is None and "*" not in known and key != "content":
-                    continue  # all below it is commented out
-                taken[key] = self._take(place, inner, known.get(key, known.get("*")))
+                    continue  # the key's content is commented out
+                taken[key] = self._fill(place, inner, known.get(key, known.get("*")))
             return taken
         if isinstance(value, list):
             wrong = next((one for one in value if isinstance(one, Mapping)), None)
             if wrong and (shape in (PAIRS, TEXT) or shape is NETWORKS):
-                # Without the value, which may be a password.
+                # The message omits the value, which may be a password.
                 problem = f"`- {next(iter(wrong))}: …` is not text"
                 written = "NAME=value" if shape == PAIRS else "NAME"
                 remedy = f"Write `- {written}`, or no dash before any name."
-                self._find(where, problem, "Write it in quotes." if shape == TEXT else remedy)
+                self._error(where, problem, "Write it in quotes." if shape == TEXT else remedy)
                 return {}
-            return [self._take(where, inner, shape) for inner in value]
+            return [self._fill(where, inner, shape) for inner in value]
         if not isinstance(value, str):
             number = isinstance(value, (int, float)) and not isinstance(value, bool)
             if isinstance(value, bool) and shape in (PAIRS, TEXT, TIME):
-                self._find(where, f"{str(value).lower()} is not text", "Write it in quotes.")
+                self._error(where, f"{str(value).lower()} is not text", "Write it in quotes.")
                 return str(value).lower()
             if number and shape == TIME:
-                self._find(where, f"{value} has no unit", f"Write {value}s if it is seconds.")
+                self._error(where, f"{value} has no unit", f"Write {value}s if it is seconds.")
                 return f"{value}s"
             return str(value) if number and shape == TEXT else value
         values = Values(self.values)
@@ -126,7 +126,7 @@ class Reader:
         except FormatError as found:
             text = f"{found} begins no variable"
             remedy = "Write a dollar that belongs to the text twice: $$."
-            self._find(where, text, remedy)
+            self._error(where, text, remedy)
             return value
         self.missing |= values.missing
         return filled if values.missing else self._typed(where, filled, shape)
@@ -134,13 +134,13 @@ class Reader:
     def _dependencies(self, where: str, given: Any) -> dict[str, Any]:
         """`depends_on` as a mapping, so that files with either form can be merged."""
         if not isinstance(given, Mapping):
-            return dict.fromkeys(map(str, self._take(where, as_list(given), TEXT)))
-        taken = {str(name): one for name, one in self._take(where, given, DEPENDS_ON).items()}
-        for name, one in taken.items():
-            condition = as_mapping(one).get("condition", "")
-            if not (isinstance(one, (Mapping, type(None))) and isinstance(condition, str)):
+            return dict.fromkeys(map(str, self._fill(where, as_list(given), TEXT)))
+        taken = {str(name): item for name, item in self._fill(where, given, DEPENDS_ON).items()}
+        for name, item in taken.items():
+            condition = as_mapping(item).get("condition", "")
+            if not (isinstance(item, (Mapping, type(None))) and isinstance(condition, str)):
                 remedy = "Write `condition: service_healthy`, or another condition, below the name."
-                self._find(f"{where}.{name}", "it is no entry of depends_on", remedy)
+                self._error(f"{where}.{name}", "it is no entry of depends_on", remedy)
         return taken
 
     def _typed(self, where: str, value: str, shape: Any) -> Any:
@@ -153,17 +153,17 @@ class Reader:
         if isinstance(shape, Mapping):
             shape = shape.get("", ANY)
         if isinstance(shape, tuple) and value not in shape:
-            self._find(where, f"{value!r} is not known", f"Write one of {', '.join(shape)}.")
+            self._error(where, f"{value!r} is not known", f"Write one of {', '.join(shape)}.")
         if shape not in kinds:
             return value
         try:
             return kinds[shape](value)
         except ValueError:
             wanted = "true or false" if shape == TRUTH else "one number"
-            self._find(where, f"{value!r} is not {wanted}", "Correct it.")
+            self._error(where, f"{value!r} is not {wanted}", "Correct it.")
             return value
 
-    def _find(self, where: str, problem: str, remedy: str) -> None:
+    def _error(self, where: str, problem: str, remedy: str) -> None:
         self.findings.append(error(f"{self.name}: {where}", problem, remedy))
 
     def _unknown(self, where: str, key: str, known: Mapping[str, Any], value: Any) -> None:
@@ -171,20 +171,20 @@ class Reader:
 
 
 def _truth(text: str) -> bool:
-    """As YAML 1.1 has it, which Docker's client reads."""
+    """Parse a YAML 1.1 boolean, as Docker's client does. Raises ValueError."""
     if text.lower() not in ("true", "false", "yes", "no", "on", "off"):
         raise ValueError(text)
     return text.lower() in ("true", "yes", "on")
 
 
 def _translated(given: Any) -> Any:
-    """A service without those keys of Docker Compose for which Swarm has the same thing."""
+    """Return a service with Compose-only keys moved to their Swarm equivalents, or dropped."""
     if not isinstance(given, Mapping):
         return given
     body = {key: value for key, value in given.items() if key not in DROPPED}
     for key, path in MOVED.items():
         if (value := body.pop(key, None)) is not None:
-            body = _with(body, path, value)
+            body = _with_default(body, path, value)
     if body.get("depends_on") == {}:
         body["depends_on"] = []
     if isinstance(body.get("ports"), list):
@@ -197,14 +197,14 @@ def _translated(given: Any) -> Any:
     return body
 
 
-def _with(body: Mapping[str, Any], path: tuple[str, ...], value: Any) -> dict[str, Any]:
-    """A mapping with a value at a path where there is none."""
+def _with_default(body: Mapping[str, Any], path: tuple[str, ...], value: Any) -> dict[str, Any]:
+    """Return a copy of a mapping with `value` at `path`, unless the path already has a value."""
     first, *rest = path
     if not rest:
         return {first: value, **body}
     inner = body.get(first) or {}
     return (
-        {**body, first: _with(inner, tuple(rest), value)}
+        {**body, first: _with_default(inner, tuple(rest), value)}
         if isinstance(inner, Mapping)
         else {**body}
     )

@@ -38,7 +38,7 @@ _TYPES: dict[str, tuple[type, ...]] = {
     _TAG + "int": (int,),
     _TAG + "float": (int, float),
 }
-# Docker's client rejects a number under these keys of a service. We take it as typed: 1.10, 0027.
+# Docker's client rejects numbers under these service keys, so they stay text: 1.10, 0027.
 _TEXT_KEYS = {
     *("command", "domainname", "entrypoint", "gid", "hostname", "image", "stop_signal", "test"),
     *("uid", "user", "working_dir"),
@@ -67,7 +67,7 @@ class Node:
 
 
 def load(text: str, warn: Callable[[str], None] | None = None) -> Any:
-    """The first document as data that shares nothing. Keys are text.
+    """Return the first document as data, with aliases copied and keys as strings.
 
     `warn` gets what Docker's client drops silently: further documents and unknown tags. Without
     it these are errors. Raises YamlError, and ImportError without PyYAML.
@@ -153,7 +153,7 @@ class _Composer:
     def _alias(self, name: str, line: int) -> Node:
         node = self.anchors.get(name)
         if node is None:
-            # Without the name: it may be a password that begins with a star.
+            # The message omits the name, which may be a password that begins with a star.
             raise YamlError(f"line {line}: an alias (*) has no anchor (&) above it")
         if id(node) in self.open:
             raise YamlError(f"line {line}: an alias of YAML stands inside itself")
@@ -174,7 +174,7 @@ def _check_depth(depth: int, line: int) -> None:
 
 
 def _mapping(nodes: list[Node]) -> dict[str, Node]:
-    """Of keys and values in turn. Its own keys win over merged ones, then the first merged."""
+    """Pair up alternating keys and values. Own keys override `<<`, where the first one wins."""
     lines: dict[str, int] = {}
     merged: dict[str, Node] = {}
     own: dict[str, Node] = {}
@@ -185,10 +185,10 @@ def _mapping(nodes: list[Node]) -> dict[str, Node]:
             raise YamlError(f"line {key.line}: {key.value} is in line {lines[key.value]} too")
         lines[key.value] = key.line
         if key.value == "<<" and key.plain:
-            for one in reversed(value.value) if isinstance(value.value, list) else [value]:
-                if not isinstance(one.value, dict):
+            for source in reversed(value.value) if isinstance(value.value, list) else [value]:
+                if not isinstance(source.value, dict):
                     raise YamlError(f"line {key.line}: << takes a mapping, or a list of mappings")
-                merged.update(one.value)
+                merged.update(source.value)
         else:
             own[key.value] = value
     return {**merged, **own}
@@ -226,7 +226,7 @@ def _scalar(node: Node) -> Any:
 
 
 def _number(text: str) -> Any:
-    """The number that Go reads, else the text: also where it overflows, as the commit 12e45678.
+    """Parse a number as Go does. Other text and overflows, like the commit 12e45678, stay text.
 
     Dates, .inf and .nan stay text too. Docker's client garbles or rejects them.
     """
@@ -235,7 +235,7 @@ def _number(text: str) -> Any:
     digits = text.replace("_", "")
     # Python rejects thousands of digits, which are far beyond 64 bits.
     if len(digits) < 1000 and _INTEGER.fullmatch(digits):
-        # A leading 0 alone means octal to Go, and nothing to Python.
+        # A leading 0 means octal in Go, while Python needs 0o.
         whole = int(re.sub(r"^([-+]?)0(?=[0-7])", r"\g<1>0o", digits), 0)
         if -(2**63) <= whole < (2**63 if digits[0] == "+" else 2**64):
             return whole

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who waits for whom in a stack file: `depends_on` with Compose's conditions.
+"""Derive the services' start order from `depends_on` with Compose's conditions.
 
 Docker's client takes `depends_on` only as a list. The conditions therefore travel beside the
 services, under the top-level key KEY, which the client accepts and Swarm never sees.
@@ -36,7 +36,7 @@ class Dependency:
 
     @property
     def waits(self) -> bool:
-        """`service_started` does not: two services may need each other to become healthy."""
+        """False for `service_started`: two services may need each other to become healthy."""
         return self.condition is not Condition.STARTED
 
 
@@ -65,33 +65,33 @@ class Order:
         return sorted({one.on for one in self.dependencies if one.condition is condition})
 
     def is_optional(self, job: str) -> bool:
-        """Return whether all that wait for a job to complete also start without it."""
+        """Return whether every service that waits for a job may also start without it."""
         waiting = [
             d for d in self.dependencies if (d.on, d.condition) == (job, Condition.COMPLETED)
         ]
         return bool(waiting) and not any(one.required for one in waiting)
 
     def behind(self, name: str) -> list[Dependency]:
-        """Return a service's dependencies, theirs, and so on."""
+        """Return a service's direct and transitive dependencies."""
         found, names = [], [name]
         for service in names:
-            for one in self.dependencies:
-                if one.service == service:
-                    found.append(one)
-                    names += [] if one.on in names else [one.on]
+            for dependency in self.dependencies:
+                if dependency.service == service:
+                    found.append(dependency)
+                    names += [] if dependency.on in names else [dependency.on]
         return found
 
     def waited_for(self, name: str) -> set[str]:
-        """Return all that must be up or done before a service starts."""
+        """Return the services that must be running or completed before `name` starts."""
         targets = {one.on for one in self.behind(name) if one.waits}
         return targets | {one.on for target in targets for one in self.behind(target)}
 
     def cycle(self) -> list[str]:
         """Return a cycle in which a service waits, from that service back to it; or nothing."""
-        for start in (one for one in self.dependencies if one.waits):
+        for start in (link for link in self.dependencies if link.waits):
             paths = {start.on: [start.service, start.on]}
-            for one in self.behind(start.on):
-                paths.setdefault(one.on, [*paths[one.service], one.on])
+            for link in self.behind(start.on):
+                paths.setdefault(link.on, [*paths[link.service], link.on])
             if start.service in paths:
                 return paths[start.service]
         return []
@@ -103,7 +103,7 @@ def waiting(document: Mapping[str, Any]) -> list[str]:
 
 
 def jobs_of(document: Mapping[str, Any]) -> set[str]:
-    """Return the services that others wait for to complete, also after they have left."""
+    """Return the services whose completion is awaited, even if the document now lacks them."""
     return {
         on
         for entries in _mapping(document.get(KEY)).values()
@@ -125,11 +125,11 @@ def extract(document: dict[str, Any], file: str, resting: Collection[str]) -> li
             continue
         body["depends_on"] = list(given)
         for on, entry in given.items():
-            one = _dependency(name, on, entry)
+            dependency = _dependency(name, on, entry)
             if on not in services:
-                found += _missing(one, file, services, on in resting)
-            elif one.waits:
-                kept = {"condition": one.condition.value, "required": one.required}
+                found += _missing(dependency, file, services, on in resting)
+            elif dependency.waits:
+                kept = {"condition": dependency.condition.value, "required": dependency.required}
                 conditions.setdefault(name, {})[on] = kept
             if _mapping(entry).get("restart") is True:
                 text = f"an update of {on} does not restart it, despite `restart: true`"
@@ -140,21 +140,21 @@ def extract(document: dict[str, Any], file: str, resting: Collection[str]) -> li
 
 
 def _missing(
-    one: Dependency, file: str, services: Collection[str], is_resting: bool
+    dependency: Dependency, file: str, services: Collection[str], is_resting: bool
 ) -> Iterator[Finding]:
-    """`docker stack deploy` takes any name, so only a wait for an unknown one is an error."""
-    if not one.required or (is_resting and not one.waits):
+    """Report a missing dependency. Only waiting for it is an error: Docker accepts any name."""
+    if not dependency.required or (is_resting and not dependency.waits):
         return
     if is_resting:
-        text = f"does not wait for {one.on}, which a profile leaves out"
+        text = f"does not wait for {dependency.on}, which a profile leaves out"
         remedy = "Name the profile under `profiles` in definition.yml, or add `required: false`."
     else:
-        text = f"depends on {one.on}, which is no service of the stack"
-        remedy = did_you_mean(one.on, services) or "Add that service, or take the name out."
-    if one.waits and not is_resting:
-        yield error(f"{file}: services.{one.service}.depends_on", f"it {text}", remedy)
+        text = f"depends on {dependency.on}, which is no service of the stack"
+        remedy = did_you_mean(dependency.on, services) or "Add that service, or take the name out."
+    if dependency.waits and not is_resting:
+        yield error(f"{file}: services.{dependency.service}.depends_on", f"it {text}", remedy)
     else:
-        yield warning(f"service {one.service}", text, remedy, "depends-on-missing")
+        yield warning(f"service {dependency.service}", text, remedy, "depends-on-missing")
 
 
 def _contradictions(order: Order, file: str) -> Iterator[Finding]:
@@ -163,19 +163,19 @@ def _contradictions(order: Order, file: str) -> Iterator[Finding]:
         remedy = "Take one of these dependencies out."
         yield error(f"{file}: services.{cycle[0]}.depends_on", text, remedy)
     jobs = order.awaited(Condition.COMPLETED)
-    for one in order.dependencies:
-        if one.condition is Condition.HEALTHY and one.on in jobs:
-            text = f"it waits for {one.on} to be healthy, and another service waits for its end"
-            remedy = f"Use one condition for {one.on}: a job has no health check."
-            yield error(f"{file}: services.{one.service}.depends_on", text, remedy)
+    for link in order.dependencies:
+        if link.condition is Condition.HEALTHY and link.on in jobs:
+            text = f"it waits for {link.on} to be healthy, and another service waits for its end"
+            remedy = f"Use one condition for {link.on}: a job has no health check."
+            yield error(f"{file}: services.{link.service}.depends_on", text, remedy)
 
 
 def _dependency(service: str, on: str, entry: Any) -> Dependency:
-    """An unknown condition does not wait; the reader of the file has rejected it."""
-    said = _mapping(entry)
-    known = (one for one in Condition if one.value == said.get("condition"))
+    """Parse a `depends_on` entry. An unknown condition, reported earlier, does not wait."""
+    options = _mapping(entry)
+    known = (one for one in Condition if one.value == options.get("condition"))
     return Dependency(
-        service, on, next(known, Condition.STARTED), said.get("required") is not False
+        service, on, next(known, Condition.STARTED), options.get("required") is not False
     )
 
 

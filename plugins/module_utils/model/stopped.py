@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stopped service: its Spec has no task to run, and remembers what it had.
+"""Stop and start a service by editing its Spec.
 
-Swarm cannot stop a service. A replicated one gets no replicas, and its number stays in a label. A
-global one has no number: it gets a constraint that no node meets.
+Swarm cannot stop a service. A replicated service is scaled to 0, and a label keeps its replica
+count. A global service gets a constraint that no node meets.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ def is_stopped(spec: Spec) -> bool:
 
 
 def can_stop(spec: Spec) -> bool:
-    """Jobs cannot: they end by themselves, and would run once more when they are started."""
+    """Return False for a job, which ends by itself and would run again when started."""
     return not next(iter(spec.get("Mode") or {"Replicated": {}})).endswith("Job")
 
 
 def stopped(spec: Spec) -> dict[str, Any]:
-    """The Spec with nothing to run; a stopped one as it is."""
+    """Return the Spec changed to run no tasks; an already stopped Spec is unchanged."""
     if is_stopped(spec):
         return dict(spec)
     labels = dict(spec.get("Labels") or {})
@@ -41,7 +41,7 @@ def stopped(spec: Spec) -> dict[str, Any]:
 
 
 def started(spec: Spec) -> dict[str, Any]:
-    """The Spec as it was before it was stopped; one that was not as it is."""
+    """Return the Spec as it was before the stop; a Spec that is not stopped is unchanged."""
     if not is_stopped(spec):
         return dict(spec)
     labels = dict(spec["Labels"])
@@ -62,5 +62,5 @@ def constrained(spec: Spec, rules: list[str]) -> dict[str, Any]:
     template = spec["TaskTemplate"]
     placement = {**(template.get("Placement") or {}), "Constraints": rules}
     if not rules:
-        del placement["Constraints"]  # as the engine shows it
+        del placement["Constraints"]  # the engine omits an empty list
     return {**spec, "TaskTemplate": {**template, "Placement": placement}}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a merged stack file says for one computer: translated for Swarm, or named as ignored."""
+"""Translate a stack file's single-host settings for Swarm, or report them as ignored."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ _IGNORED = {
 
 
 def adapt(document: dict[str, Any]) -> list[Finding]:
-    """Changes the document to what Swarm takes. Returns what its author should know."""
+    """Adapt the document to Swarm in place, and return the warnings and notices."""
     remarks: list[Finding] = []
     used: set[str] = set()
     for name, body in as_mapping(document.get("services")).items():
         for key, entries in unique_lists(body):
-            # Of NAME=VALUE the last one counts; other lists may be in the order of preference.
+            # The last NAME=VALUE wins. Other lists keep the first, as their order may matter.
             last = key.endswith(("labels", "sysctls"))
             entries[:] = once(entries[::-1])[::-1] if last else once(entries)
         used.update(networks_of(as_mapping(body).get("networks")) or ["default"])
@@ -53,13 +53,13 @@ def adapt(document: dict[str, Any]) -> list[Finding]:
 
 
 def _keys(body: Mapping[str, Any]) -> Iterator[str]:
-    """What a service sets, named as in _IGNORED."""
+    """Yield the options that a service sets, named as in _IGNORED."""
     for part in (body, *as_mapping(body.get("networks")).values()):
         yield from (key for key, value in as_mapping(part).items() if value)
-    for one in as_list(body.get("volumes")):
-        if not isinstance(one, Mapping):
-            options = compose.mount(str(one))[2].lower().split(",")
+    for mount in as_list(body.get("volumes")):
+        if not isinstance(mount, Mapping):
+            options = compose.mount(str(mount))[2].lower().split(",")
             yield from (f"mount option {option}" for option in options)
         for kind in ("bind", "tmpfs"):
-            inner = as_mapping(as_mapping(one).get(kind))
+            inner = as_mapping(as_mapping(mount).get(kind))
             yield from (f"{kind}.{key}" for key, value in inner.items() if value)

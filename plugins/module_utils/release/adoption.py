@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stack that somebody else deployed: what of it is taken over, and how its file differs."""
+"""Adopt a stack that was deployed by other means, and compare it with its stack file."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .history import kept_scale
 from .images import kept_images
 from .spec_diff import container, differences
 
-# Sections of a stack file, with the keys of a container's Spec that mount what stands there.
+# Each section of a stack file maps to the keys that mount its objects in a container's Spec.
 MOUNTED = {"secrets": ("Secrets", "SecretName"), "configs": ("Configs", "ConfigName")}
 
 
@@ -38,8 +38,8 @@ class Meant:
 
 @dataclass(frozen=True)
 class Taken:
-    """What stays as it runs: images and scale by service (as a record has them), and the names of
-    secrets and configs, {section: {short name: full name}}.
+    """The values adopted from the running stack: images and scale by service (as in a record), and
+    the names of secrets and configs, {section: {short name: full name}}.
 
     `other_texts` are configs whose content is not the file's: {short name: full name}.
     """
@@ -51,7 +51,7 @@ class Taken:
 
 
 def take(meant: Meant, running: Mapping[str, Api], texts: Mapping[str, Any]) -> Taken:
-    """What is taken from the services that run (their Specs by short name).
+    """Return the values to adopt from the running services (Specs by short name).
 
     `texts` are the contents of the swarm's configs, by their names in it.
     """
@@ -66,14 +66,14 @@ def take(meant: Meant, running: Mapping[str, Api], texts: Mapping[str, Any]) -> 
     for section, (key, full) in MOUNTED.items():
         names[section] = {}
         for service, body in (meant.document.get("services") or {}).items():
-            there = {
-                one["File"]["Name"]: one[full]
-                for one in container(running.get(service) or {}).get(key) or ()
-                if one.get("File")
+            mounted = {
+                mount["File"]["Name"]: mount[full]
+                for mount in container(running.get(service) or {}).get(key) or ()
+                if mount.get("File")
             }
             for short, target in _mounts(body.get(section)):
-                if target in there and short in (meant.names.get(section) or {}):
-                    names[section].setdefault(short, there[target])
+                if target in mounted and short in (meant.names.get(section) or {}):
+                    names[section].setdefault(short, mounted[target])
     return Taken(
         images=kept_images(images, "", "", meant.built, meant.images, unpinned=True),
         scale=kept_scale(meant.settings, {}, replicas),
@@ -94,7 +94,7 @@ def _mounts(items: Any) -> Iterator[tuple[str, str]]:
 
 
 def as_it_runs(meant: Meant, taken: Taken) -> dict[str, Any]:
-    """The stack file with what is taken from the running stack."""
+    """Return the stack file completed with the values adopted from the running stack."""
     settings = dict(meant.settings)
     for name, scale in taken.scale.items():
         settings[name] = {**settings[name], "replicas": scale["replicas"]}
@@ -108,7 +108,7 @@ def as_it_runs(meant: Meant, taken: Taken) -> dict[str, Any]:
 
 
 def adopted(meant: Meant, taken: Taken) -> dict[str, str]:
-    """{name that a secret or config would have by its present content: name that it has}."""
+    """Map each secret's or config's content-based name to the name that it has in Swarm."""
     return {
         meant.names[section][short]: full
         for section, names in taken.names.items()
@@ -124,7 +124,7 @@ def compare(
     running: Mapping[str, Api],
     networks: Mapping[str, str],
 ) -> dict[str, list[str]]:
-    """What the file says differently, by service; `wanted` are the Specs that it gives."""
+    """Return by service how the file's Specs (`wanted`) differ from the running ones."""
     found: dict[str, list[str]] = {}
     for name in sorted(wanted.keys() | running.keys()):
         if name not in running:
@@ -144,11 +144,11 @@ def compare(
     return found
 
 
-# For people
+# Messages
 
 
 def nothing_runs(stack: str, services: Iterable[Api]) -> list[str]:
-    """Why there is nothing to take over; `services` are all of the swarm's."""
+    """Return the error for a stack that does not run; `services` are all in the swarm."""
     label = "com.docker.stack.namespace"
     stacks = {str((one["Spec"].get("Labels") or {}).get(label, "")) for one in services}
     stacks -= {"", "registry"}
@@ -160,7 +160,7 @@ def nothing_runs(stack: str, services: Iterable[Api]) -> list[str]:
 
 
 def refusal(stack: str, found: Mapping[str, list[str]]) -> list[str]:
-    """Why a stack is not taken over."""
+    """Return the error for a stack that differs from its file."""
     return [
         f"The stack {stack} does not run as its file says:",
         *_listed(found),
@@ -171,7 +171,7 @@ def refusal(stack: str, found: Mapping[str, list[str]]) -> list[str]:
 
 
 def report(record: Api, taken: Taken, found: Mapping[str, list[str]]) -> list[str]:
-    """What was taken over."""
+    """Return the summary of an adoption."""
     stack, number = record["stack"], record["number"]
     lines = [f"The stack {stack} is release {number} ({record['tag']}) now. Nothing was restarted."]
     for name, scale in taken.scale.items():

@@ -37,15 +37,15 @@ SPEC: dict[str, Any] = {
 
 
 def release_tags(builds: Sequence[Mapping[str, Any]]) -> dict[str, str]:
-    """{name with the release's tag: name that bake pushes} of identified_builds' entries.
+    """Return {name with the release's tag: name that bake pushes} for identified builds.
 
-    Bake does not push the release's tag itself. Seen: it goes on after Ctrl-C and then moves the
-    tag of a later run, and one image keeps the tag when the other fails.
+    Bake does not push the release's tag itself. It was observed to continue after Ctrl-C and move a
+    later run's tag, and to tag one image although another failed.
     """
     return {
-        f"{image['name']}:{image['tag']}": one["bake"]["target"]["tags"][0]
-        for one in builds
-        if "source_hash" in (image := one.get("image", {}))
+        f"{image['name']}:{image['tag']}": build["bake"]["target"]["tags"][0]
+        for build in builds
+        if "source_hash" in (image := build.get("image", {}))
     }
 
 
@@ -81,25 +81,25 @@ def pack(
 ) -> None:
     """Write a .tar.gz with FILE and a folder for each of [{context, bake{name, target}}].
 
-    What .dockerignore leaves out is not in it: people keep keys and .env files out that way. Links
-    stay links, and everything belongs to root. The values of `secrets` that a build uses lie beside
-    its folder. Raises OSError and ValueError.
+    Files that .dockerignore excludes are left out, because users protect keys and .env files that
+    way. Links stay links, and root owns everything. The `secrets` that a build uses are stored
+    beside its folder. Raises OSError and ValueError.
     """
-    targets = {one["bake"]["name"]: _target(one) for one in builds}
+    targets = {build["bake"]["name"]: _target(build) for build in builds}
     text = json.dumps({"group": {"default": {"targets": list(targets)}}, "target": targets})
     private = {FILE: text.encode("ascii")}
-    for one in builds:
-        private |= private_files(one, secrets or {})
-    # The level of gzip itself: Python's own, 9, is several times slower.
+    for build in builds:
+        private |= private_files(build, secrets or {})
+    # Level 6 is gzip's default; Python's default, 9, is several times slower.
     with tarfile.open(path, "w:gz", compresslevel=6) as archive:
         for place, content in private.items():
             file = tarfile.TarInfo(place)
             file.size, file.mode = len(content), 0o600
             archive.addfile(file, io.BytesIO(content))
-        for one in builds:
-            folder, name = Path(one["context"]).resolve(), Path(one["bake"]["name"])
+        for build in builds:
+            folder, name = Path(build["context"]).resolve(), Path(build["bake"]["name"])
             # A world-writable context comes from a checkout without a umask, such as GitLab's.
             # In any other context, the user has chosen the modes.
             of_root = partial(_of_root, 0o022 if folder.stat().st_mode & stat.S_IWOTH else 0)
-            for inside in ("", *sent_paths(folder, one.get("dockerfile") or "Dockerfile")):
+            for inside in ("", *sent_paths(folder, build.get("dockerfile") or "Dockerfile")):
                 archive.add(folder / inside, name / inside, recursive=False, filter=of_root)

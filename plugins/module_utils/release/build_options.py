@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Platforms, secrets and SSH keys of a build, and the options that no build here can have."""
+"""Handle a build's platforms, secrets and SSH keys, and reject unsupported options."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from typing import Any
 from ..model.objects import content_bytes
 from ..model.references import ARCHITECTURES
 
-# The image is built without them.
+# These keys of `build` are ignored.
 NO_EFFECT = ("cache_from", "extra_hosts", "network", "shm_size")
 ELSEWHERE = "Build the image yourself, and name it under `image` instead of `build`."
-# Also after it has been joined to a folder.
+# This matches a URL even after it was joined to a folder's path.
 URL = re.compile(r"(?:^|/)(?:(?:https?|git|ssh):/|git@[^/]+:)")
 _USES_SSH = re.compile(r"type=ssh|^\s*ADD\s.*(?:git@|ssh://)", re.IGNORECASE | re.MULTILINE)
 
@@ -29,7 +29,7 @@ def unsupported(build: Mapping[str, Any]) -> Iterator[str]:
 
 
 def chosen(build: Mapping[str, Any], text: str, architectures: Collection[str]) -> dict[str, Any]:
-    """What a build with this Dockerfile needs of its `platforms`, and `keys`: {SSH ID: path}.
+    """Return the `platforms` and `keys` ({SSH ID: path}) needed for the Dockerfile `text`.
 
     A builder can make several platforms only with emulation and the containerd image store, so
     those that no node has are left out. Raises ValueError.
@@ -56,7 +56,7 @@ def chosen(build: Mapping[str, Any], text: str, architectures: Collection[str]) 
 
 
 def _architecture(platform: str) -> str:
-    """`arm` of linux/arm/v7; the system may be left out."""
+    """Return a platform's architecture: `arm` for linux/arm/v7. The OS part is optional."""
     name = platform.lower().removeprefix("linux/").partition("/")[0]
     return ARCHITECTURES.get(name, name)
 
@@ -86,10 +86,10 @@ def private_files(build: Mapping[str, Any], values: Mapping[str, Any]) -> dict[s
     `values` are the secrets by their names in the stack file. Raises OSError and ValueError.
     """
     name, files = build["bake"]["name"], {}
-    for number, one in enumerate(build.get("secrets", ())):
-        if one["source"] not in values:
-            raise ValueError(f"the build secret {one['source']} has no value")
-        files[f"{name}.secret{number}"] = content_bytes(values[one["source"]])
+    for number, secret in enumerate(build.get("secrets", ())):
+        if secret["source"] not in values:
+            raise ValueError(f"the build secret {secret['source']} has no value")
+        files[f"{name}.secret{number}"] = content_bytes(values[secret["source"]])
     for number, path in enumerate(build.get("keys", {}).values()):
         files[f"{name}.key{number}"] = Path(path).read_bytes()
     return files

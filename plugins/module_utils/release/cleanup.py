@@ -12,11 +12,11 @@ from . import history
 
 
 def remove_service(engine: Engine, name: str) -> bool:
-    """Whether the service existed. By name: `docker stack deploy --prune` would run jobs again."""
+    """Remove a service by name, as `deploy --prune` reruns jobs. Return whether it existed."""
     # The engine would also take the name as the beginning of another service's ID.
-    found = [one for one in engine.get("/services") if one["Spec"]["Name"] == name]
-    for one in found:
-        engine.delete(f"/services/{one['ID']}")
+    found = [service for service in engine.get("/services") if service["Spec"]["Name"] == name]
+    for service in found:
+        engine.delete(f"/services/{service['ID']}")
     return bool(found)
 
 
@@ -24,7 +24,7 @@ def prune(
     engine: Engine, stack: str, kinds: Iterable[str], keep: Iterable[str], dry: bool
 ) -> list[str]:
     """Remove the secrets or configs (`kinds`) that nothing needs; returns their names."""
-    # Services of all stacks: a secret may be lent to another one as an external secret.
+    # All stacks' services count, because another stack may use a secret as an external one.
     services = engine.get("/services")
     removed: list[str] = []
     for kind in kinds:

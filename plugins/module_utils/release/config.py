@@ -147,7 +147,7 @@ class ReleaseRequest:
 
     @property
     def replicas(self) -> dict[str, int]:
-        """Today's replicas. A rollback keeps them, because the recorded ones may be too few."""
+        """The current replicas. A rollback keeps them, because the recorded ones may be too few."""
         running = self.state.running.items()
         return {
             **{name: scaled["replicas"] for name, scaled in self.config.scale.items()},

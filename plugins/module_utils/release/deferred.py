@@ -20,13 +20,13 @@ from . import history
 Document = Mapping[str, Any]
 
 LABEL = "monsterstack.swarm.deferred"
-# Swarm changes these keys of `deploy` without replacing a task that runs where it may.
+# Swarm changes these keys of `deploy` without replacing tasks whose placement is still valid.
 IN_PLACE = ("labels", "placement", "rollback_config", "update_config")
 
 
 @dataclass(frozen=True)
 class Deferral:
-    """The compose file to deploy, and by service the paths that it keeps as they run."""
+    """The compose file to deploy, and by service the paths whose changes are deferred."""
 
     document: dict[str, Any]
     waiting: dict[str, list[str]] = field(default_factory=dict)
@@ -90,7 +90,7 @@ def _value(body: Any, keys: list[str]) -> Any:
 
 
 def _revert(document: dict[str, Any], recorded: Document, name: str, path: str) -> bool:
-    """Give one path of a service its recorded value. Return whether that is another one."""
+    """Reset one path of a service to its recorded value, and return whether it differed."""
     section, _dot, config = path.partition(".")
     if section == "configs" and config:
         return _revert_config(document, recorded, name, config)

@@ -14,11 +14,11 @@ from ..model.api import Api
 def redeployable(
     document: Api, secrets: Mapping[str, str] | None = None, replicas: Api | None = None
 ) -> dict[str, Any]:
-    """A recorded compose file as one that can be deployed again.
+    """Make a recorded compose file deployable again.
 
-    Secrets by short name get the names they have now (an old one is gone once its value was
-    renewed), services the replicas they are to keep. `docker stack config` has resolved `$$`, so
-    each dollar is doubled again.
+    `secrets` has the current names by short name, because rotation removes the old secret.
+    `replicas` has the counts to keep. `docker stack config` has resolved `$$`, so each dollar is
+    doubled again.
     """
     result: dict[str, Any] = compose.escaped(compose.without_version(document))
     for name, body in (result.get("secrets") or {}).items():
@@ -40,16 +40,16 @@ def jobs_in(document: Api) -> list[str]:
 def without_jobs(
     document: Api, entries: Mapping[str, Api] | None = None, waiting: Collection[str] = ()
 ) -> dict[str, Any]:
-    """A compose file without its jobs; with the `entries` of a plan, without those that nothing
-    changes. It is the whole file where nothing else is in it.
+    """Return a compose file without its jobs, or with a plan's `entries` without its unchanged
+    jobs. If no service would remain, return the whole file.
 
     Swarm runs a job again with each update, also with one that changes nothing (swarmkit,
     manager/controlapi/service.go).
 
-    `waiting` are services that nothing changes and that have a task without a place: they are left
-    out, too. An update makes Swarm forget such a task, and it stays pending when its node is back
-    (moby#53722; seen with a database whose node hung during a release). For others that are not
-    well the update is good: it ends what Swarm has left over."""
+    `waiting` are unchanged services with an unscheduled task, and are left out too. An update makes
+    Swarm forget such a task, which then stays pending after its node returns (moby#53722; observed
+    with a database whose node hung during a release). Other unhealthy services benefit from the
+    update, which clears Swarm's leftovers."""
     ended = [
         name for name in jobs_in(document) if not entries or entries[name]["action"] == "unchanged"
     ]
@@ -59,10 +59,10 @@ def without_jobs(
 
 
 def handed_over(document: Api, overlay: Api | None = None) -> str:
-    """The text of a compose file, with a pace laid over it, to be deployed as one.
+    """Return the text of a compose file with the update settings of `overlay` merged in.
 
-    Two files could not be: the Docker client refuses those of two versions, and a stack's own file
-    may have any."""
+    The overlay cannot be a second file: Docker's client rejects files with different versions, and
+    a stack's own file may have any version."""
     result = redeployable(document)
     for name, body in (overlay or {}).get("services", {}).items():
         deploy = result["services"][name].setdefault("deploy", {})

@@ -14,7 +14,7 @@ SCRATCH = "scratch"
 
 _DIRECTIVE = re.compile(r"#\s*(\w+)\s*=\s*(\S+)\s*$")
 _HEREDOC = re.compile(r"\d*<<(-?)\s*([\"']?)([A-Za-z_][A-Za-z0-9_.]*)\2")
-# With its quotes, which may stand anywhere in it.
+# A word includes its quotes, which may occur anywhere in it.
 _WORD = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+""")
 _VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)(?:(:[-+])([^}]*))?\})")
 _ARGUMENT = re.compile(r"""(\w+)(?:(=)("[^"]*"|'[^']*'|\S*))?""")
@@ -23,8 +23,8 @@ _MOUNT = re.compile(r"--mount=(\S+)")
 
 @dataclass(frozen=True)
 class Dockerfile:
-    """`bases`: references of the images that a build reads, as the arguments make them, sorted;
-    `arguments`: names of all arguments that the file declares, sorted. Others change nothing."""
+    """A Dockerfile's inputs, sorted. `bases` are the images that it reads, with arguments expanded.
+    `arguments` are the declared names; undeclared arguments have no effect."""
 
     bases: tuple[str, ...]
     arguments: tuple[str, ...]
@@ -106,7 +106,7 @@ def takes_tag(text: str, own_default: bool) -> bool:
 
 
 def _instructions(text: str) -> Iterator[tuple[str, str]]:
-    """(instruction in capitals, the rest of its line with continuations joined)."""
+    """Yield (upper-case instruction, its arguments), with continuation lines joined."""
     lines = iter(re.split(r"\r?\n", text))
     escape, at_top, joined = "\\", True, ""
     for line in lines:
@@ -128,7 +128,7 @@ def _instructions(text: str) -> Iterator[tuple[str, str]]:
         rest, joined = "".join(more), ""
         word = word.upper()
         if word in ("RUN", "COPY", "ADD"):
-            # What a here-document holds is no instruction.
+            # Skip here-documents, whose lines are not instructions.
             for dash, _quote, end in _heredocs(rest):
                 for inner in lines:
                     if (inner.lstrip("\t") if dash else inner) == end:
@@ -137,7 +137,7 @@ def _instructions(text: str) -> Iterator[tuple[str, str]]:
 
 
 def _heredocs(text: str) -> list[tuple[str | Any, ...]]:
-    """Those that a command begins: words alone, so that no `1<<n` and no `<<<` is one."""
+    """Return a command's here-document markers. Matching by word excludes `1<<n` and `<<<`."""
     return [found.groups() for word in _WORD.findall(text) if (found := _HEREDOC.match(word))]
 
 
@@ -148,7 +148,7 @@ def _unquoted(text: str) -> str:
 
 
 def _expanded(text: str, values: Mapping[str, str]) -> str:
-    def one(match: re.Match[str]) -> str:
+    def substitute(match: re.Match[str]) -> str:
         value = values.get(match[1] or match[2], "")
         if match[3] == ":-":
             return value or match[4]
@@ -156,4 +156,4 @@ def _expanded(text: str, values: Mapping[str, str]) -> str:
             return match[4] if value else ""
         return value
 
-    return _VARIABLE.sub(one, text)
+    return _VARIABLE.sub(substitute, text)

@@ -47,8 +47,8 @@ def is_ignored(path: str, patterns: Sequence[str]) -> bool:
 
 @functools.cache
 def _expression(pattern: str) -> re.Pattern[str]:
-    """One star stays within a name, and two stand for folders. At the end of a pattern, or before
-    plain text that ends it, two stars match any text."""
+    """Compile a pattern. `*` stays within a name, and `**` stands for folders. At the end of a
+    pattern, or at its start before plain text only, `**` matches any text."""
     tokens = _TOKEN.findall(pattern)
     plain = not any(len(one) > 1 or one in "*?]" for one in tokens[1:])
     parts = []

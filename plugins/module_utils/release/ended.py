@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why containers ended: what their nodes know and the swarm does not."""
+"""Explain why containers ended, from details that only their nodes have."""
 
 from __future__ import annotations
 
@@ -17,17 +17,17 @@ _ERROR = re.compile(r'(?:\berror=|"error":)(?:"((?:[^"\\]|\\.)*)"|(\S+))')
 
 
 def explain(asked: Iterable[Mapping[str, Any]]) -> list[str]:
-    """A line for each container of which its node knows more.
+    """Return a line for each cause of failure that a node reported.
 
-    `asked`: results of _task_cause_info in a loop over `ended` and `unpulled` of stack_verdict.
-    What could not be asked, or is gone, says nothing.
+    `asked` has the results of _task_cause_info for `ended` and `unpulled` of stack_verdict.
+    Unreachable nodes and removed containers give no line.
     """
     lines: list[str] = []
-    for one in asked:
-        if one.get("container"):
-            lines += _lines(one)
-        elif one.get("stdout") and (error := pull_error(one["stdout"], one["item"]["task"])):
-            lines.append("{service} on {node}: the pull failed: ".format(**one["item"]) + error)
+    for entry in asked:
+        if entry.get("container"):
+            lines += _lines(entry)
+        elif entry.get("stdout") and (error := pull_error(entry["stdout"], entry["item"]["task"])):
+            lines.append("{service} on {node}: the pull failed: ".format(**entry["item"]) + error)
     return lines
 
 
@@ -40,17 +40,17 @@ def pull_error(log: str, task: str) -> str | None:
     return None
 
 
-def _lines(asked: Mapping[str, Any]) -> Iterator[str]:
-    container = asked["container"]
+def _lines(result: Mapping[str, Any]) -> Iterator[str]:
+    container = result["container"]
     state = container["State"]
-    where = f"{asked['item']['service']} on {asked['item']['node']}"
+    where = f"{result['item']['service']} on {result['item']['node']}"
     if state.get("OOMKilled"):
         limit = (container.get("HostConfig") or {}).get("Memory")
         text = f"its limit is {mebibytes(limit)}" if limit else "the node has no more"
         yield f"{where}: the kernel killed a process that ran out of memory; {text}"
-    # It keeps the last five looks (moby, daemon/health.go).
+    # The engine keeps the last five health check results (moby, daemon/health.go).
     health = state.get("Health") or {}
-    failed = [look for look in health.get("Log") or [] if look["ExitCode"] != 0]
+    failed = [check for check in health.get("Log") or [] if check["ExitCode"] != 0]
     if health.get("Status") == "unhealthy" and failed:
-        said = " ".join(failed[-1]["Output"].split()) or "nothing"
-        yield f"{where}: its health check ended with {failed[-1]['ExitCode']} and said: {said}"
+        output = " ".join(failed[-1]["Output"].split()) or "nothing"
+        yield f"{where}: its health check ended with {failed[-1]['ExitCode']} and said: {output}"

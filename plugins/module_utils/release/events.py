@@ -145,11 +145,11 @@ class Build:
         return "", ""
 
     def _image(self, target: str | None) -> str:
-        """Bake names no target if it has only one."""
+        """Return a target's image name. Bake's log names no target if there is only one."""
         return self.names.get(target or "") or ", ".join(self.names.values())
 
     def _once(self, key: str, text: str) -> str:
-        """BuildKit repeats a step's lines after those of another step."""
+        """Return `text` only once per key, because BuildKit repeats an interrupted step's lines."""
         new = key not in self._printed
         self._printed.add(key)
         return text if new else ""

@@ -10,8 +10,8 @@ from typing import Any
 
 
 def from_record(stack: str, running: Mapping[str, Any]) -> dict[str, Any]:
-    """What the last good release has in place of the files: `scale`, and `recorded_secrets`, the
-    secrets' names in Swarm by their short ones. `running` is history.summary's."""
+    """Return the last good release's substitutes for the files: `scale`, and `recorded_secrets`
+    (names in Swarm by short name). `running` is the result of history.summary."""
     current = running.get("current") or {}
     # An adopted secret has the name that its first deployer gave it.
     ours = {name: made for made, name in (running.get("adopted") or {}).items()}

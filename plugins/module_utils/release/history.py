@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Releases as the cluster remembers them, and what really runs."""
+"""Build and interpret release records, and compare them with the running services."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ Record = dict[str, Any]
 RELEASE_LABEL = "monsterstack.swarm.release"
 # `docker stack deploy` writes the image's name here again.
 IMAGE_LABEL = "com.docker.stack.image"
-# What a new record may differ in without being another release.
+# Records that differ only in these keys describe the same release.
 INCIDENTAL = ("number", "when", "who", "compose", "behind", "undo", "retired", "given_sha256")
-# Images that a record remembers for nodes that still have them.
+# A record keeps this many retired images, for nodes that still have them.
 RETIRED_KEPT = 200
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
 
@@ -38,15 +38,15 @@ def sha256(value: Any) -> str:
 def given_sha256(
     text: str, jobs: Iterable[str] = (), volumes: Api | None = None, ignored: Iterable[str] = ()
 ) -> str:
-    """What tells a compose file, its jobs and what is said of its volumes from others, without a
-    Docker client that reads it. `ignored` are lint rules."""
+    """Hash a compose file's text, jobs and volume settings, to detect changes without Docker's
+    client. `ignored` are lint rules."""
     moving = sorted(rule for rule in ignored if rule in MOVES)
     return sha256([text, sorted(jobs), *([volumes or {}, moving] if volumes or moving else [])])
 
 
 def spec_hash(spec: Api) -> str:
-    """The hash of a service's Spec without its image, its replicas and its forced restarts, which
-    are compared by themselves or are no difference at all."""
+    """Hash a service's Spec without its image and replicas, which are compared separately, and
+    without its count of forced restarts, which is not a change."""
     rest = copy.deepcopy(dict(spec))
     template = rest.get("TaskTemplate") or {}
     (template.get("ContainerSpec") or {}).pop("Image", None)
@@ -57,11 +57,11 @@ def spec_hash(spec: Api) -> str:
 
 
 def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, Any]]:
-    """What the swarm has of a stack, by short name.
+    """Return the state of a stack's services by short name.
 
-    {image, tag, digest, mode, replicas (None for global services), spec_hash, version,
-    update_state, stopped, mounts (names of secrets and configs)}. A stopped service counts as what
-    it is when it is started again.
+    Each has {image, tag, digest, mode, replicas (None for global services), spec_hash, version,
+    update_state, stopped, mounts (names of secrets and configs)}. A stopped service is described as
+    it will be once started.
     """
     state: dict[str, dict[str, Any]] = {}
     for service in services:
@@ -90,7 +90,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
 
 
 def drift(name: str, running: Api, record: Record | None) -> list[str]:
-    """What of a running service differs from its record: image, replicas, spec."""
+    """Return the parts of a running service that differ from its record: image, replicas, spec."""
     if not record or name not in record["images"]:
         return []
     found: list[str] = []
@@ -119,7 +119,7 @@ def configurations(document: Api) -> dict[str, tuple[Api, Api]]:
         left_out = [key for key in ("image", *IGNORED) if key != restart]
         body = copy.deepcopy({k: v for k, v in given.items() if k not in left_out})
         (body.get("deploy") or {}).pop("replicas", None)
-        # scale.yml and rollback.yml write a number where the file may say nothing of it.
+        # scale.yml and rollback.yml write replicas even if the file has no `deploy`.
         if not body.get("deploy"):
             body.pop("deploy", None)
         used = {
@@ -137,21 +137,20 @@ def configurations(document: Api) -> dict[str, tuple[Api, Api]]:
 
 
 def recorded_hashes(record: Record | None) -> dict[str, str]:
-    """config_hashes of a record. Its own are by the rules of the version that made it."""
+    """Recompute a record's config_hashes; the stored ones may follow an older version's rules."""
     if not record:
         return {}
     known: dict[str, str] = record["config_hashes"]
     stored = record.get("compose")
     try:
-        # One that is missing there tells that the service is to be deployed again.
+        # A service without a stored hash gets none, so that it is deployed again.
         return {n: h for n, h in config_hashes(stored).items() if n in known} if stored else known
-    except compose.ComposeError:  # it was recorded because Docker refused it
+    except compose.ComposeError:  # the record is of a file that Docker rejected
         return known
 
 
 def same_image(wanted: str, running: str) -> bool:
-    """Whether a wanted reference is the running one; what it leaves open (a digest) is no
-    difference."""
+    """Return whether two references match. The digest counts only if `wanted` has one."""
     want, have = parse_reference(wanted), parse_reference(running)
     if familiar(want.name) != familiar(have.name):
         return False
@@ -161,7 +160,7 @@ def same_image(wanted: str, running: str) -> bool:
 
 
 def short_image(image: str) -> str:
-    """An image for people: `name:tag@sha256:` and the digest's first digits."""
+    """Shorten an image for messages to `name:tag@sha256:` and the digest's first digits."""
     reference = parse_reference(image)
     digest = f"@{reference.digest[:19]}" if reference.digest else ""
     return f"{reference.name.rpartition('/')[2]}:{reference.tag or 'latest'}{digest}"
@@ -172,24 +171,23 @@ def kept_scale(
 ) -> dict[str, dict[str, int]]:
     """Replicas that scale.yml set: {service: {replicas, instead_of (what the inventory says)}}.
 
-    `settings` are the inventory's, with replicas under each service's name. A recorded number
-    holds until the inventory names another number than it did when the scaling was asked for:
-    then somebody has said something newer.
+    `settings` are the inventory's, with replicas under each service's name. A recorded count
+    applies until the inventory's count changes, because that change is the newer decision.
     """
     kept: dict[str, dict[str, int]] = {}
     for name, body in settings.items():
         if not isinstance(body, Mapping) or "replicas" not in body:
             continue
         try:
-            said = int(body["replicas"])
+            configured = int(body["replicas"])
         except (TypeError, ValueError):
-            continue  # the compose file's reader says what is wrong with it, and where
+            continue  # the compose file's parser reports the invalid value and its place
         known = recorded.get(name)
         if name in asked:
-            if int(asked[name]) != said:
-                kept[name] = {"replicas": int(asked[name]), "instead_of": said}
-        elif known and known["instead_of"] == said:
-            kept[name] = {"replicas": int(known["replicas"]), "instead_of": said}
+            if int(asked[name]) != configured:
+                kept[name] = {"replicas": int(asked[name]), "instead_of": configured}
+        elif known and known["instead_of"] == configured:
+            kept[name] = {"replicas": int(known["replicas"]), "instead_of": configured}
     return kept
 
 
@@ -218,13 +216,13 @@ def current_record(records: Sequence[Record]) -> Record | None:
 
 
 def behind(records: Sequence[Record]) -> dict[int, int | None]:
-    """For each good release (`records` newest first) the number of the one that a rollback from it
-    leads to, None where there is none.
+    """Map each good release's number to its default rollback target, or None. `records` are sorted
+    newest first.
 
-    The good releases make a way: one with new images or configs lies ahead of the one that ran
-    before it. One with what was on the way already is a step back to that place, and what had been
-    ahead of the place was left: no rollback leads there again. Records tell it themselves
-    ("behind"); those of earlier versions do not, and what they did follows from their content.
+    Good releases form a chain. A release with new images or configs extends it. A release with the
+    content of an earlier link returns to that link, and the later links are never rollback targets
+    again. Records store the target as "behind"; for records of earlier versions it is derived from
+    their content.
     """
     return _targets(records, "behind", _content)
 
@@ -249,7 +247,7 @@ def _targets(
 
 
 def _content(record: Record) -> tuple[Any, set[str]]:
-    """What makes a release another one: images, and configs, whose names tell their content."""
+    """Return a release's images and its config names, which contain their content's hash."""
     return record["images"], recorded_configs([record])
 
 
@@ -258,8 +256,8 @@ def _number(record: Record) -> int:
 
 
 def previous_record(records: Sequence[Record]) -> Record | None:
-    """Where a rollback leads: the good release with other images or configs that ran before the
-    current one, never one that was rolled back from."""
+    """Return the default rollback target: the previous good release with other images or configs,
+    never one that was rolled back from."""
     current = current_record(records)
     number = behind(records).get(current["number"]) if current else None
     return next((record for record in records if record["number"] == number), None)
@@ -268,8 +266,8 @@ def previous_record(records: Sequence[Record]) -> Record | None:
 def undo_targets(records: Sequence[Record]) -> dict[int, int | None]:
     """Return for each good release the number of the one that `release=previous` leads to.
 
-    Records tell it themselves ("undo"). For those of earlier versions it follows from their
-    content: a return to what ran on the way there counts as a rollback.
+    Records store the target as "undo". For records of earlier versions it is derived from their
+    content: a return to an earlier release's content counts as a rollback.
     """
     return _targets(records, "undo", _definition)
 
@@ -303,7 +301,7 @@ def undo_record(records: Sequence[Record]) -> Record | None:
 
 
 def history_lines(records: Sequence[Record]) -> list[str]:
-    """The recorded releases for people, newest first."""
+    """Format the recorded releases for display, newest first."""
     current = current_record(records)
     lines: list[str] = []
     for record in records:
@@ -313,7 +311,7 @@ def history_lines(records: Sequence[Record]) -> list[str]:
             for name, image in record["images"].items()
         )
         configs = "".join(
-            # Behind the last line stands what tells the content.
+            # The content's hash follows the last underscore of the name.
             f", {name} {str((body or {}).get('name')).rpartition('_')[2][:7]}"
             for name, body in sorted(((record.get("compose") or {}).get("configs") or {}).items())
         )
@@ -338,7 +336,7 @@ def summary(
     mounted = {name for entry in running.values() for name in entry["mounts"]}
     adopted = (records[0].get("adopted") or {}) if records else {}
     return {
-        # Until their content is replaced; nobody can remove what is mounted.
+        # An adopted name lasts until its content is replaced; a mounted object cannot be removed.
         "adopted": {made: name for made, name in adopted.items() if name in mounted},
         "current": public(current),
         "last": public(records[0]) if records else None,
@@ -350,7 +348,7 @@ def summary(
             for record in records
         ],
         "secrets": sorted(owners),
-        # By the label: the names of the stack shop_eu begin like those of shop.
+        # Match by label, because names in the stack shop_eu begin like those in shop.
         "own_secrets": sorted(n for n in owners if records and owners[n] == records[0]["stack"]),
         "versions": {name: entry["version"] for name, entry in running.items()},
         "running": {
@@ -377,15 +375,15 @@ def make_record(
     before: Record | None,
     **given: Any,
 ) -> Record:
-    """A record of what runs or, of a release that did not converge, of what was to run.
+    """Return a record of what runs or, if the release did not converge, of what it tried to run.
 
-    `given` are tag, verdict, who, when, secrets, scale, tag_from, given_sha256 (of the file's text)
-    and adopted (names of secrets and configs by those that they would have); without a compose
-    `document`, or where `given` has None, the record before it lends its own."""
+    `given` has tag, verdict, who, when, secrets, scale, tag_from, given_sha256 (of the file's text)
+    and adopted (actual names of secrets and configs by generated name). A missing `document` and
+    None values in `given` are taken from the record `before`."""
     before = before or {}
     tag, secrets, scale = given["tag"], given["secrets"], given.get("scale")
     if document is not None:
-        # What the release takes out of the stack still runs now, and is no part of it.
+        # Services that the release removes still run now, but do not belong in its record.
         wanted = compose.parse(document).services
         running = {name: entry for name, entry in running.items() if name in wanted}
     images = {name: entry["image"] for name, entry in running.items()}
@@ -397,9 +395,9 @@ def make_record(
     tag_from = before.get("tag_from") if tag_from is None else tag_from
     adopted = before.get("adopted") if given.get("adopted") is None else given["adopted"]
     return {
-        # Only a stack that somebody else deployed first has it.
+        # Only an adopted stack has this key.
         **({"adopted": dict(adopted)} if adopted is not None else {}),
-        # Only a stack whose files have the tag as a variable has it.
+        # Only a stack whose files have the tag as a variable has this key.
         **({"tag_from": dict(tag_from)} if tag_from else {}),
         "number": number,
         "stack": stack,
@@ -432,8 +430,8 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
 
 
 def known_as(record: Record, records: Sequence[Record]) -> Record | None:
-    """The record that says the same already: the last one, or, of a release that converged, the
-    current one (a failed attempt in between has left no trace then)."""
+    """Return an equivalent existing record, or None. The candidates are the last record and the
+    current good one, which matches if a failed attempt in between left no trace."""
     for known in (records[0] if records else None, current_record(records)):
         if known and all(record[k] == _plain(known).get(k) for k in record if k not in INCIDENTAL):
             return known
@@ -441,7 +439,7 @@ def known_as(record: Record, records: Sequence[Record]) -> Record | None:
 
 
 def _plain(record: Record) -> Record:
-    """As this version would have made it: earlier ones recorded the file with its version."""
+    """Return a record with this version's hashes; older ones included the file's `version`."""
     stored = record.get("compose")
     if not stored:
         return record
@@ -450,21 +448,20 @@ def _plain(record: Record) -> Record:
 
 
 def to_prune(records: Sequence[Record], keep: int) -> list[int]:
-    """Numbers of the releases to forget (`records` newest first).
+    """Return the numbers of the releases to delete (`records` newest first).
 
-    The current one and those that a rollback leads to always stay: ten scalings of the same images
-    must not take the way back."""
+    The current release and the rollback targets always stay, so that scaling ten times does not
+    make a rollback impossible."""
     spared = [current_record(records), previous_record(records), undo_record(records)]
     return [record["number"] for record in records[keep:] if record not in spared]
 
 
 def retired(before: Record | None, forgotten: Iterable[Record], named: Iterable[str]) -> list[str]:
-    """Images that releases of this stack had and that nothing names any more, as `name@digest`, the
-    last ones first.
+    """Return this stack's former images that are now unused, as `name@digest`, newest first.
 
-    `before` is the last record, which has those of earlier times: a node may have been away.
-    `forgotten` are the records that go now, `named` the references of all recorded releases and
-    services that stay, whatever their stack.
+    `before` is the last record; its retired images are kept for nodes that were offline.
+    `forgotten` are the records being deleted. `named` are the images of all remaining records and
+    services, of any stack.
     """
     old = [image for record in forgotten for image in record["images"].values()]
     found = [*map(_listed, old), *((before or {}).get("retired") or [])]

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names of images: what has to be asked for, what these sources are called, what came back."""
+"""Resolve a release's images: which to look up or build, their source hashes and references."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from ..model.registries import image_in
 from . import build_options, dockerfile
 from .dockerignore import ignore_patterns, is_ignored
 
-# What a stack file says of a build beside its context.
+# These are a build's options in a stack file, apart from its context.
 BUILD_OPTIONS = (
     *("dockerfile", "dockerfile_inline", "target", "args", "labels", "no_cache", "platforms"),
     *("secrets", "ssh", "folder", "additional_contexts", "provenance"),
 )
-# No part of an image, unless an exception in the .dockerignore names them.
+# These names stay out of an image, unless an exception in the .dockerignore names them.
 ALWAYS_IGNORED = ("__pycache__", ".git")
 
 
@@ -36,7 +36,7 @@ def path_in_registry(reference: str) -> str:
 
 
 def _patterns_of(folder: Path, file: str) -> tuple[str, ...]:
-    """A Dockerfile's own list, Dockerfile.dockerignore, comes before .dockerignore."""
+    """Return the ignore patterns; Dockerfile.dockerignore takes precedence over .dockerignore."""
     own = folder / f"{file}.dockerignore"
     dockerignore = own if own.is_file() else folder / ".dockerignore"
     data = dockerignore.read_bytes() if dockerignore.is_file() else b""
@@ -70,7 +70,7 @@ def sent_paths(folder: Path, file: str = "Dockerfile") -> list[str]:
             needed = any(one.is_relative_to(path) for one in read)
             if needed or not ignored:
                 sent.update(one.as_posix() for one in (relative, *list(relative.parents)[:-1]))
-            # An ignored folder may be large, or closed to this user.
+            # Avoid entering an ignored folder, which may be large or unreadable.
             open_again = needed or any(pattern.startswith("!") for pattern in patterns)
             if path.is_dir() and not path.is_symlink() and (open_again or not ignored):
                 with suppress(PermissionError) if ignored else nullcontext():
@@ -83,10 +83,9 @@ def sent_paths(folder: Path, file: str = "Dockerfile") -> list[str]:
 def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
     """12 hex digits of SHA-256 over a build context: paths, contents, links, empty folders, modes.
 
-    Of a mode it counts whether the owner may execute and whether others may read: the rest differs
-    between two clones of the same sources.
-    The Dockerfile (`file`) counts always: Docker reads it even where .dockerignore leaves it out.
-    Raises ValueError when there is none in the folder.
+    Only two mode bits count, owner-execute and others-read: the rest differ between clones. The
+    Dockerfile (`file`) always counts, because Docker reads it even if .dockerignore excludes it.
+    Raises ValueError if the folder has no Dockerfile.
     """
     dockerfile_of(folder, file)
     return _tree_hash(folder, file)
@@ -95,7 +94,7 @@ def tree_hash(folder: Path, file: str = "Dockerfile") -> str:
 def _tree_hash(folder: Path, file: str) -> str:
     file = posixpath.normpath(file)  # as the paths below are written
     patterns = _patterns_of(folder, file)
-    # Without the usual name, so that images of earlier versions are found again.
+    # The default name is not hashed, so that images built by earlier versions still match.
     digest = hashlib.sha256(b"" if file == "Dockerfile" else f"{file}\0\n".encode())
     for path in sorted(folder / one for one in sent_paths(folder, file)):
         relative = path.relative_to(folder).as_posix()
@@ -126,48 +125,48 @@ def planned_builds(
     build_args: Mapping[str, Any],
     architectures: Collection[str] = (),
 ) -> list[dict[str, Any]]:
-    """What building images needs, for each of wanted_images' entries: {…, args, bases, seed}.
+    """Return a build plan for each entry of wanted_images: {…, args, bases, seed}.
 
-    `build_args` are for all of them; an entry's own `args` lie over them. In the result `args` are
-    the build arguments; `bases` the images that the Dockerfile reads; `seed` a hash of the sources,
-    the options and the arguments that the Dockerfile declares. Of `platforms` those are left that
-    nodes with these `architectures` have. Raises ValueError for what cannot be built.
+    `args` are the common `build_args`, overridden by the entry's own. `bases` are the images that
+    the Dockerfile reads. `seed` is a hash of the sources, the options and the declared arguments.
+    `platforms` is reduced to the nodes' `architectures`. Raises ValueError for an image that cannot
+    be built.
     """
     plans: list[dict[str, Any]] = []
-    for one in missing:
+    for build in missing:
         try:
-            plans.append(_planned(one, build_args, architectures))
+            plans.append(_planned(build, build_args, architectures))
         except ValueError as error:
-            raise ValueError(f"{one['key']} ({one['context']}): {error}") from error
+            raise ValueError(f"{build['key']} ({build['context']}): {error}") from error
     return plans
 
 
 def _planned(
-    one: Mapping[str, Any], build_args: Mapping[str, Any], architectures: Collection[str]
+    build: Mapping[str, Any], build_args: Mapping[str, Any], architectures: Collection[str]
 ) -> dict[str, Any]:
-    folder, file = Path(one["context"]), one.get("dockerfile") or "Dockerfile"
-    for problem in build_options.unsupported(one):
+    folder, file = Path(build["context"]), build.get("dockerfile") or "Dockerfile"
+    for problem in build_options.unsupported(build):
         raise ValueError(f"{problem}. {build_options.ELSEWHERE}")
-    inline = one.get("dockerfile_inline")
+    inline = build.get("dockerfile_inline")
     text = inline or dockerfile_of(folder, file).read_text("utf-8-sig", "replace")
     if not (folder / file).resolve().is_relative_to(folder.resolve()):
         inline = text  # only the context is sent
-    tag = one["image"]["tag"]
-    # Only the builds of a stack file name their Dockerfile, and those mean what Compose means.
-    stamp = {"VERSION": tag} if dockerfile.takes_tag(text, "dockerfile" in one) else {}
-    given = {**build_args, **stamp, **(one.get("args") or {})}
+    tag = build["image"]["tag"]
+    # Only a stack file's builds name their Dockerfile; as in Compose, their ARG defaults apply.
+    stamp = {"VERSION": tag} if dockerfile.takes_tag(text, "dockerfile" in build) else {}
+    given = {**build_args, **stamp, **(build.get("args") or {})}
     args = {name: label_text(value) for name, value in given.items()}
     found = dockerfile.read(text, args)
     used = {name: args[name] for name in found.arguments if name in args}
-    target = [one["target"]] if one.get("target") else []
-    options = {key: one[key] for key in ("labels", "platforms", "secrets") if one.get(key)}
+    target = [build["target"]] if build.get("target") else []
+    options = {key: build[key] for key in ("labels", "platforms", "secrets") if build.get(key)}
     options |= {"inline": inline} if inline else {}
-    options |= {"no_cache": tag} if one.get("no_cache") else {}  # each tag is built anew
+    options |= {"no_cache": tag} if build.get("no_cache") else {}  # each tag is built anew
     sources = _tree_hash(folder, file) if inline else tree_hash(folder, file)
     return {
-        **one,
+        **build,
         **({"dockerfile_inline": inline} if inline else {}),
-        **build_options.chosen(one, text, architectures),
+        **build_options.chosen(build, text, architectures),
         "args": args,
         "bases": list(found.bases),
         "seed": _short_hash([sources, used, *target, *([options] if options else [])]),
@@ -181,10 +180,10 @@ def changed_sources(
     sources: str,
     build_args: Mapping[str, Any],
 ) -> list[str]:
-    """The keys of `build` whose `references` were built from other sources than today's.
+    """Return the keys of `build` whose sources changed since their `references` were built.
 
-    `seeds` are the `sources` of host_info, one for each host. An image that no host knows, and
-    sources that cannot be read, are not judged.
+    `seeds` are the `sources` of host_info, one for each host. Images that no host knows and
+    unreadable sources are skipped.
     """
     known = {name: seed for of_host in seeds for name, seed in of_host.items()}
     changed = []
@@ -203,14 +202,13 @@ def identified_builds(
     answers: Iterable[Mapping[str, Any]],
     local: Iterable[Mapping[str, Any]],
 ) -> list[dict[str, Any]]:
-    """planned_builds' entries with what they give: {…, image{source_hash}, bake{name, target}}.
+    """Extend the entries of planned_builds with {image{source_hash}, bake{name, target}}.
 
-    `answers` are image_info's for the bases, `local` what the builder's engine says (`docker
-    image inspect`) of those that no registry has. The build takes the registries' images. A base
-    that exists on the builder only keeps it from asking registries, so that for every base the
-    builder's copy counts where there is one. A source hash is missing where a base is not known:
-    then nothing built before is taken for the same. `target` is the build as `docker buildx bake`
-    reads it from JSON, with the folder `name` as its context.
+    `answers` are image_info's results for the base images. `local` is the builder's `docker image
+    inspect` of those that no registry has. Bases are pulled, unless one exists only on the builder:
+    then the builder's copy of each base is preferred. With an unknown base there is no source hash,
+    so no earlier build is reused. `target` is the build in the JSON of `docker buildx bake`, with
+    the folder `name` as its context.
     """
     digests = {one["reference"]: one["digest"] for one in answers if one["exists"]}
     copies = {name: one["Id"] for one in local for name in one.get("RepoTags") or []}
@@ -219,7 +217,7 @@ def identified_builds(
         bases = plan["bases"]
         pull = all(base in digests for base in bases)
         found = {
-            base: digests[base] if pull else copies.get(_named(base)) or digests.get(base, "")
+            base: digests[base] if pull else copies.get(_engine_name(base)) or digests.get(base, "")
             for base in bases
         }
         identity = (
@@ -228,7 +226,7 @@ def identified_builds(
             else ""
         )
         image = {**plan["image"], **({"source_hash": identity} if identity else {})}
-        # BuildKit's log names it. Any word may name a service, but not a target.
+        # BuildKit's log shows this name. Targets allow fewer characters than service names.
         name = f"{re.sub('[^A-Za-z0-9]', '_', plan['key'])}-{len(builds) + 1}"
         bake = {"name": name, "target": _bake_target({**plan, "image": image}, name, pull)}
         builds.append({**plan, "image": image, "bake": bake})
@@ -257,12 +255,12 @@ def _bake_target(build: Mapping[str, Any], context: str, pull: bool) -> dict[str
 
 
 def _literal(text: str) -> str:
-    """`${` and `%{` begin a template for bake (https://docs.docker.com/build/bake/reference/)."""
+    """Escape bake's templates `${` and `%{` (https://docs.docker.com/build/bake/reference/)."""
     return re.sub(r"([$%])\{", r"\1\1{", text)
 
 
-def _named(reference: str) -> str:
-    """A reference as the engine lists it among its own: with a tag, Docker Hub unnamed."""
+def _engine_name(reference: str) -> str:
+    """Return a reference as the engine lists it: with a tag or digest, without docker.io."""
     name, tag, digest = parse_reference(reference)
     return familiar(name) + (f"@{digest}" if digest else f":{tag or 'latest'}")
 
@@ -280,10 +278,10 @@ def wanted_images(
     sources: str,
     load: bool = False,
 ) -> list[dict[str, Any]]:
-    """What has to be asked for: [{key, built, context or source, image{name, tag}}].
+    """Return the images to look up: [{key, built, context or source, image{name, tag}}].
 
-    Contexts are folders below `sources`; nothing is read there: who pulls has no sources. With
-    `load` an upstream image is kept in our registry under its own path.
+    Contexts are folders below `sources`. They are not read, because a run that only pulls has no
+    sources. With `load`, an upstream image is kept in the cluster's registry under its own path.
     """
     wanted: list[dict[str, Any]] = []
     for key, image in build.items():
@@ -322,19 +320,19 @@ def wanted_images(
 def image_references(
     wanted: Iterable[Mapping[str, Any]], answers: Iterable[Mapping[str, Any]]
 ) -> dict[str, str]:
-    """{key: reference with digest}; later answers count more. Without a digest, name and tag.
+    """Return {key: reference with digest, or else name:tag}; later `answers` take precedence.
 
-    What is named by a digest stays as it is written.
+    An image that is pinned by digest stays as it is written.
     """
     wanted = list(wanted)
-    pinned = {one["key"]: one["source"] for one in wanted if one["image"].get("digest")}
-    # Of one tag several digests may have been asked for, and none of them is what the tag means.
+    pinned = {item["key"]: item["source"] for item in wanted if item["image"].get("digest")}
+    # A lookup by digest does not show what the tag points to, so it is skipped.
     found = {
-        (one["name"], one["tag"]): one["ref"]
-        for one in answers
-        if one.get("ref") and not one.get("by_digest")
+        (item["name"], item["tag"]): item["ref"]
+        for item in answers
+        if item.get("ref") and not item.get("by_digest")
     }
-    images = {one["key"]: (one["image"]["name"], one["image"]["tag"]) for one in wanted}
+    images = {item["key"]: (item["image"]["name"], item["image"]["tag"]) for item in wanted}
     return {key: found.get(image) or ":".join(image) for key, image in images.items()} | pinned
 
 
@@ -344,11 +342,11 @@ def refusals(
     host: str,
     sources: Iterable[str] = (),
 ) -> list[str]:
-    """Why a release cannot have its images, in the user's words; empty when it can.
+    """Return the error messages for images that a release cannot get, or [].
 
-    `answers` are image_info's, `may_build` the names that are built when they are missing,
-    `host` is who asked, and `sources` are the names that could be built if they might. A registry
-    that does not answer is named once.
+    `answers` are image_info's results from `host`. The names in `may_build` are built if missing;
+    those in `sources` could be built if building were allowed. An unresponsive registry is reported
+    once.
     """
     may_build, sources = set(may_build), set(sources)
     missing: list[str] = []
@@ -358,7 +356,7 @@ def refusals(
         name, tag, kind = answer["name"], answer["tag"], answer.get("error")
         # Docker Hub and GHCR deny access to a repository that the first push has yet to create.
         denied = kind == "unauthorized" and "denied" in (answer.get("message") or "").lower()
-        # Artifactory says "forbidden" of a missing image.
+        # Artifactory responds "forbidden" for a missing image.
         hidden = denied or "forbidden" in (answer.get("message") or "").lower()
         if answer["exists"] or ((kind == "not_found" or hidden) and name in may_build):
             continue
@@ -380,7 +378,7 @@ def refusals(
                 "are counted by IP address, which others may share."
             )
         elif denied:
-            # Docker Hub and GHCR say the same of a private image and of a missing one.
+            # Docker Hub and GHCR give the same response for a private and a missing image.
             others[name] = (
                 f"{name}:{tag}: there is no such image, or it is private. Check its name. "
                 "A private image needs a login that may read it: under `registries` in the "
@@ -417,15 +415,14 @@ def kept_images(
     pull: bool = False,
     unpinned: bool = False,
 ) -> dict[str, str]:
-    """Those of the running references that this release keeps, digest and all.
+    """Return the running references that this release keeps, including their digests.
 
-    What we build stays as long as the tag stays; what others build as long as its name and tag do:
-    a tag that was moved upstream does not change a release that is only applied again. `asked`:
-    the tag was named, so that what still has another one is not kept. With `only` nothing else
-    that we build changes. With `load` what others build is kept where wanted_images puts it. With
-    `pull` nothing is kept, or nothing of `only`: the registries say anew what each tag means; but
-    what we build and an earlier release left at another tag stays.
-    `unpinned` references without a digest are kept too.
+    A built image stays while the tag stays, and an upstream image while its name and tag stay, so a
+    tag moved upstream does not change a reapplied release. With `asked` (an explicit tag), built
+    images with another tag are not kept. With `only`, no other built image changes. With `load`,
+    upstream images are kept where wanted_images puts them. With `pull`, all tags (or those of
+    `only`) are resolved again, except for built images that an earlier release left at another tag.
+    With `unpinned`, references without a digest are kept too.
     """
     only = set(only)
     kept: dict[str, str] = {}
@@ -433,7 +430,7 @@ def kept_images(
         name, reference_tag, digest = parse_reference(reference)
         wanted_name, wanted_tag, wanted_digest = parse_reference(upstream.get(key, ""))
         if (not digest and not unpinned) or (pull and (not only or key in only)):
-            # An earlier release left it out, so that the stack's tag is not its own.
+            # An earlier release skipped this image, so its tag differs from the stack's.
             left_out = key not in only and tag == running_tag != reference_tag
             if key in build and digest and not asked and left_out:
                 kept[key] = reference
@@ -441,7 +438,7 @@ def kept_images(
         stays = reference_tag == tag if asked or only else tag == running_tag
         ours = key in build and (stays or bool(only and key not in only))
         same = familiar(name) == familiar(wanted_name)
-        # What was loaded is in our own registry, with another digest; what the file pins may run.
+        # A loaded image is in the cluster's registry with another digest; a pinned one may stay.
         moved = load and not same and path_in_registry(name) == path_in_registry(wanted_name)
         same = moved or (same and (not load or bool(wanted_digest)))
         same = same and (reference_tag or "latest") == (wanted_tag or "latest")
@@ -449,6 +446,6 @@ def kept_images(
         if ours:
             kept[key] = reference
         elif key in upstream and same:
-            # By the name that the stack's files have, as in the release before.
+            # Spell the name as the stack's files do, like the previous release.
             kept[key] = reference if load else f"{wanted_name}{reference[len(name) :]}"
     return kept

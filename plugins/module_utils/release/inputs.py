@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a run is about, for one stack: its own file, the inventory, what was typed, what runs.
+"""Combine a stack's definition, inventory, extra variables and running state for one run.
 
-Values of secrets are never in it, only their names.
+The result contains the names of secrets, never their values.
 """
 
 from __future__ import annotations
@@ -21,18 +21,18 @@ from .history import kept_scale, same_image
 from .images import kept_images, path_in_registry
 from .rollback import target
 
-# The tag of a first release where nobody says one.
+# A first release gets this tag if none is given.
 FIRST_TAG = "1.0"
 
 
 @dataclass(frozen=True)
 class Asked:
-    """What is asked for in this run.
+    """The user's request for this run.
 
-    `tag` as it was typed, None where none was; `services` the images that alone get it; `replicas`
-    what was typed by the names of services; `load`: images come from archives; `pull`: registries
-    say anew what each tag means. With `recorded` a release is made again that the cluster has
-    recorded: the one that rollback.target chooses for `release`.
+    `tag` is the tag passed with `-e`, or None, and `services` limits the images that get it.
+    `replicas` has the passed counts by service. With `load`, images come from archives; with
+    `pull`, tags are resolved again. With `recorded`, the run redeploys the recorded release that
+    rollback.target chooses for `release`.
     """
 
     tag: Any = None
@@ -46,16 +46,15 @@ class Asked:
 
 @dataclass(frozen=True)
 class Inputs:
-    """One stack as this run means it.
+    """The effective inputs of one stack in this run.
 
-    `tag` is the release's; `images` are references as the inventory has them, `upstream` those of
-    them that others build; `known` the running references that stay, digest and all, and `unknown`
-    the names of the others. `scale` has the replicas that scale.yml set, by service, `scalable` the
-    services that have a number to change. `port` is 0 for a stack without a page. `recorded` is the
-    release that is made again, or empty. `tag_from` is variable_tag's, and `routes` are labels by
-    service, None where there is no edge; `hosts` are the names in them, and `open_host` is the one
-    where everybody gets every page, or empty. `links` are links_of's. The rest is as the stack's
-    file has it.
+    `tag` is the release's. `images` are the inventory's references, and `upstream` the third-party
+    ones. `known` are the running references that stay, with digests; `unknown` names the others.
+    `scale` has the replicas that scale.yml set, and `scalable` the services with a replica count.
+    `port` is 0 for a stack without an endpoint. `recorded` is the release to redeploy, or empty.
+    `tag_from` comes from variable_tag, and `links` from links_of. `routes` has labels by service,
+    or is None without an edge. `hosts` are the routes' hosts, and `open_host` is the one that
+    serves all paths to all clients, or "". The other fields come from the stack's definition.
     """
 
     name: str
@@ -100,15 +99,14 @@ def stack_inputs(
     edge: bool = False,
     tagged: Collection[str] = (),
 ) -> Inputs:
-    """The stack `name` as this run means it.
+    """Return the effective inputs of the stack `name`.
 
-    `definition` is what its file says, of secrets their names alone; `inventory` has settings,
-    images and build_args that lie over it; `running` is what stack_release and stack_lock answer;
-    `tag_from` is variable_tag's for a stack whose files have the tag as a variable; `edge` says
-    whether the inventory has the stack that leads visitors to the others; `tagged` are services
-    whose images have the tag that was typed by its variable.
-    What the inventory gives as no dictionary counts as nothing: checks/variables.py says so. Raises
-    MissingReleaseError.
+    `definition` has only the names of secrets. The settings, images and build_args of `inventory`
+    override it. `running` is the result of stack_release or stack_lock. `tag_from` comes from
+    variable_tag, if the stack's files have the tag as a variable; `tagged` are the services whose
+    images get the passed tag through that variable. `edge` says whether the inventory has the stack
+    `edge`. Inventory values that are not dictionaries are ignored, and checks/variables.py reports
+    them. Raises MissingReleaseError.
     """
     running = running or {}
     current = running.get("current") or {}
@@ -116,29 +114,29 @@ def stack_inputs(
     tag = recorded.get("tag") or (tag_from or {}).get("value")
     tag = tag or _tag(asked.tag, current, definition)
 
-    said = laid_over(definition.get("settings") or {}, inventory.get("settings"))
+    configured = laid_over(definition.get("settings") or {}, inventory.get("settings"))
     scalable = [
         service
-        for service, body in said.items()
+        for service, body in configured.items()
         if isinstance(body, Mapping) and "replicas" in body
     ]
     replicas = {
-        service: _whole(asked.replicas[service])
+        service: _integer(asked.replicas[service])
         for service in scalable
         if service in asked.replicas
     }
-    scale = kept_scale(said, current.get("scale") or {}, replicas)
-    settings = laid_over(said, scale)
+    scale = kept_scale(configured, current.get("scale") or {}, replicas)
+    settings = laid_over(configured, scale)
 
     build = dict(definition.get("build") or {})
     releases = running.get("releases") or ()
     had = next((one.get("images") or {} for one in releases if str(one["tag"]) == str(tag)), {})
     for key, names in (definition.get("former_repositories") or {}).items():
-        # This tag is there by its former name; by the other it would be built, of today's sources.
+        # Reuse a tag under its former repository; a new name would rebuild it from current sources.
         reference = parse_reference(had.get(key, ""))
-        there = path_in_registry(reference.name) if reference.tag == str(tag) else ""
-        if build.get(key, {}).get("repository") == names[0] and there in names[1:]:
-            build[key] = {**build[key], "repository": there}
+        path = path_in_registry(reference.name) if reference.tag == str(tag) else ""
+        if build.get(key, {}).get("repository") == names[0] and path in names[1:]:
+            build[key] = {**build[key], "repository": path}
     upstream = {
         **(definition.get("images") or {}),
         **_former_images(definition, current.get("images") or {}, asked),
@@ -155,10 +153,10 @@ def stack_inputs(
         only=asked.services,
         load=asked.load,
         pull=asked.pull,
-        # Whoever deployed it first may have pinned nothing, and no registry may have the image.
+        # An adopted stack may run unpinned images that no registry has.
         unpinned="adopted" in current,
     )
-    # A tag such as `latest` may mean another image by now: whoever types it wants that one.
+    # A tag such as `latest` may have moved, so a tag passed with -e is resolved again.
     moving = set(tagged) - set(build)
     if asked.services:
         moving &= set(asked.services)
@@ -169,7 +167,7 @@ def stack_inputs(
         settings=settings,
         scalable=scalable,
         scale=scale,
-        port=_whole(settings.get("port")),
+        port=_integer(settings.get("port")),
         build=build,
         build_args={
             **(definition.get("build_args") or {}),
@@ -201,11 +199,11 @@ def stack_inputs(
 
 
 def needs_login(inputs: Mapping[str, Any], registries: Iterable[str]) -> bool:
-    """Whether a release may need a login at one of these registries. `inputs` are a stack's, with
-    `files`: only of a plain stack file are all images known before it is rendered."""
+    """Return whether a release may need a login at one of these registries. All images are known
+    before rendering only for a plain stack file, whose `inputs` have `files`."""
     if not inputs["files"] or inputs["build"] or inputs["recorded"]:
         return True
-    # Without their ports: earlier releases may name the same registry with another one.
+    # Ports are ignored, because earlier releases may name the same registry with another port.
     hosts = {one.partition(":")[0] for one in (*registries, REGISTRY_HOST)}
     images = map(str, (*inputs["images"].values(), *inputs["known"].values()))
     return any(host_of(registry_of(image)).partition(":")[0] in hosts for image in images)
@@ -221,11 +219,11 @@ def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
     for link in definition.get("links") or ():
         service = str(link["service"])
         routes = (
-            one
-            for one in (definition.get("routes") or () if edge else ())
-            if one["service"] == service
-            and not one.get("redirect")
-            and not str(one["host"]).startswith(ANY)
+            entry
+            for entry in (definition.get("routes") or () if edge else ())
+            if entry["service"] == service
+            and not entry.get("redirect")
+            and not str(entry["host"]).startswith(ANY)
         )
         if route := next(routes, None):
             host, tunnel = typed(str(route["host"])), 0
@@ -234,7 +232,7 @@ def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
         else:
             # A template has no document to read the ports from.
             port = _dictionary(definition.get("settings")).get("port")
-            tunnel = _whole(port if published is None else published.get(service))
+            tunnel = _integer(port if published is None else published.get(service))
             url = f"http://localhost:{tunnel}{link.get('path') or '/'}"
         if route or tunnel:
             login = {key: str(link.get(key) or "") for key in ("user", "secret")}
@@ -259,7 +257,7 @@ def _by_image_name(
 
 
 def _is_image(wanted: str, running: str, load: bool) -> bool:
-    """A loaded image is in the cluster's registry, with its path and tag but another digest."""
+    """Return whether images match. A loaded one keeps path and tag, not registry or digest."""
     want, have = (
         (path_in_registry(one.name), one.tag or "latest")
         for one in map(parse_reference, (wanted, running))
@@ -307,20 +305,20 @@ def former_defaults(definition: Mapping[str, Any], given: Collection[str]) -> di
 
 
 def _in_docker(stack: str, volume: Mapping[str, Any]) -> dict[str, Any]:
-    """A volume to back up by its names in Docker, and its service. With the stack file's names an
-    entry is right for each instance."""
+    """Return a backup entry with its volume's and service's names in Docker. Entries may use the
+    stack file's short names, which work for every instance of the stack."""
     if str(volume["service"]).startswith(f"{stack}_"):
         return dict(volume)
     return {**volume, **{key: f"{stack}_{volume[key]}" for key in ("name", "service")}}
 
 
 def laid_over(below: Mapping[str, Any], above: Any) -> dict[str, Any]:
-    """Dictionaries are merged at any depth; of everything else the upper one counts."""
+    """Merge dictionaries recursively; for any other value, `above` wins."""
     result = dict(below)
     for key, value in _dictionary(above).items():
-        there = result.get(key)
-        if isinstance(there, Mapping) and isinstance(value, Mapping):
-            value = laid_over(there, value)
+        earlier = result.get(key)
+        if isinstance(earlier, Mapping) and isinstance(value, Mapping):
+            value = laid_over(earlier, value)
         result[key] = value
     return result
 
@@ -328,7 +326,7 @@ def laid_over(below: Mapping[str, Any], above: Any) -> dict[str, Any]:
 def definition_of(
     document: Mapping[str, Any], builds: Mapping[str, Mapping[str, Any]], stack: str, folder: str
 ) -> dict[str, Any]:
-    """What a StackFile tells of what a definition.yml says too: images, build, settings.
+    """Derive a definition's images, build and settings from a stack file.
 
     Images and replicas stand under the names of the services; `settings.port` is the first
     published port, and `published` has the first one of each service. `former_repositories` has
@@ -342,24 +340,24 @@ def definition_of(
     ports: dict[str, int] = {}
     services = compose.parse(document).services
     builders = {services[name].image: name for name in builds if services[name].image}
-    # Names such as `web` every stack has; one with a folder is what its registry knows it by.
+    # A bare name such as `web` gets the stack as a prefix; a name with a path is kept.
     named = {name: path_in_registry(one.image).lower() for name, one in services.items()}
     paths = {
         name: path if "/" in path else f"{stack}/{path or name}" for name, path in named.items()
     }
     for name, service in services.items():
-        # A worker often runs the image that the page beside it builds.
+        # A worker service often runs the image that the web service builds.
         builder = name if name in builds else builders.get(service.image)
         if builder:
             path = paths[name]
-            # The tag is the release's, so that two builds cannot be told by theirs. Each gets a
-            # name of its own: if one kept the path, the file's order would say whose image it is.
+            # All builds get the release's tag, so different builds need different names. Each gets
+            # a suffix: if one kept the path, the file's order would decide which one.
             if any(paths[one] == path and builds[one] != builds[builder] for one in builds):
                 path = f"{path}/{builder}"
             context = os.path.join(folder, builds[builder]["context"])
             build[name] = {**builds[builder], "context": context, "repository": path.lower()}
             if build[name].get("ssh"):
-                build[name]["folder"] = folder  # where the paths of its keys begin
+                build[name]["folder"] = folder  # the base of the SSH keys' relative paths
             if named[name]:
                 former[name] = [path.lower(), named[name], f"{named[name]}/{builder}".lower()]
         elif service.image:
@@ -379,7 +377,7 @@ def definition_of(
 
 
 def services_named(definition: Mapping[str, Any]) -> dict[str, list[str]]:
-    """{part of a plain stack's definition.yml: the services that it speaks of}."""
+    """Return the services that each section of a plain stack's definition.yml names."""
     return {
         part: [
             str(name)
@@ -404,9 +402,9 @@ def variable_tag(
 ) -> dict[str, Any]:
     """The tag of a stack whose files have it as a variable: {value, files}.
 
-    `files` is what the files say now (`said`), None for nothing. `value` is what the variable gets:
-    what was typed or, as long as the files say the same, what the release that runs has; None
-    leaves it to the file's own default. Raises MissingReleaseError.
+    `files` is the files' current value (`said`), or None. The variable gets `value`: the tag passed
+    with `-e`, else the running release's while the files' value is unchanged. None selects the
+    file's own default. Raises MissingReleaseError.
     """
     running = running or {}
     release = running.get("current") or {}
@@ -419,10 +417,10 @@ def variable_tag(
     return {"value": before["value"] if kept else said, "files": said}
 
 
-def _tag(typed: Any, current: Mapping[str, Any], definition: Mapping[str, Any]) -> Any:
-    """What was typed, else what the cluster runs, else the stack's first one."""
-    if typed is not None:
-        return typed
+def _tag(passed: Any, current: Mapping[str, Any], definition: Mapping[str, Any]) -> Any:
+    """Return the tag passed with `-e`, else the running tag, else the first release's tag."""
+    if passed is not None:
+        return passed
     return current["tag"] if "tag" in current else definition.get("tag") or FIRST_TAG
 
 
@@ -430,8 +428,8 @@ def _dictionary(value: Any) -> Mapping[str, Any]:
     return value if isinstance(value, Mapping) else {}
 
 
-def _whole(value: Any) -> int:
-    """A number as people write it; 0 for what is none."""
+def _integer(value: Any) -> int:
+    """Convert a value to an integer, or return 0 if it is not a number."""
     try:
         return int(value)
     except (TypeError, ValueError):

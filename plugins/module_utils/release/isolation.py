@@ -35,8 +35,8 @@ class Current:
     """The stack as it runs.
 
     `recorded` is the compose file of the last good release, `running` is history.running_state, and
-    `ports` are the running relay's. `linked` names for a service one of another stack: both are in
-    `edge`, and one has the other's name in its settings.
+    `ports` are the running relay's. `linked` maps a service to a service of another stack, if both
+    are in `edge` and either names the other in its settings.
     """
 
     recorded: Document
@@ -77,7 +77,7 @@ def isolate(
 ) -> Isolation:
     """Put a relay into a normalised compose file, as far as this release may.
 
-    `defer` takes the changes out of a file that wait for another one.
+    `defer` removes the deferred changes from a compose file.
     """
     written = relay.without_relay(given)
     wanted = _listeners(stack, written)
@@ -130,8 +130,8 @@ def _target(
     others = set(relay.networks_of(services[name])) - edges
     # Old tasks of another service may reach this one only through `edge`.
     bridges = any(
-        not one.own and not others & set(relay.networks_of(services[other]))
-        for other, one in had.items()
+        not member.own and not others & set(relay.networks_of(services[other]))
+        for other, member in had.items()
         if other != name and other in services
     )
     stays = bridges or name in linked or relay.needs_edge(stack, name, document)
@@ -139,7 +139,7 @@ def _target(
 
 
 def _replaced(document: Document, current: Current) -> set[str]:
-    """Return the running services whose tasks a compose file replaces, but for new secrets."""
+    """Return the running services whose tasks a compose file replaces, ignoring new secrets."""
     new, old = (
         {**one, "secrets": dict.fromkeys(one.get("secrets") or ())}
         for one in (document, current.recorded)

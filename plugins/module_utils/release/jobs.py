@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is done before the services of a release change: jobs, and services that others wait for.
+"""Plan the steps before a release's services change: jobs, and services that others wait for.
 
-Jobs run once, to their end. They are no part of what is compared, recorded and put back: a finished
-job is removed, so nothing that Swarm is told later can start it again. (Swarm starts a job anew
-with each update, also with one that changes nothing: swarmkit, manager/controlapi/service.go.)
+Jobs run once, to completion, and are not compared, recorded or rolled back. A finished job is
+removed, so that no later update can start it again. (Swarm restarts a job with each update, even
+one that changes nothing: swarmkit, manager/controlapi/service.go.)
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ Document = Mapping[str, Any]
 
 # A migration may take long, and must not be stopped in the middle.
 JOB_SECONDS = 3600
-# What a job has of its service; the rest is for what runs on.
+# A job keeps these keys of `deploy`; the others apply only to long-running services.
 KEPT_OF_DEPLOY = ("labels", "placement", "resources")
-# Label of a job that validates secrets: a new value of one that it mounts is a reason to run it.
+# This label marks a job that validates secrets: it runs when a secret that it mounts changes.
 CHECKS_SECRETS = "monsterstack.swarm.checks-secrets"
 NOT_FOR_JOBS = ("depends_on", "healthcheck", "ports", "restart")
 # This top-level key of a release's file maps each job from `depends_on` to its settings' hash.
@@ -35,8 +35,8 @@ DONE = "x-monsterstack-jobs"
 class Step:
     """Deploy `text`, unless it is empty, and wait up to `seconds` for `services`.
 
-    By then the things in `made` are new in Swarm, but for secrets, and the running services in
-    `changed` are updated. The release goes on after an `optional` job has failed.
+    `made` lists the objects created up to this step, except secrets, and `changed` the running
+    services updated so far. The release continues if an `optional` job fails.
     """
 
     services: list[str]
@@ -49,14 +49,14 @@ class Step:
 
 
 def with_conditions(given: Document, text: str) -> dict[str, Any]:
-    """A file as Docker's client prints it, with the keys of its `text` that a client may drop."""
+    """Restore the extension keys of `text` that Docker's client may have dropped from `given`."""
     keys = [key for key in (start_order.KEY, DONE) if key in text and key not in given]
     written = compose.load(text) if keys else {}
     return {**given, **{key: written[key] for key in keys if key in written}}
 
 
 def split(document: Document, before: Sequence[str]) -> tuple[dict[str, Any], dict[str, Any]]:
-    """(the compose file without its jobs, these as jobs of Swarm by name, in their order).
+    """Return (the compose file without its jobs, the Swarm jobs by name in running order).
 
     Jobs are the services of `before`, and those that another one waits for to complete. Raises
     ComposeError for a name that no service has.
@@ -77,7 +77,7 @@ def split(document: Document, before: Sequence[str]) -> tuple[dict[str, Any], di
 
 
 def _as_job(body: Mapping[str, Any], is_awaited: bool) -> dict[str, Any]:
-    """A job that others wait for keeps its retries, and runs on every node if its file says so."""
+    """Convert a service to a job. An awaited job keeps its retries and its global mode."""
     deploy = {k: v for k, v in (body.get("deploy") or {}).items() if k in KEPT_OF_DEPLOY}
     deploy |= {"mode": "replicated-job", "restart_policy": {"condition": "none"}}
     if is_awaited:
@@ -92,7 +92,7 @@ def _as_job(body: Mapping[str, Any], is_awaited: bool) -> dict[str, Any]:
             }
     return {
         **{key: value for key, value in body.items() if key not in NOT_FOR_JOBS},
-        # The image's own check is for a server: Swarm would stop a job that does not answer.
+        # The image's health check is for a server, so Swarm would stop the job as unhealthy.
         "healthcheck": {"disable": True},
         "deploy": deploy,
     }
@@ -119,9 +119,9 @@ def _has_done(record: history.Record, document: Document) -> bool:
 def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[history.Record]) -> bool:
     """Whether no good release had these images and this configuration; `jobs` are split's.
 
-    Replicas and values of secrets are no difference: whoever scales, rotates a secret or goes back
-    makes no new release. The secrets of a job with the label CHECKS_SECRETS are the exception.
-    A job that is not under `before` also counts itself: it may have an image or scripts of its own.
+    Replicas and secret values are ignored, so scaling, rotating a secret and rolling back are not
+    new releases. The secrets of a job with the label CHECKS_SECRETS are the exception. A job
+    outside `before` is compared too, because it may have its own image or scripts.
     """
     checked = {
         secret["source"] if isinstance(secret, Mapping) else secret
@@ -142,7 +142,7 @@ def _content(
     # A secret's name is made from its value.
     secrets = {k: v if k in checked else None for k, v in (document.get("secrets") or {}).items()}
     hashes = history.config_hashes({**document, "secrets": secrets})
-    # A job was a service until somebody named it.
+    # Jobs are left out, because an earlier record may still list them as services.
     return {
         name: (body.get("image"), hashes[name])
         for name, body in document["services"].items()
@@ -158,7 +158,7 @@ def work_of(
     blocked: bool = False,
 ) -> sequence.Work:
     """The Work of a plan's `entries`; `released` are the services of the last good release."""
-    # Not by what runs: a first try may have left a database that does not start.
+    # Running does not count as released: a first attempt may have left a database that fails.
     kept = {name: one for name, one in entries.items() if one["action"] != "removed"}
     new = frozenset(n for n, one in kept.items() if n not in released or one["action"] == "new")
     changed = frozenset(n for n, one in kept.items() if set(one["reasons"]) - {"replicas"}) - new
@@ -174,7 +174,7 @@ def steps(
     pace: Document | None = None,
     nodes: int = 1,
 ) -> list[dict[str, Any]]:
-    """What is done one after the other before the deployment, as Steps.
+    """Return the Steps that run in order before the deployment.
 
     `given` is the whole compose file, `jobs` are split's, and `run` says whether they are due.
     `pace` is timing.pace's.
@@ -203,7 +203,7 @@ def steps(
 def _new_before_global(
     stage: sequence.Stage, given: Document, work: sequence.Work
 ) -> list[tuple[list[str], list[str]]]:
-    """A stage as (services to wait for, services to deploy): twice, for new_first's reason."""
+    """Return a stage as (services to await, services to deploy), split as new_first explains."""
     names, starts = list(stage.services), list(stage.starts)
     new = [name for name in starts if name in work.new]
     if not (new and any(name in work.changed and _is_global(given, name) for name in starts)):
@@ -230,19 +230,19 @@ def new_first(
     manager/orchestrator/global/global.go, reconcileServicesOneNode). Seen: a new service beside
     another version of the proxy, and the proxies of all three nodes stopped within a second.
 
-    `blocked`: running services must first give up a port or a network. New services may need it,
-    so they come with the others.
+    With `blocked`, running services must first free a port or a network that new services may need,
+    so the new services are deployed with the others.
     """
     services = document["services"]
     begun = {name for step in planned for name in step["services"]}
     new = {
         name: services[name]
-        for name, one in entries.items()
-        if one["action"] == "new" and name not in begun
+        for name, item in entries.items()
+        if item["action"] == "new" and name not in begun
     }
     changes = any(
-        one["action"] == "changed" and name not in begun and _is_global(document, name)
-        for name, one in entries.items()
+        item["action"] == "changed" and name not in begun and _is_global(document, name)
+        for name, item in entries.items()
     )
     if not new or not changes or blocked:
         return list(planned)
@@ -250,7 +250,7 @@ def new_first(
     step = Step(
         services=sorted(new),
         job=False,
-        seconds=timing.seconds_needed(document, {one: entries[one] for one in new}),
+        seconds=timing.seconds_needed(document, {item: entries[item] for item in new}),
         text=compose.dump(deployable.redeployable({**document, "services": new})),
         made=list(dict.fromkeys([*made, *(f"service {stack}_{name}" for name in sorted(new))])),
         changed=planned[-1].get("changed", []) if planned else [],
@@ -259,7 +259,7 @@ def new_first(
 
 
 def _networks(stack: str, document: Document, services: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Those that these services bring, by their names in Swarm."""
+    """Return the networks that deploying these services creates, by their names in Swarm."""
     known = document.get("networks") or {}
     names = {name for body in services for name in body.get("networks") or ("default",)}
     own = {name: known.get(name) or {} for name in names}
@@ -280,7 +280,7 @@ def unrecorded(
 
 
 def lines(planned: Iterable[Mapping[str, Any]]) -> list[str]:
-    """The steps for people, one line per job."""
+    """Return one line of the plan for each job."""
     names = [step["services"][0] for step in planned if step["job"]]
     return [f"{name}: runs once, before the services change" for name in names]
 
@@ -290,7 +290,7 @@ def order_lines(
     planned: Sequence[Mapping[str, Any]],
     entries: Mapping[str, Mapping[str, Any]],
 ) -> list[str]:
-    """The start order for people, for a file with conditions. `entries` are the plan's."""
+    """Return the start order's lines for a file with conditions. `entries` are the plan's."""
     if start_order.KEY not in document:
         return []
     early = {name for step in planned for name in step["services"]}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which services keep a login at a registry, and which of them can be given another one now."""
+"""Find the services that store a registry login, and those that can get a new one now."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from ..model.objects import UNDER_WAY
 def at_registries(
     services: Iterable[Mapping[str, Any]], registries: Collection[str]
 ) -> tuple[dict[str, tuple[str, str]], list[str]]:
-    """({id: (name, registry)} of the services whose image is in one of these registries, lines
-    about those left alone).
+    """Return {id: (name, registry)} of the services with an image in one of these registries, and a
+    message for each skipped service.
 
-    `services` as the engine lists them. A job is left alone without a word: any update runs it
-    again, and it pulls when it is deployed. A service whose update has not ended is named: any
-    other update ends that one, and a paused rollout would go on.
+    `services` are the engine's entries. Jobs are skipped silently: any update reruns them, and they
+    pull only when deployed. A service with an unfinished update is skipped with a message: another
+    update would end that update, and resume a paused rollout.
     """
     renewed: dict[str, tuple[str, str]] = {}
     left: list[str] = []

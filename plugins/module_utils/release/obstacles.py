@@ -30,8 +30,8 @@ MODES = {
 class Obstacles:
     """`services` are removed, `ports` (`80/tcp` by service) unpublished, `networks` removed.
 
-    Services have their short names, networks their names in Swarm. `harmless`: no running task is
-    touched. `lines` tell people; `rejections` say what needs a permission that was not given.
+    Services have short names, and networks their names in Swarm. `harmless` means that no running
+    task is affected. `lines` are for the plan; `rejections` name changes that lack permission.
     """
 
     services: list[str] = field(default_factory=list)
@@ -42,7 +42,7 @@ class Obstacles:
     rejections: list[str] = field(default_factory=list)
 
     def work(self) -> dict[str, Any]:
-        """What the module _stack_obstacles takes; empty where there is nothing to do."""
+        """Return the options of the module _stack_obstacles, or {} if there is nothing to do."""
         work = {"services": self.services, "ports": self.ports, "networks": self.networks}
         return {**work, "harmless": self.harmless} if any(work.values()) else {}
 
@@ -55,19 +55,19 @@ def find(
     networks: Iterable[Api],
     recreate: Collection[str] = (),
 ) -> Obstacles:
-    """What is in the way of a compose file.
+    """Return the obstacles to deploying a compose file.
 
     `services` are all of the swarm's, `tasks` and `networks` the stack's. A service that runs tasks
     and stays in the file is removed only if `recreate` names it.
     """
     parsed, found = compose.parse(document), Obstacles()
     own = {
-        short_name(stack, one["Spec"]["Name"]): one
-        for one in services
-        if (one["Spec"].get("Labels") or {}).get("com.docker.stack.namespace") == stack
+        short_name(stack, entry["Spec"]["Name"]): entry
+        for entry in services
+        if (entry["Spec"].get("Labels") or {}).get("com.docker.stack.namespace") == stack
     }
     at_work = {task["ServiceID"] for task in tasks if task["Status"]["State"] == "running"}
-    busy = {name for name, one in own.items() if one["ID"] in at_work}
+    busy = {name for name, entry in own.items() if entry["ID"] in at_work}
     named = {*recreate, *(short_name(stack, name) for name in recreate)}
     guarded = (busy & parsed.services.keys()) - named
     going: dict[str, str] = {}
@@ -88,8 +88,8 @@ def find(
         full = network["Name"]
         if full not in wanted or not (keys := differences(wanted[full], network)):
             continue
-        users = [one for one in services if _uses(one, network)]
-        mine = sorted(name for name, one in own.items() if one in users)
+        users = [entry for entry in services if _uses(entry, network)]
+        mine = sorted(name for name, entry in own.items() if entry in users)
         # Otherwise it stays, and the lint rule network-changed reports it.
         if len(mine) == len(users) and not guarded.intersection(mine):
             found.networks.append(full)
@@ -119,8 +119,8 @@ def find(
 
 
 def differences(body: Api, network: Api) -> list[str]:
-    """The keys of a network's definition in a compose file that the existing network breaks."""
-    # Swarm writes what it chose itself into the options too: only what the file says counts.
+    """Return the keys in which an existing network differs from its definition in the file."""
+    # Swarm adds options of its own, so only the file's options are compared.
     wanted = {str(key): str(value) for key, value in (body.get("driver_opts") or {}).items()}
     options = network.get("Options") or {}
     keys = [key for key, value in wanted.items() if str(options.get(key)) != value]
@@ -158,14 +158,14 @@ def _uses(service: Api, network: Api) -> bool:
 def _taken_over(name: str, service: Api, parsed: compose.Compose) -> dict[str, str]:
     """{`80/tcp`: the service that wants it} of the ports that a running service gives up."""
     stays = parsed.services.get(name)
-    kept = {(one.published, one.protocol) for one in stays.ports} if stays else set()
+    kept = {(port.published, port.protocol) for port in stays.ports} if stays else set()
     return {
         f"{number}/{protocol}": other.name
         for number, protocol, mode in ports_of(service)
         if (number, protocol) not in kept
         for other in parsed.services.values()
-        for one in other.ports
-        if (one.published, one.protocol) == (number, protocol)
-        # Swarm accepts two in mode host: the new task waits until the old one is updated.
-        and not (stays and mode == one.mode == "host")
+        for port in other.ports
+        if (port.published, port.protocol) == (number, protocol)
+        # Swarm allows a port twice in mode host; the new task waits for the old one's update.
+        and not (stays and mode == port.mode == "host")
     }

@@ -174,7 +174,7 @@ class ReleaseOutcome:
         )
 
     def rolls_back(self, plan: ReleasePlan) -> bool:
-        """Swarm rolls back services, not releases, so the last good release is deployed whole."""
+        """Whether the last good release is redeployed; Swarm rolls back only single services."""
         return self.deployed and not self.good and plan.current is not None
 
     def next_step(self, plan: ReleasePlan, after: FollowUp = FollowUp.NONE) -> FollowUp:

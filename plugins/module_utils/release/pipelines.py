@@ -17,7 +17,7 @@ LABEL = "monsterstack.swarm.pipeline"
 
 
 def marks(engine: Engine, stack: str) -> dict[int, str]:
-    """{number: id of its config}; more than one only after an interrupted run."""
+    """Return {pipeline number: config id}; only an interrupted run leaves several entries."""
     return {
         int(number): config["ID"]
         for config in engine.get("/configs", filters=stack_filter(stack))
@@ -39,9 +39,9 @@ def outdated(engine: Engine, stack: str, number: int) -> str:
 
 def mark(engine: Engine, stack: str, number: int, dry: bool = False) -> bool:
     """Store the number as the newest; returns whether that changes anything."""
-    there = marks(engine, stack)
+    stored = marks(engine, stack)
     if not dry:
-        if number not in there:
+        if number not in stored:
             ending = f"_pipeline-{number}"
             body = {
                 "Name": stack[: objects.NAME_LIMIT - len(ending)] + ending,
@@ -49,6 +49,6 @@ def mark(engine: Engine, stack: str, number: int, dry: bool = False) -> bool:
                 "Data": base64.b64encode(str(number).encode()).decode(),
             }
             engine.post("/configs/create", body)
-        for other in there.keys() - {number}:
-            engine.delete(f"/configs/{there[other]}")
-    return there.keys() != {number}
+        for other in stored.keys() - {number}:
+            engine.delete(f"/configs/{stored[other]}")
+    return stored.keys() != {number}

@@ -281,7 +281,7 @@ def _smoke(request: ReleaseRequest, comparison: Comparison) -> dict[str, Any]:
         return {}
     smoke = {"asked_from": "controller", "inside": [], "nodes": [], **request.smoke}
     if request.config.recorded and comparison.compose:
-        # A recorded release may be from before today's port.
+        # A recorded release may not publish the currently configured port.
         services = compose.parse(comparison.compose).services.values()
         ports = {(port.published, port.protocol) for service in services for port in service.ports}
         smoke["port"] = smoke["port"] if (int(smoke["port"]), "tcp") in ports else 0
@@ -313,7 +313,7 @@ def _rejections(request: ReleaseRequest, comparison: Comparison) -> list[str]:
             "canary: nothing that this release changes has more than one task to update, so there "
             "is no first one to watch. Leave canary=true out."
         ]
-    # The version is all that a response says of the task that sent it.
+    # A response identifies the task that sent it only by its version.
     if state.current and state.current.tag == config.tag:
         return [
             f"canary: {config.tag} runs already, so the canary would respond with the same "

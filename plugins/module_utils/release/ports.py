@@ -15,10 +15,10 @@ def ports_of(service: Api) -> list[tuple[int, str, str]]:
     """(port, protocol, mode) of what a service of the engine publishes, or is about to."""
     endpoints = (service["Spec"].get("EndpointSpec"), service.get("Endpoint"))
     found = {
-        (one["PublishedPort"], one.get("Protocol") or "tcp", one.get("PublishMode") or "ingress")
+        (port["PublishedPort"], port.get("Protocol") or "tcp", port.get("PublishMode") or "ingress")
         for endpoint in endpoints
-        for one in (endpoint or {}).get("Ports") or ()
-        if one.get("PublishedPort")
+        for port in (endpoint or {}).get("Ports") or ()
+        if port.get("PublishedPort")
     }
     return sorted(found)
 
@@ -34,15 +34,15 @@ def published(
         for port, protocol, mode in ports_of(service):
             if protocol != "tcp":
                 continue
-            there = {
+            hosts = {
                 names[task["NodeID"]]
                 for task in tasks
                 if task["ServiceID"] == service["ID"]
                 and task.get("NodeID") in names
                 and task["DesiredState"] == task["Status"]["State"] == "running"
             }
-            there.update(found.get(str(port)) or ())
-            found[str(port)] = sorted(there) if mode == "host" else None
+            hosts.update(found.get(str(port)) or ())
+            found[str(port)] = sorted(hosts) if mode == "host" else None
     return found
 
 
@@ -51,8 +51,8 @@ def on_serving_nodes(
 ) -> dict[str, Any]:
     """The options of a smoke test or a probe without the nodes that do not have its port.
 
-    `names` are the inventory names of its addresses, `hosts` inventory names by host name, `ports`
-    is published's. All nodes stay where none runs a task: an outage is not nothing to check.
+    `names` are the inventory names of the addresses, `hosts` maps host names to inventory names,
+    and `ports` comes from `published`. If no node runs a task, all stay, so the outage is detected.
     """
     running = {hosts.get(host) for host in ports.get(str(options["port"])) or ()}
     narrowed = {

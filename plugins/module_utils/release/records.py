@@ -18,7 +18,7 @@ from . import history
 def look_at_releases(
     engine: Engine, stack: str
 ) -> tuple[list[history.Record], dict[str, str], dict[str, dict[str, Any]]]:
-    """(records newest first, config ids by name, what runs)."""
+    """Return (records newest first, config ids by name, the running services' state)."""
     mine = stack_filter(stack)
     configs = engine.get("/configs", filters=mine)
     ids = {config["Spec"]["Name"]: config["ID"] for config in configs}
@@ -27,13 +27,13 @@ def look_at_releases(
 
 
 def config_name(stack: str, number: int) -> str:
-    """The config that holds a release. It is found by its label, so a long name may be shorter."""
+    """Return a record's config name. Records are found by label, so a long name is shortened."""
     name = f"{stack}_release_{number}"
     return name if len(name) <= objects.NAME_LIMIT else f"{stack}_r{number}"
 
 
 def store(engine: Engine, record: history.Record) -> None:
-    """Write a release down; its name makes sure that a number is given once. Raises EngineError."""
+    """Store a record. Its unique name prevents duplicate release numbers. Raises EngineError."""
     stack, number = record["stack"], record["number"]
     labels = {"com.docker.stack.namespace": stack, history.RELEASE_LABEL: str(number)}
     data = base64.b64encode(json.dumps(record).encode()).decode()

@@ -11,7 +11,7 @@ PREVIOUS = "previous"
 
 
 class MissingReleaseError(ValueError):
-    """A recorded release is asked for that there is not."""
+    """The requested release is not recorded."""
 
 
 def target(stack: str, summary: Mapping[str, Any], release: Any) -> dict[str, Any]:
@@ -62,22 +62,22 @@ def _skipped_settings(stack: str, summary: Mapping[str, Any]) -> str:
 
 
 def is_beyond(summary: Mapping[str, Any], earlier: str = "previous") -> bool:
-    """Whether something runs that came after the last good release: with a release that was
-    interrupted, or by hand. A rollback then leads to the last good release, not to the one before.
+    """Return whether an interrupted release or a manual change came after the last good release. A
+    rollback then returns to the last good release, not to the one before.
 
-    `summary` is history.summary's. An interrupted rollback does not count: what it brought is
-    the release under the key `earlier`. Nor do replicas, which a rollback keeps.
+    `summary` comes from history.summary. An interrupted rollback to the release under the key
+    `earlier` does not count. Nor do replicas, which a rollback keeps.
     """
     running = summary.get("running") or {}
     current, previous = (summary.get(key) or {} for key in ("current", earlier))
     now, before = (record.get("images") or {} for record in (current, previous))
-    images = {name: one["image"] for name, one in running.items() if "image" in one["drift"]}
+    images = {name: live["image"] for name, live in running.items() if "image" in live["drift"]}
     if images:
         return any(image != before.get(name) for name, image in images.items())
     specs = previous.get("spec_hashes") or {}
     return any(
-        one["spec_hash"] != specs.get(name)
-        if "spec" in one["drift"]
+        live["spec_hash"] != specs.get(name)
+        if "spec" in live["drift"]
         else name not in now and name not in before
-        for name, one in running.items()
+        for name, live in running.items()
     ) or any(name not in running for name in now if running and name in before)

@@ -50,7 +50,7 @@ def job_order(order: Order, before: Sequence[str]) -> list[str]:
 
 
 def _earlier_jobs(order: Order, job: str, before: Collection[str]) -> set[str]:
-    """The list `before` overrules the short form of `depends_on`, and no condition."""
+    """Return a job's prerequisites. `before` overrides short `depends_on`, but not conditions."""
     if job in before:
         return order.waited_for(job)
     return {one.on for one in order.behind(job)} - {job}
@@ -73,7 +73,7 @@ def stages(given: Mapping[str, Any], jobs: Sequence[str], run: bool, work: Work)
     for job in list(plan.jobs):
         needs = plan.needs(job) | (plan.new & {one.on for one in order.behind(job)})
         if is_first and job not in awaited and not given["services"][job].get("depends_on"):
-            # The database is among them, and what waits for the job's own work is not.
+            # Start the other services, such as the database, except those that need the job's work.
             others = {one for one in services if images[one] != images[job]}
             others = {one for one in others if not order.waited_for(one) & {*plan.jobs}}
             needs = others | (plan.new & {d.on for one in others for d in order.behind(one)})
@@ -87,7 +87,7 @@ def stages(given: Mapping[str, Any], jobs: Sequence[str], run: bool, work: Work)
 
 @dataclass
 class _Plan:
-    """`jobs` are still to run. `eager` services start as soon as they may, and nobody waits."""
+    """Collects stages. `jobs` have yet to run; `eager` services start early, without a wait."""
 
     order: Order
     new: set[str]

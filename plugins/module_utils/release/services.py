@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a manager tells of services, tasks and releases; moving the tasks of a service."""
+"""Compare a stack with its last release, replace a service's tasks, and wait for the result."""
 
 from __future__ import annotations
 
@@ -41,21 +41,21 @@ def standing(
     good = history.current_record(records)
     if not good or not good.get("compose") or not good.get("given_sha256"):
         return None
-    there, used = set(secrets), set(good["secrets"])
-    if not used <= there:
+    existing, used = set(secrets), set(good["secrets"])
+    if not used <= existing:
         return None
     entries = changes.entries_of(good["compose"], running, good)
     if any(entry["action"] != "unchanged" for entry in entries.values()):
         return None
     try:
-        # Earlier releases may have left some. Those of the stack shop_eu are named like shop's.
-        if left := {name for name in there - used if objects.short_name(stack, name)}:
+        # Earlier releases may have left secrets. Check labels: shop_eu's names begin like shop's.
+        if left := {name for name in existing - used if objects.short_name(stack, name)}:
             own = engine.get("/secrets", filters=stack_filter(stack))
             if any(secret["Spec"]["Name"] in left for secret in own):
                 return None
         snapshot = look(engine, stack_filter(stack))
     except EngineError:
-        return None  # a change of the leader, say
+        return None  # for example during a leader change
     cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
     with_pins = volumes.pinned(stack, good["compose"], cluster)
     if with_pins != good["compose"] or volumes.unplaced(with_pins, cluster):
@@ -76,7 +76,7 @@ def standing(
 
 
 def roll(engine: Engine, service_id: str) -> None:
-    """Let Swarm replace all tasks of a service, in the order and pace of its updates."""
+    """Make Swarm replace all tasks of a service, following its update settings."""
 
     def forced(spec: dict[str, Any]) -> dict[str, Any]:
         template = spec["TaskTemplate"]
@@ -87,7 +87,7 @@ def roll(engine: Engine, service_id: str) -> None:
 
 
 def choose(stack: str, wanted: Sequence[str] | None, snapshot: Snapshot) -> dict[str, Any]:
-    """The services of a stack by short name: those that are wanted, by either name, or all.
+    """Return the `wanted` services (short or full names), or else all, by short name.
 
     Raises ServiceError for a name that none of them has.
     """
@@ -109,7 +109,7 @@ def roll_over(
     timeout: float | None,
     keep: Callable[[], None],
 ) -> str:
-    """Replace the tasks of one service and wait for its verdict: one line for people.
+    """Replace the tasks of one service, wait for its verdict, and return a summary line.
 
     Raises ServiceError unless it converges within `timeout` seconds (None: as long as its own
     settings need), with the last lines of the log of the task that explains it.
@@ -131,13 +131,13 @@ def roll_over(
 
     wait(complaint, time.monotonic() + timeout, keep)
     result = final.get(name)
-    said = verdict.describe(name, result, watch.seconds(name)) if result else f"{name}: no answer"
+    text = verdict.describe(name, result, watch.seconds(name)) if result else f"{name}: no answer"
     if result is None or not result.converged:
         task = snapshot.task(result.failed_task) if snapshot and result else None
         log = read_crash_log(engine, task).lines
-        lines = [f"{said}. The services after it were left alone."]
+        lines = [f"{text}. The services after it were left alone."]
         raise ServiceError("\n".join(lines + [f"    {name} | {line}" for line in log]))
-    return said
+    return text
 
 
 def wait(
@@ -145,8 +145,8 @@ def wait(
 ) -> str:
     """Poll `condition` until it returns "" or the deadline passes, and return its last text.
 
-    A change of the leader interrupts the interface for a few seconds: that is a complaint too.
-    `keep` is called in every round (`lock.Renewal.keep`).
+    An EngineError counts as "not yet", because a leader change interrupts the API for a few
+    seconds. `keep` is called in every round (`lock.Renewal.keep`).
     """
     complaint = ""
     for last in attempts(deadline - time.monotonic(), PAUSE):

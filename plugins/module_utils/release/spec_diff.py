@@ -12,7 +12,7 @@ from typing import Any
 from ..model.api import Api
 from .history import IMAGE_LABEL, same_image
 
-# The keys of a stack file by the places in a service's Spec, of which the longest counts.
+# KEYS maps paths in a service's Spec to a stack file's keys; the longest matching path wins.
 _CONTAINER = "TaskTemplate/ContainerSpec"
 KEYS = {
     "EndpointSpec/Mode": "deploy.endpoint_mode",
@@ -41,7 +41,7 @@ RENAMED = {"ConfigName": "name", "MemoryBytes": "memory", "NanoCPUs": "cpus", "S
 # Lists and mappings whose entries have names of their own.
 NAMED = ("Configs", "Env", "Labels", "Mounts", "Networks", "Ports", "Secrets", "Sysctls", "Ulimits")
 UNORDERED = ("CapabilityAdd", "CapabilityDrop", "Constraints", "Hosts")
-# What the engine puts where nothing is said.
+# The engine fills unset fields with these defaults.
 DEFAULTS = {
     "EndpointSpec/Mode": "vip",
     "RollbackConfig/FailureAction": "pause",
@@ -58,14 +58,14 @@ DEFAULTS = {
     f"{_CONTAINER}/Isolation": "default",
     f"{_CONTAINER}/StopGracePeriod": 10 * 10**9,
 }
-# Where 0 is not the default: all tasks at once, or no time at all.
+# In these fields 0 differs from unset: it means all tasks at once, or no delay.
 ZERO_COUNTS = re.compile(r".*/(Parallelism|StopGracePeriod|RestartPolicy/Delay)")
-# What is compared by itself, and what is written anew without any meaning.
+# These fields are compared separately, or change without any meaning.
 PASSED_OVER = re.compile(
     rf"Name|Labels/{re.escape(IMAGE_LABEL)}|TaskTemplate/ForceUpdate|{_CONTAINER}/Image"
     r"|TaskTemplate/Placement/Platforms|Mode/Replicas|.*/(SecretID|ConfigID)"
 )
-# Keys whose values may hold a password: people read only whether they differ.
+# These keys may hold passwords, so messages say only whether their values differ.
 SILENT = re.compile(r"(deploy\.)?labels|environment|command|entrypoint|healthcheck|logging|volumes")
 SECONDS = re.compile(r"(Delay|Monitor|Interval|Timeout|Period|Window)$")
 
@@ -81,21 +81,21 @@ def container(spec: Api) -> Api:
 def differences(wanted: Api, running: Api, networks: Mapping[str, str]) -> list[str]:
     """How a service's Spec as the file gives it differs from the one that runs, in the file's keys.
 
-    `networks` are the names of the swarm's by their ids. What the engine adds by itself is no
-    difference, nor are replicas, which somebody may have scaled.
+    `networks` maps the swarm's network ids to names. The engine's own defaults are ignored, and so
+    are replicas, which may have been scaled.
     """
     lines: list[str] = []
     images = [container(spec).get("Image", "") for spec in (wanted, running)]
     if not same_image(*images):
         lines.append(f"image: {images[0]} in the file, {images[1]} in the cluster")
-    file, there = _things(wanted, networks), _things(running, networks)
-    for key, name in sorted(file.keys() | there.keys()):
-        one, other = file.get((key, name), {}), there.get((key, name), {})
-        if name and not (one and other):
-            lines.append(f"{key} {name}: only in the {'file' if one else 'cluster'}")
+    file, cluster = _by_file_key(wanted, networks), _by_file_key(running, networks)
+    for key, name in sorted(file.keys() | cluster.keys()):
+        ours, theirs = file.get((key, name), {}), cluster.get((key, name), {})
+        if name and not (ours and theirs):
+            lines.append(f"{key} {name}: only in the {'file' if ours else 'cluster'}")
             continue
-        for place in sorted(one.keys() | other.keys()):
-            values = [side.get(place) for side in (one, other)]
+        for place in sorted(ours.keys() | theirs.keys()):
+            values = [side.get(place) for side in (ours, theirs)]
             if values[0] != values[1]:
                 where = f"{key} {name} {place}" if name else f"{key}.{place}"
                 lines.append(f"{where.strip(' .')}: {_compared(key, *values)}")
@@ -111,7 +111,7 @@ def _compared(key: str, wanted: Any, running: Any) -> str:
     return f"{wanted} in the file, {running} in the cluster"
 
 
-def _things(spec: Api, networks: Mapping[str, str]) -> Things:
+def _by_file_key(spec: Api, networks: Mapping[str, str]) -> Things:
     """A service's Spec in the keys of a stack file."""
     found: Things = {}
     for path, value in _leaves((), spec, networks):
@@ -126,9 +126,9 @@ def _things(spec: Api, networks: Mapping[str, str]) -> Things:
                 break
         else:
             start = 1 + ("/".join(path[:2]) == _CONTAINER) * 2
-            key = _word(path[start - 1])
+            key = _file_key(path[start - 1])
         below = (*path[start:end], *below)
-        where = ".".join(map(_word, below))
+        where = ".".join(map(_file_key, below))
         found.setdefault((key, name), {})[where] = _readable(path[-1], value)
     return found
 
@@ -136,10 +136,10 @@ def _things(spec: Api, networks: Mapping[str, str]) -> Things:
 def _leaves(
     path: tuple[str, ...], value: Any, networks: Mapping[str, str]
 ) -> Iterator[tuple[tuple[str, ...], Any]]:
-    """All that is said, with its place; what is empty, 0 or false says nothing to the engine."""
+    """Yield (path, value) for each set field; the engine treats empty, 0 and false as unset."""
     key = path[-1] if path else ""
     if path == ("Mode",):
-        # {"Global": {}} says something although it is empty.
+        # {"Global": {}} sets the mode, although its value is empty.
         (kind,) = value or {"Replicated": {}}
         yield path, kind.lower()
         value = (value or {}).get(kind)
@@ -154,24 +154,24 @@ def _leaves(
         yield path, value
 
 
-def _entry(key: str, one: Any, networks: Mapping[str, str]) -> tuple[str, Any]:
+def _entry(key: str, item: Any, networks: Mapping[str, str]) -> tuple[str, Any]:
     """(name, the rest) of an entry of a list in NAMED."""
     if key == "Env":
-        return one.partition("=")[0], one
+        return item.partition("=")[0], item
     if key == "Ports":
-        published, target = one.get("PublishedPort") or "", one.get("TargetPort")
-        name = f"{published}:{target}/{one.get('Protocol') or 'tcp'}"
-        return name, {"Mode": one.get("PublishMode") or "ingress"}
+        published, target = item.get("PublishedPort") or "", item.get("TargetPort")
+        name = f"{published}:{target}/{item.get('Protocol') or 'tcp'}"
+        return name, {"Mode": item.get("PublishMode") or "ingress"}
     if key == "Networks":
-        target = networks.get(one["Target"], one["Target"])
-        return target, {"Target": target, "Aliases": sorted(one.get("Aliases") or ())}
+        target = networks.get(item["Target"], item["Target"])
+        return target, {"Target": target, "Aliases": sorted(item.get("Aliases") or ())}
     if key in ("Configs", "Secrets"):
-        return (one.get("File") or {}).get("Name") or "", one
-    return one.get("Target") or one.get("Name") or "", one
+        return (item.get("File") or {}).get("Name") or "", item
+    return item.get("Target") or item.get("Name") or "", item
 
 
-def _word(part: str) -> str:
-    """A key of the engine's as stack files write it."""
+def _file_key(part: str) -> str:
+    """Convert a key of the Engine API to its spelling in stack files."""
     return RENAMED.get(part) or re.sub(r"(?<=[a-z])(?=[A-Z])", "_", part).lower()
 
 

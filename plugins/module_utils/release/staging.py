@@ -26,8 +26,8 @@ def create_objects(
 
     `names` and `values` are by short name. Raises EngineError.
     """
-    there = {item["Spec"]["Name"] for item in engine.get(f"/{kind}s")}
-    missing = {name: names[name] for name in values if names[name] not in there}
+    existing = {item["Spec"]["Name"] for item in engine.get(f"/{kind}s")}
+    missing = {name: names[name] for name in values if names[name] not in existing}
     for name, full in missing.items():
         data = base64.b64encode(objects.content_bytes(values[name])).decode()
         body = {"Name": full, "Labels": objects.labels(stack, kind, name), "Data": data}
@@ -45,8 +45,8 @@ def create_networks(engine: Engine, names: Collection[str], encrypted: bool) -> 
     """
 
     def missing() -> list[str]:
-        there = {one["Name"] for one in engine.get("/networks")}
-        return [name for name in names if name not in there]
+        existing = {one["Name"] for one in engine.get("/networks")}
+        return [name for name in names if name not in existing]
 
     body = {"Driver": "overlay", "Attachable": True, "CheckDuplicate": True}
     options = {"encrypted": "true"} if encrypted else {}
@@ -61,20 +61,20 @@ def create_networks(engine: Engine, names: Collection[str], encrypted: bool) -> 
 
 
 def relabel(engine: Engine, stack: str, wanted: Iterable[str], dry: bool) -> bool:
-    """Let the client see which images run (docker/cli, cli/command/stack/swarm: deployServices)."""
+    """Label the running images for docker/cli's deployServices (cli/command/stack/swarm)."""
 
-    def told(spec: dict[str, Any]) -> dict[str, Any]:
+    def relabelled(spec: dict[str, Any]) -> dict[str, Any]:
         image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image", "")
         return {**spec, "Labels": {**(spec.get("Labels") or {}), history.IMAGE_LABEL: image}}
 
     names = {f"{stack}_{name}" for name in wanted}
     services = engine.get("/services", filters=stack_filter(stack))
     chosen = [one for one in services if one["Spec"]["Name"] in names]
-    others = [one for one in chosen if told(one["Spec"]) != one["Spec"]]
+    others = [one for one in chosen if relabelled(one["Spec"]) != one["Spec"]]
     for service in others if not dry else ():
         place = f"/services/{service['ID']}"
         if stopped.can_stop(service["Spec"]):
-            update(engine, place, told)
-        else:  # any update starts a job, here with the image that is not meant
+            update(engine, place, relabelled)
+        else:  # any update would start the job with the wrong image
             engine.delete(place)
     return bool(others)

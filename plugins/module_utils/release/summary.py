@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the playbooks read from and tell of the nodes of an inventory, as data and as text."""
+"""Format the summary that a playbook prints at the end of a release."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ def _changes(running: Mapping[str, Any], tag: str, asked: bool, deployed: bool) 
         return f"changed from tag {current.get('tag')} to {tag}"
     if asked:
         return f"tag {tag} as requested"
-    # Settings that changed, or services that somebody else, or an interrupted run, left otherwise.
+    # With the same tag, a run deploys changed settings, or repairs manual or interrupted changes.
     return f"kept tag {tag}, {'with the changes above' if deployed else 'which the cluster runs'}"
 
 
 def _numbers(record: Mapping[str, Any], before: Mapping[str, Any]) -> list[str]:
-    """Releases can share a tag, so `rollback.yml -e release=N` takes their number."""
+    """Report the release's number, which `rollback.yml -e release=N` needs as tags can repeat."""
     number, last = record.get("number"), before.get("number")
     if not number or number == last:
         return []
@@ -97,10 +97,10 @@ def release_summary(
     files: Mapping[str, Any] | None = None,
     passwords: Mapping[str, str] | None = None,
 ) -> list[str]:
-    """The last lines of a run: services with places and digests, addresses, what was kept. Of a dry
-    run they are those of what runs. `deployed`: services were changed, and the run has said
-    which. `files` is what stack_inputs says of a plain stack file: it need not have a page behind
-    its port. `passwords` says where each secret of the stack's links is stored."""
+    """Return a run's last lines: services with placement and digests, addresses, and kept values. A
+    dry run describes what runs now. `deployed` means that the run changed and listed services.
+    `files` is stack_inputs' result for a plain stack file, whose port need not serve HTTP.
+    `passwords` says where each secret of the stack's links is stored."""
     files, nodes = files or {}, list(nodes)
     zones: dict[str, str] = {}
     addresses: list[str] = []

@@ -11,19 +11,19 @@ from typing import Any
 from ..model import compose
 from ..model.api import Api
 
-# Seconds for what a plan does not name: pulling an image onto a node, a busy manager. And the least
-# that is waited for any release.
+# SPARE_SECONDS covers delays outside the plan, such as image pulls or a busy manager. LEAST_SECONDS
+# is the minimum timeout of any release.
 SPARE_SECONDS, LEAST_SECONDS = 120.0, 300.0
 
 
 def pace(
     document: Api, entries: Mapping[str, Api], canary_seconds: float = 0.0, serial: int = 0
 ) -> dict[str, dict[str, Any]] | None:
-    """What to lay over a compose file for one rollout that goes at another pace than usual.
+    """Return a compose overlay with the update settings for a canary or serial rollout.
 
-    With `canary_seconds` one task is updated and watched before the next, else `serial` tasks at
-    once. Concerns what has more than one replica, or one on each node, and gets another image or
-    configuration; None when nothing does, or when the usual pace is meant.
+    With `canary_seconds`, each task is watched before the next is updated; else `serial` tasks are
+    updated at once. The overlay covers global and multi-replica services whose image or
+    configuration changes. It is None without such a service, or without either option.
     """
     if not canary_seconds and not serial:
         return None
@@ -47,13 +47,12 @@ def pace(
 def seconds_needed(
     document: Api, entries: Mapping[str, Api], overlay: Api | None = None, nodes: int = 1
 ) -> int:
-    """Seconds after which a good release must be done, at the pace of its plan.
+    """Return the timeout in seconds for a good release, from its update settings.
 
-    A service that is updated takes its tasks by so many at once (`parallelism`), each lot until its
-    last task is healthy at the latest (start period, then interval x retries + timeout), then the
-    delay, where old tasks stop first their time to stop too, and after the last lot the monitor's
-    time. New tasks start all at once. A global service has as many as there are `nodes`. Nobody
-    waits so long for a release that fails: that is said as soon as it is known.
+    Tasks are updated in batches of `parallelism`. A batch takes the longest time to become healthy
+    (start period + interval x retries + timeout), the delay and, with stop-first, the stop grace
+    period. The monitor time follows the last batch. A new service starts all tasks at once, and a
+    global one has `nodes` tasks. A failure is reported as soon as it is known, before the timeout.
     """
     most = 0.0
     for name, service in compose.parse(document).services.items():
@@ -66,12 +65,12 @@ def seconds_needed(
         tasks = service.replicas if service.mode == "replicated" else nodes
         at_once = 0 if entry["action"] == "new" else update.parallelism
         stop = service.stop_grace_period if update.order == "stop-first" else 0.0
-        most = max(most, _lots(tasks, at_once) * (start + stop + update.delay) + update.monitor)
+        most = max(most, _batches(tasks, at_once) * (start + stop + update.delay) + update.monitor)
     return math.ceil(max(LEAST_SECONDS, most + SPARE_SECONDS))
 
 
 def restart_seconds(services: Iterable[Api], nodes: int = 1) -> int:
-    """As seconds_needed, for new tasks of services that run; each is the engine's entry.
+    """Like seconds_needed, but for restarting running services, given as the engine's entries.
 
     An image's own health check is not known here: what it may take has to fit into LEAST_SECONDS.
     """
@@ -89,14 +88,14 @@ def restart_seconds(services: Iterable[Api], nodes: int = 1) -> int:
             stop = container.get("StopGracePeriod", 10e9) / 1e9
         mode = spec.get("Mode") or {"Replicated": {}}
         tasks = (mode["Replicated"] or {}).get("Replicas", 1) if "Replicated" in mode else nodes
-        lots = _lots(tasks, update.get("Parallelism", 1))
+        batches = _batches(tasks, update.get("Parallelism", 1))
         pause, monitor = (update.get(key, 0) / 1e9 for key in ("Delay", "Monitor"))
-        most = max(most, lots * (start + stop + pause) + monitor)
+        most = max(most, batches * (start + stop + pause) + monitor)
     return math.ceil(max(LEAST_SECONDS, most + SPARE_SECONDS))
 
 
-def _lots(tasks: int, at_once: int) -> int:
-    """How many times tasks are replaced, `at_once` of them each time; 0 is all."""
+def _batches(tasks: int, at_once: int) -> int:
+    """Return the number of batches of `at_once` tasks; 0 means all tasks in one batch."""
     return math.ceil(tasks / at_once) if at_once else 1
 
 
@@ -108,7 +107,7 @@ def first_seconds(document: Api, entries: Mapping[str, Api]) -> int:
 
 
 def _start_seconds(service: compose.Service) -> float:
-    """Until a task is healthy at the latest."""
+    """Return the longest time that a task may take to become healthy."""
     check = service.healthcheck
     if not check or check.disabled or not check.test:
         return 5.0

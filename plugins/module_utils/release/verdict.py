@@ -140,7 +140,7 @@ class Watch:
         current = [task for task in snapshot.tasks_of(service) if task["ID"] in snapshot.current]
         self._remember(name, service, current, snapshot.now)
         settle = self.settle
-        if history.failures:  # Swarm may have completed the update before it heard of them
+        if history.failures:  # Swarm may have completed the update before it saw the failures
             settle = max(settle, monitor_seconds(service))
         if not health_check(service):
             settle = max(settle, monitor_seconds(service), UNCHECKED_SETTLE)

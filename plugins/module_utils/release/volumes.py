@@ -21,7 +21,7 @@ from ..model.placement import Node, node_from_api, read_constraints, satisfies
 from ..model.rules import MOVES
 
 LABEL = "node.labels."
-# Stacks are folders of the shared storage. No stack has this name.
+# Shared volumes with explicit names go into this folder, beside the stacks'. No stack has its name.
 NAMED = "_named"
 
 
@@ -65,19 +65,19 @@ class Cluster:
     def is_tied(self, constraints: Iterable[str]) -> bool:
         """Whether these constraints name one node, now and after nodes are added."""
         return any(
-            one.key in ("node.hostname", "node.id")
+            rule.key in ("node.hostname", "node.id")
             or (
-                one.key.startswith(LABEL)
-                and one.value.lower() == "true"
-                and len(self.holders(one.key.removeprefix(LABEL))) < 2
+                rule.key.startswith(LABEL)
+                and rule.value.lower() == "true"
+                and len(self.holders(rule.key.removeprefix(LABEL))) < 2
             )
-            for one in read_constraints(constraints)[0]
-            if not one.negated
+            for rule in read_constraints(constraints)[0]
+            if not rule.negated
         )
 
 
 def running_of(service: Api, tasks: Iterable[Api]) -> Running:
-    """One entry of the engine's /services, with any entries of /tasks."""
+    """Build a Running from an entry of /services; `tasks` may include other services' tasks."""
     spec = stopped.started(service["Spec"])
     mode = spec.get("Mode") or {"Replicated": {}}
     started = [
@@ -103,7 +103,7 @@ def running_of(service: Api, tasks: Iterable[Api]) -> Running:
 def cluster_of(
     stack: str, nodes: Iterable[Api], services: Iterable[Api], tasks: Sequence[Api]
 ) -> Cluster:
-    """From the engine's /nodes, the stack's /services, and /tasks."""
+    """Build a Cluster from the engine's /nodes, the stack's /services, and /tasks."""
     running = {short_name(stack, one["Spec"]["Name"]): running_of(one, tasks) for one in services}
     return Cluster([node_from_api(node) for node in nodes], running)
 
@@ -126,10 +126,10 @@ def prepared(
     for name, service in parsed.services.items():
         free = {
             mount.name
-            for one in service.volumes
-            for mount in [mounts.of_volume(stack, parsed, one)]
-            if one.source and mount.is_data and not mount.is_remote
-            if one.kind in kinds or one.source in caches
+            for volume in service.volumes
+            for mount in [mounts.of_volume(stack, parsed, volume)]
+            if volume.source and mount.is_data and not mount.is_remote
+            if volume.kind in kinds or volume.source in caches
         }
         if free != mounts.movable(service.labels):
             labels = {**service.labels, mounts.MOVABLE: ",".join(sorted(free))}
@@ -206,12 +206,12 @@ def _is_single(service: compose.Service) -> bool:
 
 
 def _has_node(constraints: Iterable[str], cluster: Cluster) -> bool:
-    """A service may wait for a label or a worker. A pin without a node would keep it waiting."""
+    """Whether a node meets the label and role constraints; else a pin would block the service."""
     return bool(cluster.places(t for t in constraints if LABEL in t or "node.role" in t))
 
 
 def _together(volume: str, names: Iterable[str], cluster: Cluster) -> bool:
-    """Whether no pin would take one of these services from a copy of its own."""
+    """Return whether these services' copies of a volume are on at most one node."""
     running = [cluster.running[name] for name in names if name in cluster.running]
     having = [one for one in running if volume in (mount.name for mount in one.mounts)]
     return len({node.node_id for one in having for node in cluster.homes(one)[:1]}) < 2
@@ -242,7 +242,7 @@ def constrain(body: dict[str, Any], rules: Sequence[str]) -> None:
 
 
 def _set(body: dict[str, Any], path: Sequence[str], value: Any) -> None:
-    """Set a nested key. What is empty goes, as in the files that Docker's client prints."""
+    """Set a nested key. Empty values are removed, as in the files that Docker's client prints."""
     if len(path) > 1:
         inner = dict(body.get(path[0]) or {})
         _set(inner, path[1:], value)
