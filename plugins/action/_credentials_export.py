@@ -97,11 +97,11 @@ class _Loader(yaml.SafeLoader):
 
 
 class _Unsafe(str):
-    """A text that is no template, whatever it looks like."""
+    """A string that Ansible must never evaluate as a template."""
 
 
 class _Dumper(yaml.SafeDumper):
-    """Writes that tag."""
+    """Writes _Unsafe strings with the tag !unsafe."""
 
 
 _Loader.add_constructor("!unsafe", lambda _loader, node: _Unsafe(node.value))
@@ -115,7 +115,7 @@ def _literal(text: str) -> str:
 
 
 def _read(path: Path) -> dict[str, Any]:
-    """The variables in a vault file; none if it does not exist. Raises OSError and ValueError."""
+    """Return a vault file's variables; none if it is missing. Raises OSError and ValueError."""
     if not path.exists():
         return {}
     text = path.read_text("utf-8", "replace")
@@ -133,7 +133,7 @@ def _dumped(content: Mapping[str, Any]) -> str:
 
 
 def _vault(action: str, text: str) -> str:
-    """The output of ansible-vault, with this run's password files. Raises ValueError."""
+    """Run ansible-vault with this run's password files; return its output. Raises ValueError."""
     typed = [
         *(_compat.cli_option("vault_password_files") or ()),
         *(_compat.cli_option("vault_ids") or ()),

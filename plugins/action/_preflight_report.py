@@ -36,7 +36,7 @@ OF_EACH_STACK = ("inventory", "hosts", "credentials")
 # The roles that can reject a node's settings.
 REJECTING = ("docker_engine",)
 ROLE_INPUTS = COLLECTION / "roles/survey/tasks/steps.yml"
-# What the doctor's own tasks register; preflight would take them for misspelt variables.
+# The doctor's own tasks register these, and preflight must not report them as misspelt.
 CHECKUPS = ("swarm_checkup", "swarm_checkup_late")
 # Places in a stack file, which several stacks may have under one name.
 IN_A_STACK = ("service ", "network ", "secret ", "config ")
@@ -79,10 +79,10 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
             if fits := self._variables.pop("survey_fits", None):
                 self._fits[name] = fits["services"]
             self._findings[known:] = [
-                replace(one, where=f"stack {name}: {one.where}")
-                if one.where.startswith(IN_A_STACK)
-                else one
-                for one in self._findings[known:]
+                replace(finding, where=f"stack {name}: {finding.where}")
+                if finding.where.startswith(IN_A_STACK)
+                else finding
+                for finding in self._findings[known:]
             ]
         self._context = whole
 
@@ -111,7 +111,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         return result
 
     def _release_settings(self) -> None:
-        """What command_line.yml checks only before a release."""
+        """Validate the variables that command_line.yml checks only before a release."""
         values = self._context.values
         names = {*REGISTRY_VARIABLES, *notifications.VARIABLES}
         names -= set(values.get("other_variables") or ())
@@ -120,7 +120,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         self._findings += named("inventory-variables", check_own_registry(given), *wrong)
 
     def _cluster_plan(self, args: Mapping[str, Any]) -> dict[str, Any]:
-        """The action itself would print its rejection."""
+        """Make the cluster plan directly, because its action would print a rejection."""
         given = {one.name: args[one.name] for one in fields(Wishes) if one.name in args}
         texts, unread = read_all(args["stacks_dir"])
         pins, wrong = stack_pins(texts)

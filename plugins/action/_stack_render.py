@@ -58,14 +58,14 @@ def _may_replace(path: Path, folder: Path) -> bool:
 
 
 def _offline(args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:
-    """Raises ValueError for a draft that cannot be deployed."""
+    """Render the stack file without a cluster. Raises ValueError for an undeployable draft."""
     inputs = args["inputs"]
     stack, ignored = inputs["name"], inputs["lint"].get("ignore") or ()
     swarm = lint.of_inventory(task_vars, args["pins"])
     whole = lint.planned_document(stack, args["draft"], swarm, inputs["volumes"], ignored)
     built = {
-        one["repository"]: f"{image_in(args['registry'], one['repository'])}:{inputs['tag']}"
-        for one in inputs["build"].values()
+        build["repository"]: f"{image_in(args['registry'], build['repository'])}:{inputs['tag']}"
+        for build in inputs["build"].values()
     }
     return rendering.offline_text(
         stack,

@@ -33,8 +33,8 @@ class ActionModule(ActionBase):
         found = stats.report(
             {node: hostvars[node].get(stats.REGISTERED, {}).get("tasks") for node in args["nodes"]}
         )
-        said = printing.say(self._display, stats.lines(found, args["wanted"]))
+        printed = printing.say(self._display, stats.lines(found, args["wanted"]))
         text = json.dumps(found, indent=2) + "\n"
         if args["report"] and (problem := reports.write(args["report"], text)):
             return printing.refuse(self, problem)
-        return {**said, **found}
+        return {**printed, **found}

@@ -159,8 +159,8 @@ class ActionModule(ActionBase):
         context = self._context
         run, inputs, values = context.run, context.inputs, context.values
         releases, lints = flag(values, "survey_release"), flag(values, "survey_lint")
-        # Only a release has to fit: nobody is kept from stopping a stack because nodes are gone.
-        # A recorded release is linted with its plan.
+        # Check capacity only for a release: lost nodes must not prevent stopping a stack. A
+        # recorded release is linted with its plan.
         fits = lints or (releases and not flag(values, "survey_from_record"))
         found = self._validate(
             "hosts",
@@ -215,7 +215,7 @@ class ActionModule(ActionBase):
             self._check_credentials()
             releases = flag(context.values, "survey_release")
             if context.from_record and releases and context.run.stack in running:
-                # Now, while the rollback can still choose the recorded ones.
+                # Evaluate the secrets now, while a rollback can still use the recorded ones.
                 _derived = self._context.derived_secrets
         except AnsibleError as problem:
             if not context.from_record:
@@ -251,13 +251,13 @@ class ActionModule(ActionBase):
             cluster_id=plan["cluster_id"] if plan["exists"] else "",
             primary=plan["primary"],
             remarks=list(self._remarks()),
-            # A run that only reads, or moves nodes, needs none of them.
+            # A run that only reads, or moves nodes, needs no credentials.
             fail=ending or flag(values, "survey_credentials"),
         )
         self._register(survey_credentials_plan=found)
 
     def _protect_secrets(self) -> None:
-        """Only the definition says which secrets must never be lost, so teardown.yml keeps all."""
+        """Protect all secrets from a teardown: only the definition names the vital ones."""
         context = self._context
         stack = context.run.stack
         stored = context.hosts.facts(context.hosts.plan["primary"]).get("secrets") or ()
@@ -292,7 +292,7 @@ class ActionModule(ActionBase):
             one for one in context.values.get("survey_roles", ()) if exists or one != "registry"
         ]
         if roles:
-            self._register(**self._snapshot())  # the roles' inputs are made of it
+            self._register(**self._snapshot())  # the roles' inputs are derived from it
         self._register(survey_work=self._call(work_plan, roles=roles) if roles else {})
 
     def _groups(self) -> None:
@@ -303,7 +303,7 @@ class ActionModule(ActionBase):
             text += f"ansible-playbook playbooks/start.yml -e stack={run.stack}"
             raise RejectedError(printing.refuse(self, rejections("stack-stopped", [text])))
         if flag(values, "survey_lint") and not hosts.plan["exists"]:
-            return  # the lint works through nobody then: it takes the inventory
+            return  # without a cluster the lint needs no manager, only the inventory
         work = values["survey_work"]
         groups, locked = work_groups(values, hosts, work), work_groups(values, hosts, work)
         own = primary_groups(values, hosts, context.cluster, work)
@@ -328,7 +328,7 @@ class ActionModule(ActionBase):
         self._validate_together({one["stack"]: one["survey_fits"]["services"] for one in stacks})
 
     def _validate_together(self, services: dict[str, Any]) -> None:
-        """`services` are what the step `hosts` returned, by stack."""
+        """Check the stacks against each other; `services` is from the step `hosts`."""
         context = self._context
         self._validate(
             "together",

@@ -11,7 +11,7 @@ from ansible.plugins.action import ActionBase
 
 
 class ActionModule(ActionBase):
-    """Ansible runs no `always` after an unreachable host, so the stack would stay locked."""
+    """Tolerates an unreachable host, after which no `always` would unlock the stack."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

@@ -12,7 +12,7 @@ from ..plugin_utils import printing
 
 
 class ActionModule(printing.Speaking):
-    """Ansible runs no `always` after an unreachable host, so the stack would stay locked."""
+    """Turns an unreachable host into a failure, so that `always` still unlocks the stack."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

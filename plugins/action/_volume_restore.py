@@ -13,7 +13,7 @@ from ..plugin_utils import printing, progress
 
 
 class ActionModule(printing.Speaking):
-    """Prints the module's events behind the host's name."""
+    """Prints the module's events, prefixed with the host's name."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

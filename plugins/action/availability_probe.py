@@ -33,15 +33,15 @@ from ..plugin_utils import _compat, deprecated, filtered_ports, printing, progre
 from ..plugin_utils.outliving import run_module
 from ..plugin_utils.probe_relay import Relay
 
-# Where a host is to ask and the task has none, only this computer.
-NOBODY = (
+# The error for a probe that should run on a host, when the task has only the controller.
+NO_MANAGER = (
     "probe_from=manager: no manager of a running swarm responds ({}), so none can send the "
     "requests. Run doctor.yml to find the cause."
 )
 
 
 class ActionModule(ActionBase):
-    """Asks from the controller, or fetches what a host saw; judges here in either case."""
+    """Probes from the controller or fetches a host's samples, and evaluates them locally."""
 
     _requires_connection = False
 
@@ -53,7 +53,7 @@ class ActionModule(ActionBase):
         deprecated.options(self, "wait")
         groups = (task_vars or {}).get("groups") or {}
         if args["probe"]["asked_from"] == HOST and not self._has_host(task_vars or {}):
-            return printing.refuse(self, NOBODY.format(", ".join(groups.get("managers", []))))
+            return printing.refuse(self, NO_MANAGER.format(", ".join(groups.get("managers", []))))
         if self._task.check_mode:
             return {"changed": False, "skipped": True, "msg": "a probe sends nothing in check mode"}
         try:
@@ -72,11 +72,11 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(f"availability_probe: {problem}") from problem
 
     def _start(self, args: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        # Asked here, so that what cannot be is refused before anything starts.
+        # Build the schedule now, so that invalid options are rejected before anything starts.
         asked = args["probe"]
         nodes = Ways(asked["port"], asked.get("edge")).nodes(asked["addresses"])
         probe.schedule(asked["rate"], asked["duration"], nodes)
-        owner = _compat.controller_pid()  # without it nobody would read the report
+        owner = _compat.controller_pid()  # the probe ends with this process
         base = Path(asked["folder"])
         folder = new_run(base, owner) if asked["runs"] else ProbeFolder(base)
         folder.prepare()
@@ -86,9 +86,9 @@ class ActionModule(ActionBase):
         if asked["asked_from"] == CONTROLLER:
             detach(lambda: folder.work(asked, owner), folder.note_failure)
         else:
-            said = self._execute_module(module_args=dict(args), task_vars=task_vars)
-            if said.get("failed"):
-                return dict(said)
+            result = self._execute_module(module_args=dict(args), task_vars=task_vars)
+            if result.get("failed"):
+                return dict(result)
             began_at = time.time()
             name = printing.machine(self, task_vars)
 
@@ -97,7 +97,7 @@ class ActionModule(ActionBase):
 
             def relay() -> None:
                 _compat.detach_display()
-                Relay(folder, name, asked["lease"], ask).work(owner, said, began_at)
+                Relay(folder, name, asked["lease"], ask).work(owner, result, began_at)
 
             detach(relay, folder.note_failure)
         head = folder.begun()
@@ -111,7 +111,7 @@ class ActionModule(ActionBase):
     def _around_filters(
         self, asked: Mapping[str, Any], folder: ProbeFolder, task_vars: dict[str, Any]
     ) -> dict[str, Any]:
-        """The probe without filtered ports; from the host if the controller reaches no other."""
+        """Drop the filtered targets; probe from the host if the controller reaches none."""
         outside, found = filtered_ports.find(self, asked, task_vars)
         if not found.targets:
             return dict(asked)
@@ -132,7 +132,7 @@ class ActionModule(ActionBase):
     def _watch(self, folder: ProbeFolder, args: Mapping[str, Any]) -> dict[str, Any]:
         head, _samples = folder.read()
         since = time.time() - head["started"]
-        # What a host saw comes later.
+        # A host's samples arrive with a delay.
         late = args["probe"]["lease"] / 6 if _on_host(head) else 0.0
         why = ""
         for _last in attempts(args["timeout"] + late, 0.2):
@@ -153,11 +153,11 @@ class ActionModule(ActionBase):
     def _stop(
         self, folder: ProbeFolder, args: Mapping[str, Any], wait: bool = False
     ) -> dict[str, Any]:
-        """End it, or `wait` until its time is over, and report."""
+        """Stop the probe, or `wait` until its duration is over, and return the report."""
         asked = args["probe"]
         spare = asked["request_timeout"] + SPARE_SECONDS
         head = folder.begun()
-        if _on_host(head):  # which may have to be asked again and again
+        if _on_host(head):  # fetching a host's samples may take several attempts
             spare = 2 * spare + asked["lease"]
         problem = folder.wait(asked["duration"] + spare) if wait else folder.stop(spare)
         progress.count_requests(None)
@@ -172,7 +172,7 @@ class ActionModule(ActionBase):
         if advice := _advice(head, samples):
             lines.append(advice.removeprefix(". "))
         if problem:
-            # A report of a part of the time must not pass for one of all of it.
+            # A partial report must not be mistaken for a complete one.
             who = report["asked_from"]
             lines.insert(0, f"The probe from {who} did not cover the whole time: {problem}.")
         if problem or (report["failed"] and args["fail_on_loss"]):
@@ -183,8 +183,8 @@ class ActionModule(ActionBase):
 
 
 def _own_folder(args: Mapping[str, Any]) -> ProbeFolder:
-    """Where this run's probe writes: what another one saw, or one before this, is never taken for
-    it. Raises ProbeError."""
+    """Return the folder of this run's probe, never that of a concurrent or earlier run. Raises
+    ProbeError."""
     base = Path(args["probe"]["folder"])
     folder = find_run(base, identity(_compat.controller_pid()))
     if folder is None:
@@ -198,7 +198,7 @@ def _on_host(head: Mapping[str, Any]) -> bool:
 
 
 def _advice(head: Mapping[str, Any], samples: list[probe.Sample]) -> str:
-    """What to do where this computer got not one answer."""
+    """Return advice if the controller got no response at all, else an empty string."""
     if not _on_host(head) and probe_samples.is_unheard(samples):
         return (
             ". The controller got no response. Either no node serves the endpoint: run "

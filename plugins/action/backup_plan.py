@@ -75,9 +75,9 @@ class ActionModule(ActionBase):
                 plan.notices.append(f"not backed up, because they were not requested: {names}.")
         else:
             archives = [
-                Archive(path.name, Path(one["folder"]).name, one["manifest"], one["path"])
-                for one in args["archives"]
-                for path in [Path(one["path"])]
+                Archive(path.name, Path(entry["folder"]).name, entry["manifest"], entry["path"])
+                for entry in args["archives"]
+                for path in [Path(entry["path"])]
             ]
             there = {name: found.get("volumes") or [] for name, found in looked.items()}
             plan = plan_restore(hosts, archives, there, args["without"], args["aside"])
@@ -95,7 +95,7 @@ class ActionModule(ActionBase):
 
 
 def _restore_one(hosts: list[Host], manifest: dict[str, Any], name: str) -> RestorePlan:
-    """For the deprecated option `manifest`: one archive, opened directly into `local_dir`."""
+    """Plan for the deprecated option `manifest`: one archive, opened into `local_dir`."""
     plan = plan_restore(hosts, [Archive(name, ".", {"stack": "", **manifest}, name)], {})
     plan.state_file = plan.state_file.removeprefix("./")
     for volumes in plan.volumes.values():

@@ -44,11 +44,11 @@ class ActionModule(ActionBase):
             return printing.refuse(self, "No node could be audited. playbooks/doctor.yml says why.")
         counts = ", ".join(f"{count} {result}" for result, count in table["counts"].items())
         summary = f"{counts} on {', '.join(table['nodes'])}"
-        said = printing.say(self._display, [table["markdown"], summary])
+        printed = printing.say(self._display, [table["markdown"], summary])
         writes = args["file"] and not self._task.check_mode
         if writes and (problem := reports.write(args["file"], table["markdown"])):
             return printing.refuse(self, problem)
         if table["failed"]:
             return printing.refuse(self, table["failed"])
-        # A table for people is no part of any host's state, so this is never a change.
-        return {**said, "rows": table["rows"], "counts": table["counts"]}
+        # The report changes no host, so the task is never `changed`.
+        return {**printed, "rows": table["rows"], "counts": table["counts"]}

@@ -65,7 +65,7 @@ class ActionModule(ActionBase):
         )
         for name in unread:
             text = f"{name} cannot be read, so its pins are not known."
-            # These could part a stack from its data; nothing else moves another stack's label.
+            # Only these operations move another stack's label, and so could cut off its data.
             if (
                 isinstance(plan, Plan)
                 and wishes.labels

@@ -65,14 +65,14 @@ class ActionModule(ActionBase):
         task_vars = task_vars or {}
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
         check_mode = bool(task_vars.get("ansible_check_mode"))
-        # A manager that is locked may not tell which cluster it is of.
+        # A locked manager may not report its cluster id.
         cluster = args["cluster_id"] if args["cluster_id"] not in ("", "unknown") else None
         info = (task_vars["hostvars"].get(args["primary"]) or {}).get(HOST_INFO) or {}
         use: InUse = credentials.in_use(info.get("stacks") or {}) if cluster else {}
         if cluster and args["ending"]:
             use = credentials.in_swarm(use, args["stack"], info.get("secrets") or [])
         folder, taken = _folder(args, use, check_mode)
-        here = _here(folder, args)
+        here = _local_credentials(folder, args)
         wanted = Wanted(
             stack=args["stack"],
             secrets=tuple(args["secrets"]),
@@ -80,8 +80,8 @@ class ActionModule(ActionBase):
             managed=args["managed"],
             new=args["new_credentials"],
         )
-        wrong = _wrong(here, wanted)
-        # What cannot be read is not here.
+        wrong = _unusable_files(here, wanted)
+        # An unreadable or empty file counts as missing.
         here = dataclasses.replace(here, files=here.files - set(wrong))
         hosts = [
             reached_at(name, task_vars["hostvars"][name])
@@ -92,13 +92,13 @@ class ActionModule(ActionBase):
             here = self._with_stated(here, wanted, task_vars)
         plan = credentials.make_plan(cluster, use, here, wanted, hosts, info.get("secrets") or ())
         if wrong and not args["ending"]:
-            # Instead of what would be said of files that are missing.
+            # These errors replace the ones about missing files.
             plan.errors = [
                 credentials.refuse_file(here, name, why, wanted.stack)
                 for name, why in wrong.items()
             ]
         if cluster and args["ending"]:
-            # What else is missing here goes with the stack and can be made again, later.
+            # Other missing secrets are removed with the stack, and can be regenerated later.
             plan.warnings = []
             names = self._names(plan, here, wanted, task_vars)
             last = credentials.last_copies(cluster, names, use, here, plan.given, wanted)
@@ -125,12 +125,12 @@ class ActionModule(ActionBase):
         return result
 
     def _with_stated(self, here: Here, wanted: Wanted, task_vars: Mapping[str, Any]) -> Here:
-        """With those secrets whose value the stack's own file has, from a vault for example."""
+        """Add to `here` the secrets whose value definition.yml gives, as from a vault."""
         given = {name: credentials.variable_of(name, wanted.stack) for name in wanted.secrets}
         unseen = [n for n, of in given.items() if n not in here.files and of not in here.given]
         if not unseen:
             return here
-        values = self._quietly(credentials.Plan(), here, wanted, task_vars).own_secrets
+        values = self._read_only(credentials.Plan(), here, wanted, task_vars).own_secrets
         stated = {given[n] for n in unseen if ABSENT not in str(values.get(n, ABSENT))}
         return dataclasses.replace(here, given=here.given | stated)
 
@@ -141,11 +141,11 @@ class ActionModule(ActionBase):
         wanted: Wanted,
         task_vars: Mapping[str, Any],
     ) -> dict[str, dict[str, list[str]]]:
-        """The names of what is here; none without their key. Nothing is made for that."""
+        """Return the local secrets' full names, creating nothing; none without secret_key."""
         there = here.files | set(plan.given)
         if KEY not in there:
             return {}
-        context = self._quietly(plan, here, wanted, task_vars)
+        context = self._read_only(plan, here, wanted, task_vars)
         key = context.values.strictly("__secret_key")
         own = secret_names(context.own_secrets, wanted.stack, key)
         names = {
@@ -161,7 +161,7 @@ class ActionModule(ActionBase):
         return names
 
     def _of_registry(self, values: Mapping[str, Any], folder: Path, key: str) -> dict[str, str]:
-        """Those of the registry's secrets that this controller has, as its role makes them."""
+        """Return the registry secrets that this controller has, as the role builds them."""
 
         def given(variable: str, file: str) -> str:
             return str(values[variable] if variable in values else _text(folder / file)).strip()
@@ -183,21 +183,21 @@ class ActionModule(ActionBase):
         wanted: Wanted,
         task_vars: Mapping[str, Any],
     ) -> None:
-        """Whatever is made of a kept secret is another thing with each stand-in for it."""
+        """Reject secrets derived from a kept one: they change with its placeholder value."""
         if not plan.kept:
             return
-        one, other = (
-            self._quietly(plan, here, wanted, task_vars, stand_in).derived_secrets
+        first, other = (
+            self._read_only(plan, here, wanted, task_vars, stand_in).derived_secrets
             for stand_in in ("one", "other")
         )
-        if names := credentials.needing(one, other):
-            # What is another thing each time needs none of them.
-            again = self._quietly(plan, here, wanted, task_vars, "one").derived_secrets
-            random = credentials.needing(one, again)
+        if names := credentials.needing(first, other):
+            # A secret that also changes with the same placeholder is random, not derived.
+            again = self._read_only(plan, here, wanted, task_vars, "one").derived_secrets
+            random = credentials.needing(first, again)
             names = [name for name in names if name not in random]
         credentials.refuse_derived(plan, names, wanted.stack)
 
-    def _quietly(
+    def _read_only(
         self,
         plan: credentials.Plan,
         here: Here,
@@ -205,7 +205,7 @@ class ActionModule(ActionBase):
         task_vars: Mapping[str, Any],
         stand_in: str = "",
     ) -> Context:
-        """The run's context, in which the lookup `credential` makes nothing."""
+        """Return a context in which the lookup `credential` creates nothing."""
         absent = [name for name in wanted.secrets if name not in here.files]
         state = {
             "folder": here.folder,
@@ -217,10 +217,10 @@ class ActionModule(ActionBase):
 
 
 def _folder(args: Mapping[str, Any], use: InUse, check_mode: bool) -> tuple[Path, list[str]]:
-    """Where the credentials are, and what was done to have them there.
+    """Return the credentials folder, and a notice if the credentials were copied into it.
 
     An earlier version named the folder by the inventory's folder, so that all inventories in it
-    shared one. What is this cluster's in there is copied once; another cluster may need it too.
+    shared one. If it matches this cluster it is copied, as another cluster may need it too.
     """
     folder, earlier = Path(args["folder"]), args["earlier_folder"]
     if not earlier or folder.exists() or not Path(earlier).is_dir() or not use:
@@ -240,7 +240,7 @@ def _folder(args: Mapping[str, Any], use: InUse, check_mode: bool) -> tuple[Path
     if check_mode:
         return old, []
     part = folder.with_name(f".{folder.name}.part")
-    if part.exists():  # of a run that was interrupted
+    if part.exists():  # an interrupted run left it
         shutil.rmtree(part)
     part.mkdir(parents=True, mode=0o700)
     for file in old.iterdir():
@@ -254,7 +254,7 @@ def _folder(args: Mapping[str, Any], use: InUse, check_mode: bool) -> tuple[Path
     ]
 
 
-def _here(folder: Path, args: Mapping[str, Any]) -> Here:
+def _local_credentials(folder: Path, args: Mapping[str, Any]) -> Here:
     files = {file.name for file in folder.iterdir()} if folder.is_dir() else set()
     return Here(
         folder=str(folder),
@@ -267,8 +267,8 @@ def _here(folder: Path, args: Mapping[str, Any]) -> Here:
     )
 
 
-def _wrong(here: Here, wanted: Wanted) -> dict[str, str]:
-    """{file of a credential: why it is none}; of those that the inventory gives no file is read."""
+def _unusable_files(here: Here, wanted: Wanted) -> dict[str, str]:
+    """Return {credential: why its file is unusable}, except those that the inventory gives."""
     names = [*credentials.VARIABLES, *wanted.secrets]
     used = [n for n in names if credentials.variable_of(n, wanted.stack) not in here.given]
     wrong: dict[str, str] = {}

@@ -113,5 +113,5 @@ class ActionModule(ActionBase):
             there = f", and in {args['report']}" if args["report"] else ""
             lines.append(f"{errors} error{'s' * (errors > 1)}: the remedies are above{there}.")
             return printing.refuse(self, lines)
-        # A report for people is no part of any host's state, so this is never a change.
+        # The report changes no host, so the task is never `changed`.
         return {**report, **printing.say(self._display, lines)}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """host_firewall: the rules are kept only when a new login succeeds. See the module's documentation.
 
-The connection over which they were loaded proves nothing: what is established goes on.
+The connection over which they were loaded proves nothing: established ones stay open.
 """
 
 from __future__ import annotations
@@ -16,12 +16,12 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.engine.firewall import REVERT_SECONDS
 from ..plugin_utils.printing import told
 
-# Beyond the time after which the host takes the rules back: its timer, its SSH, a busy computer.
+# Extra seconds to wait after the host should have reverted: for its timer, SSH and load.
 GRACE = 45.0
 
 
 class ActionModule(ActionBase):
-    """Load, log in anew, keep."""
+    """Loads the rules, logs in over a new connection, and only then keeps the rules."""
 
     _requires_connection = True
 
@@ -39,12 +39,12 @@ class ActionModule(ActionBase):
             return loaded
         began = time.monotonic()
         name = str(task_vars.get("inventory_hostname") or "the host")
-        confirmed, why = self._log_in_anew("confirmed", task_vars, REVERT_SECONDS)
+        confirmed, why = self._reconnect("confirmed", task_vars, REVERT_SECONDS)
         if confirmed is not None and not confirmed.get("reverted"):
             return {**loaded, **{k: v for k, v in confirmed.items() if k != "reverted"}}
         if confirmed is None:
             left = REVERT_SECONDS + GRACE - (time.monotonic() - began)
-            confirmed, why = self._log_in_anew("seen", task_vars, left)
+            confirmed, why = self._reconnect("seen", task_vars, left)
         if confirmed is None:
             text = (
                 f"{name} accepts no new login since its firewall was loaded ({why}). It was set "
@@ -64,15 +64,15 @@ class ActionModule(ActionBase):
             )
         return {"changed": False, "failed": True, "msg": text}
 
-    def _log_in_anew(
+    def _reconnect(
         self, step: str, task_vars: dict[str, Any], seconds: float
     ) -> tuple[dict[str, Any] | None, str]:
-        """(the module's answer over a new connection, or None when there was none in that time;
-        why not)."""
+        """Run the module over a new connection, retrying for `seconds`. Return (its result, ""), or
+        (None, the last connection error)."""
         deadline, why = time.monotonic() + seconds, "no time was left"
         while time.monotonic() < deadline:
             try:
-                # A local connection is none that could be cut.
+                # A firewall cannot block a local connection.
                 if self._connection.transport != "local":
                     self._connection.reset()
                 answer: dict[str, Any] = self._execute_module(

@@ -15,7 +15,7 @@ from ..plugin_utils.tags import selects
 
 
 class ActionModule(Skipping):
-    """Run the module as it is; a change on the host is impossible."""
+    """Runs the module, which changes nothing on the host."""
 
     _requires_connection = True
 
@@ -28,18 +28,18 @@ class ActionModule(Skipping):
         return {**result, "skippable": True} if self.may_skip(variables) else result
 
     def may_skip(self, task_vars: Mapping[str, Any]) -> bool:
-        """A run that applies a role to the nodes needs every node."""
+        """Allow skipping the host unless the run applies a role, which needs every node."""
         roles = self._templar.template(task_vars.get("survey_roles", []))
         applies = any(selects(role, self._task.tags, task_vars) for role in roles)
         return super().may_skip(task_vars) and not applies
 
     def _gather(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        result = self._look(task_vars, 0)
+        result = self._run_timed(task_vars, 0)
         seconds = self._task.args.get("cloud_init_within")
         if seconds and result.get("busy", {}).get("cloud_init"):
             name = task_vars.get("inventory_hostname")
             say(self._display, f"{name}: waiting for cloud-init to finish, up to {seconds} s.")
-            result = self._look(task_vars, seconds)
+            result = self._run_timed(task_vars, seconds)
             if result.get("busy", {}).get("cloud_init"):
                 return refuse(
                     self,
@@ -48,8 +48,8 @@ class ActionModule(Skipping):
                 )
         return told(self, result, task_vars)
 
-    def _look(self, task_vars: dict[str, Any] | None, wait: int) -> dict[str, Any]:
-        """The module's result between two readings of our clock, which bound the host's error."""
+    def _run_timed(self, task_vars: dict[str, Any] | None, wait: int) -> dict[str, Any]:
+        """Run the module between two clock readings, which bound the host's clock skew."""
         args = {**self._task.args, "cloud_init_within": wait}
         before = time.time()
         result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)

@@ -19,7 +19,7 @@ LEAST_SECONDS = 5  # for the requests, however long the ports took to open
 
 
 class ActionModule(ActionBase):
-    """Asks from here or from the host, and prints what it found when that is wrong."""
+    """Sends the requests from the controller or the host, and prints any failures."""
 
     _requires_connection = False
 
@@ -27,7 +27,7 @@ class ActionModule(ActionBase):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
-        # A form may have a password, which is not for the host's journal.
+        # A form may contain a password, which must stay out of the host's journal.
         task_vars = {**(task_vars or {}), "ansible_no_target_syslog": True}
         _validation, args = self.validate_argument_spec(argument_spec=smoke.SPEC)
         deprecated.options(self, "request_timeout")
@@ -40,7 +40,7 @@ class ActionModule(ActionBase):
         return told(self, result, task_vars)
 
     def _from_here(self, args: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Request what the controller reaches from here, and what is filtered from the host."""
+        """Request reachable targets from the controller, and filtered ones from the host."""
         if not args["inside"]:
             return smoke.look(args)
         deadline = time.monotonic() + args["timeout"]

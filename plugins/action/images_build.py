@@ -43,11 +43,11 @@ class ActionModule(ActionBase):
                     return printing.refuse(self, f"The sources cannot be packed: {problem}.")
                 self._transfer_file(local.name, remote)
             self._fixup_perms2((shell.tmpdir, remote), execute=False)
-            # Without the builds: a module's arguments get into the host's journal.
+            # Leave out `builds`, because a module's arguments are logged in the host's journal.
             given = {**common, "archive": remote}
             with progress.following(self, task_vars):
                 result = self._execute_module(module_args=given, task_vars=task_vars)
-            # A call of its own, which an interrupted run does not make.
+            # Push the release tags in a separate call, which an interrupted run never makes.
             if not result.get("failed") and (tags := release_tags(args["builds"])):
                 given = {**common, "tags": tags}
                 result |= self._execute_module(module_args=given, task_vars=task_vars)

@@ -17,12 +17,12 @@ from ansible.plugins.action import ActionBase
 from ..plugin_utils import progress
 from ..plugin_utils.printing import told
 
-# On the node, for files that are on their way.
+# The folder on the node for files in transit.
 FOLDER = Path("/var/lib/monsterstack-swarm-archive")
 
 
 class ActionModule(ActionBase):
-    """Fetches what the module packed, and sends what it is to unpack."""
+    """Downloads the files that the module packs, and uploads those that it unpacks."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
@@ -54,22 +54,22 @@ class ActionModule(ActionBase):
         here = local / host
         try:
             here.mkdir(parents=True, exist_ok=True, mode=0o700)
-            for one in packed:
-                target, size = here / one["file"], one["bytes"] / 2**20
+            for copy in packed:
+                target, size = here / copy["file"], copy["bytes"] / 2**20
                 progress.event(self._display, f"{host}: downloading {target.name} ({size:.1f} MiB)")
                 with open(target, "wb", opener=lambda name, flags: os.open(name, flags, 0o600)):
-                    self._connection.fetch_file(str(FOLDER / one["file"]), str(target))
-                if _sha256(target) != one["sha256"]:
+                    self._connection.fetch_file(str(FOLDER / copy["file"]), str(target))
+                if _sha256(target) != copy["sha256"]:
                     problem = (
-                        f"{one['file']} was corrupted on its way to the controller: try again."
+                        f"{copy['file']} was corrupted on its way to the controller: try again."
                     )
                     return {"failed": True, "msg": problem}
         finally:
             if packed:
                 done = {**args, "done": [str(FOLDER / one["file"]) for one in packed]}
                 self._execute_module(module_args=done, task_vars=task_vars)
-        for one in packed:
-            one["file"] = f"{host}/{one['file']}"
+        for copy in packed:
+            copy["file"] = f"{host}/{copy['file']}"
         return result
 
     def _unpack(

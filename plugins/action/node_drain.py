@@ -16,7 +16,7 @@ from ..plugin_utils.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):
-    """Tells the module whose locks those are, and which nodes the inventory keeps without work."""
+    """Passes the module the locks' owner, and the nodes that the inventory drains or pauses."""
 
     says_lines = True
 

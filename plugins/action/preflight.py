@@ -123,9 +123,9 @@ class ActionModule(ActionBase):
         deprecated.options(self, *preflight_options.SPEC)
         hosts = self._hosts(args, deprecated.with_host_info(task_vars, args["info_variable"]))
         findings = [
-            error(one["where"], one["problem"], one["remedy"], "inventory-variables")
-            for one in args["conditions"]
-            if not one["holds"]
+            error(entry["where"], entry["problem"], entry["remedy"], "inventory-variables")
+            for entry in args["conditions"]
+            if not entry["holds"]
         ]
         findings += named("inventory-variables", [error(**one) for one in args["errors"]])
         of_stack = len(findings)  # where the findings about the stack's files begin
@@ -177,7 +177,7 @@ class ActionModule(ActionBase):
         findings = excused(findings, args["ignore"], args["force"])
         findings = skipped(findings, skip_checks(self._templar, task_vars or {}))
         result = _result(self, findings, args["fail"])
-        # People read what a refusal has.
+        # A failed result is printed, so add no data to it.
         if result.get("failed"):
             return result
         encrypted = bool(servers.encrypted_networks(document))
@@ -191,13 +191,13 @@ class ActionModule(ActionBase):
         return lookup.run([name], task_vars)[0]
 
     def _template(self, task_vars: Mapping[str, Any]) -> str:
-        """The path of the stack's template, where the play has one."""
+        """Return the path of the stack's template, or "" if the play has none."""
         with suppress(AnsibleError):
             return str(self._evaluated("__inputs", task_vars)["template"])
         return ""
 
     def _hosts(self, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> list[InventoryHost]:
-        """The hosts as the inventory has them, managers first."""
+        """Return the inventory's hosts, managers first."""
         hosts: list[InventoryHost] = []
         for group in ("managers", "workers"):
             names = args[group]
@@ -331,7 +331,7 @@ def _result(action: ActionBase, findings: list[Finding], fail: bool) -> dict[str
         "errors": by_level[Level.ERROR],
         "notices": by_level[Level.NOTICE],
     }
-    # In the lint's words: Ansible then prints a warning that both find only once.
+    # Use the lint's wording, so that Ansible prints a warning only once if both find it.
     if warnings := [one.with_rule() for one in findings if one.level == Level.WARNING]:
         result["warnings"] = warnings
     if by_level[Level.ERROR] and fail:

@@ -29,7 +29,7 @@ SPEC: dict[str, Any] = {
 
 
 class ActionModule(ActionBase):
-    """Works on the controller alone, where the values are. None is in the result."""
+    """Works on the controller, where the secrets are. The result contains no value."""
 
     _requires_connection = False
 
@@ -63,25 +63,25 @@ class ActionModule(ActionBase):
             return printing.refuse(
                 self, [f"{one} is not there: run site.yml first." for one in absent]
             )
-        # Before the first change: whatever ends this run later, this line is above its end.
-        said = printing.say(
+        # Print this before the first change, so that it is visible however the run ends.
+        printed = printing.say(
             self._display,
             f"The old value of {', '.join(names)} stays valid until this run succeeds. If it "
             "fails, resume with: ansible-playbook playbooks/rotate_secrets.yml",
         )
-        return {**said, "changed": dry or renew(args["folder"], own)}
+        return {**printed, "changed": dry or renew(args["folder"], own)}
 
 
 def previous(folder: str, name: str) -> Path:
-    """Where a value is while its successor is handed out."""
+    """Return the file that keeps a secret's old value during a rotation."""
     return Path(folder, f"{name}{PREVIOUS}")
 
 
 def renew(folder: str, names: list[str]) -> bool:
-    """Put the values aside that the cluster has, then write new ones; whether anything was written.
+    """Save the cluster's current values, write new ones, and return whether a file changed.
 
-    Whatever is interrupted here, the value that the cluster has is in one of the two files. What
-    was put aside by an interrupted run is what the cluster has, and stays.
+    After any interruption, one of the two files has the cluster's value. A value that an
+    interrupted run saved is the cluster's, so it is not overwritten.
     """
     wrote = False
     for name in names:
@@ -90,7 +90,7 @@ def renew(folder: str, names: list[str]) -> bool:
             wrote = True
     for name in names:
         file = Path(folder, name)
-        # The same value in both: a new one is missing, by this run or by one that was interrupted.
+        # Equal files mean that neither this run nor an interrupted one has written a new value.
         if file.read_text(encoding="utf-8").strip() == previous(folder, name).read_text().strip():
             write(file, "".join(secrets.choice(LETTERS) for _letter in range(LENGTH)) + "\n")
             wrote = True

@@ -18,7 +18,7 @@ from ..plugin_utils import printing
 
 
 class ActionModule(ActionBase):
-    """Works on the controller alone: there the copies lie, and the keys."""
+    """Works on the controller alone, where the archives and the keys are."""
 
     _requires_connection = False
 
@@ -47,7 +47,7 @@ class ActionModule(ActionBase):
             return printing.refuse(self, f"{error}.")
 
     def _seal(self, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """A pair of files of what was collected, which is removed in any case."""
+        """Encrypt the collected files into a pair of archives, and always remove the files."""
         if self._task.check_mode:
             return {"changed": False, "msg": "Nothing is copied in check mode."}
         collected = Path(args["local_dir"])
@@ -74,7 +74,7 @@ class ActionModule(ActionBase):
         state: Mapping[str, Any],
     ) -> dict[str, Any]:
         stack = ALL_STACKS if args["manifest"].get("covers") else args["stack"]
-        # With a name of their own, archives of volumes never push out those with the state.
+        # Volume-only archives have their own name, so they never displace full ones in pruning.
         name = stack if state else f"{stack}.volumes"
         manifest = {
             **args["manifest"],
@@ -86,7 +86,7 @@ class ActionModule(ActionBase):
         kept = keep_pair(
             Path(args["folder"], f"{name}-{manifest['at']}.cluster"),
             collected,
-            # An interrupted run may have left others there.
+            # List the files, because an interrupted run may have left others in the folder.
             [one["file"] for one in (state, *volumes) if one],
             manifest,
             credentials,
@@ -116,11 +116,11 @@ class ActionModule(ActionBase):
         if lacks := manifest.get("lacks"):
             lines.append(f"the archive lacks {', '.join(lacks)}, so no older one was removed")
         lines += [f"removed the older {name}" for name in kept.removed]
-        said = printing.say(self._display, lines)
-        return {**said, "changed": True, "path": str(kept.path)}
+        printed = printing.say(self._display, lines)
+        return {**printed, "changed": True, "path": str(kept.path)}
 
     def _open(self, args: Mapping[str, Any]) -> dict[str, Any]:
-        """What is in the archives, and the newest credentials that lie beside them."""
+        """Verify the archives; unless only reading, restore the newest credentials too."""
         typed = [one.strip() for one in args["archives"] if one.strip()]
         paths = [Path.cwd() / Path(one).expanduser() for one in typed]
         _refuse_others(paths, Path(args["folder"]))
@@ -151,7 +151,7 @@ class ActionModule(ActionBase):
         }
 
     def _unpack(self, args: Mapping[str, Any]) -> dict[str, Any]:
-        """Each archive into a folder of its own, by its place among them."""
+        """Unpack each archive into a folder named after its index in the list."""
         local = Path(args["local_dir"])
         if self._task.check_mode:
             return {"changed": False}
@@ -165,7 +165,7 @@ class ActionModule(ActionBase):
     def _restore_credentials(
         self, opened: list[dict[str, Any]], folder: Path, keys: Keys
     ) -> dict[str, Any]:
-        """Into an empty folder; what opens the archives may be there alone."""
+        """Restore the credentials, but only into a folder that has at most the backup keys."""
         newest = sorted(opened, key=lambda one: str(one["manifest"]["at"]), reverse=True)
         beside = [Path(one["path"]).with_suffix(".credentials") for one in newest]
         path = next((one for one in beside if one.is_file()), beside[0])
@@ -191,7 +191,7 @@ class ActionModule(ActionBase):
 def _packed(
     task_vars: Mapping[str, Any], names: list[str]
 ) -> tuple[list[dict[str, Any]], dict[str, dict[str, Any]]]:
-    """What node_archive has copied: the volumes, and the swarm's state by its host."""
+    """Return what node_archive has copied: the volumes, and the swarm's state by its host."""
     volumes: list[dict[str, Any]] = []
     states: dict[str, dict[str, Any]] = {}
     groups = task_vars["groups"]
@@ -205,7 +205,7 @@ def _packed(
 
 
 def _refuse_others(paths: list[Path], folder: Path) -> None:
-    """Raises ArchiveError without an archive, and for what is none."""
+    """Raise ArchiveError if `paths` is empty, or has a path that is not an archive."""
     missing = [path for path in paths if not path.is_file()]
     others = [path for path in paths if path.is_file() and path.suffix != ".cluster"]
     if paths and not missing + others:

@@ -15,7 +15,7 @@ from ..plugin_utils.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):
-    """Tells the module whose locks those are, and prints its events."""
+    """Passes the owner of the run's locks to the module, and prints its events."""
 
     says_lines = True
 

@@ -58,5 +58,5 @@ class ActionModule(ActionBase):
         except DefinitionError as problem:
             return printing.refuse(self, problem.message)
         stack_inputs.announce(self._display, stacks)
-        # The callbacks minimal and oneline would print all of it, passwords of an environment too.
+        # The callbacks minimal and oneline would print the result, with environments' passwords.
         return {"changed": False, "stacks": stacks, "_ansible_no_log": True}

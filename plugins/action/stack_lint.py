@@ -22,7 +22,7 @@ from ..plugin_utils.stack_files import listed_stacks
 
 
 class ActionModule(printing.Speaking):
-    """Prints and reports what the module found; before there is a swarm it finds it itself."""
+    """Reports the module's findings, or lints against the inventory if there is no swarm."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
@@ -36,7 +36,7 @@ class ActionModule(printing.Speaking):
             return printing.refuse(self, problem)
         result["findings"] = deprecated.with_old_keys(result["findings"])
         if result["errors"] and boolean(given.get("fail", True), strict=False):
-            # Nothing but what Ansible prints itself: people have read the rest.
+            # Return only what Ansible itself prints; the rest has been printed already.
             refusal = printing.refuse(self, result["errors"], warnings=result.get("warnings", []))
             return {**result, **refusal} if deprecated.tolerates_failure(self) else refusal
         if planned:
@@ -44,7 +44,7 @@ class ActionModule(printing.Speaking):
         return result
 
     def _planned(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """The result for the swarm that the inventory describes."""
+        """Lint against the swarm that the inventory describes, and return the result."""
         _validation, args = self.validate_argument_spec(argument_spec=lint.SPEC)
         wishes = {key: args[key] for key in ("strict", "ignore")}
         if wrong := rejections("stack-files", definition.check_lint("lint", wishes)):
@@ -53,12 +53,12 @@ class ActionModule(printing.Speaking):
         with suppress(AnsibleOptionsError):  # preflight reports an invalid list
             listed = listed_stacks(task_vars, self._templar)
             swarm = replace(swarm, stacks=frozenset(one.name for one in listed))
-        stack, document, said = args["stack"], args["compose"], args["volumes"]
+        stack, document, volumes = args["stack"], args["compose"], args["volumes"]
         try:
-            if said is None:
+            if volumes is None:
                 found = lint.lint(compose.parse(document), stack, swarm)
             else:
-                found = lint.planned_findings(stack, document, swarm, said, args["ignore"])
+                found = lint.planned_findings(stack, document, swarm, volumes, args["ignore"])
             lasting, before = jobs.split(document, args["jobs"])
             whole = {**lasting, "services": {**lasting["services"], **before}}
             found += swarmkit.check(stack, whole, swarm.free, subnet_size=_subnet_size(task_vars))
@@ -71,6 +71,6 @@ class ActionModule(printing.Speaking):
 
 
 def _subnet_size(task_vars: Mapping[str, Any]) -> int | None:
-    """The prefix length that the inventory gives new networks; None where it is no plain one."""
+    """Return the inventory's prefix length for new networks; None unless it is a number."""
     size = str(task_vars.get("swarm_subnet_size", 24))
     return int(size) if size.isdecimal() and int(size) <= 32 else None

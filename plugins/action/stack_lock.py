@@ -22,19 +22,19 @@ from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.outliving import run_module
 from ..plugin_utils.run_locks import OwnedAction, RunLocks
 
-# Seconds between two tries; at random, so that two that wait do not always meet.
+# The range of seconds between attempts. It is random so that two waiting runs stop colliding.
 PAUSE = (3.0, 6.0)
 
 
 class ActionModule(OwnedAction):
-    """Asks the manager, and judges here what it says."""
+    """Runs the module on the manager, and handles waiting and takeovers on the controller."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super(OwnedAction, self).run(tmp, task_vars)
         args = {k: v for k, v in self._task.args.items() if k not in ("owner", "replace")}
-        # The parent of this worker is ansible-playbook, which lives as long as the lock is meant.
+        # The lock belongs to ansible-playbook, this worker's parent, for as long as it runs.
         self._run_locks = RunLocks(controller_pid())
         args["owner"] = self._run_locks.owner()
         cluster = args.get("scope") == "cluster"
@@ -44,10 +44,10 @@ class ActionModule(OwnedAction):
             return self._take(args, name, task_vars)
         if state == "released":
             return self._release(args, name, task_vars)
-        # A lock that somebody named is freed for that person; without a name nobody asked for it.
-        return self._ask(args, task_vars, lines=bool(args.get("name")))
+        # Print the result only if the user named a lock to free.
+        return self._run_module(args, task_vars, lines=bool(args.get("name")))
 
-    def _ask(
+    def _run_module(
         self, args: Mapping[str, Any], task_vars: dict[str, Any] | None, lines: bool = False
     ) -> dict[str, Any]:
         answer = self._execute_module(module_args=args, task_vars=task_vars)
@@ -57,10 +57,10 @@ class ActionModule(OwnedAction):
         self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None
     ) -> dict[str, Any]:
         began, deadline = time.monotonic(), time.monotonic() + float(args.get("wait") or 0)
-        said = False
+        announced = False
         while True:
             result = self._try(args, task_vars)
-            waited = round(time.monotonic() - began, 1) if said else 0.0
+            waited = round(time.monotonic() - began, 1) if announced else 0.0
             if result.get("failed"):
                 return result
             if not result["others"]:
@@ -69,58 +69,58 @@ class ActionModule(OwnedAction):
             if time.monotonic() >= deadline:
                 text = lock.refusal(what, result["others"], waited)
                 return printing.refuse(self, text, **self._holder(result["others"][0]))
-            if not said:
+            if not announced:
                 held = "; ".join(map(lock.held_by, result["others"]))
                 self._display.display(f"waiting up to {args['wait']} s: {held}")
-            said = True
+            announced = True
             time.sleep(min(random.uniform(*PAUSE), max(0.0, deadline - time.monotonic())))
         if result["held"]:
-            self._keep(args, name, task_vars)
-        worked = said or bool(result.get("recovered"))
+            self._hold(args, name, task_vars)
+        worked = announced or bool(result.get("recovered"))
         return {**result, "waited": waited, "others_worked": worked, "holder": None}
 
     def _holder(self, other: Mapping[str, Any]) -> dict[str, Any]:
-        """The deprecated results of a rejection, only where the play can read them."""
+        """Return the deprecated results of a rejection, only where the play can read them."""
         read = deprecated.tolerates_failure(self) or _compat.is_rescued(self._task)
         return {"held": False, "holder": other["holder"], "id": other["id"]} if read else {}
 
     def _try(self, args: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Take it, over the locks of runs that have ended on this controller."""
+        """Try to take the lock, replacing locks of runs that have ended on this controller."""
         did = "would recover" if self._task.check_mode else "recovered"
-        result = self._ask(args, task_vars)
-        for one in result.get("recovered") or []:
+        result = self._run_module(args, task_vars)
+        for held in result.get("recovered") or []:
             self._display.warning(
-                f"{did} the lock of the {one['scope']} from {one['owner']}: it expired."
+                f"{did} the lock of the {held['scope']} from {held['owner']}: it expired."
             )
-        dead = {} if result.get("failed") else self._dead(result["others"])
-        # Where somebody else is alive nothing is taken over for nothing.
+        dead = {} if result.get("failed") else self._dead_locks(result["others"])
+        # While another holder is alive, taking over the dead locks would not help.
         if not dead or len(dead) < len(result["others"]):
             return result
         why = {one["id"]: one for one in result["others"]}
-        result = self._ask({**args, "replace": list(dead)}, task_vars)
+        result = self._run_module({**args, "replace": list(dead)}, task_vars)
         if not result.get("failed"):
             for key, reason in dead.items():
-                one = why[key]
+                held = why[key]
                 self._display.warning(
-                    f"{did} the lock of the {one['scope']} from {one['owner']}: {reason}."
+                    f"{did} the lock of the {held['scope']} from {held['owner']}: {reason}."
                 )
         return result
 
-    def _dead(self, others: list[dict[str, Any]]) -> dict[str, str]:
-        """{id of a lock: why its owner is gone}, as far as this controller can know."""
+    def _dead_locks(self, others: list[dict[str, Any]]) -> dict[str, str]:
+        """Return {lock id: why its owner is gone}, as far as this controller can tell."""
         here = lock.this_owner(os.getpid())
         dead = {}
         for other in others:
             try:
                 owner = lock.owner_from(other["holder"])
             except ValueError:
-                continue  # it ends by itself
+                continue  # such a lock expires by itself
             why = lock.gone(owner, here, lock.runs(owner.pid, owner.begun))
             if why:
                 dead[other["id"]] = why
         return dead
 
-    def _keep(self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None) -> None:
+    def _hold(self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None) -> None:
         """Let the lock be renewed through this task's host until the run is over."""
         owner = args["owner"]
 
@@ -145,9 +145,9 @@ class ActionModule(OwnedAction):
         self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None
     ) -> dict[str, Any]:
         if name not in self._run_locks.names:
-            # Not ours, so nobody is asked, and it does not look as if something was freed.
+            # This run does not hold the lock, so skip the task rather than seem to free it.
             return {"changed": False, "held": False, "skipped": True}
-        result = self._ask(args, task_vars)
+        result = self._run_module(args, task_vars)
         if not result.get("failed"):
             self._run_locks.released(name)
         return result

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""stack_release, without asking the manager for what the look at the hosts has told already."""
+"""stack_release, without calling the manager if host_info has already made the comparison."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..plugin_utils.printing import Speaking
 
 
 class ActionModule(Speaking):
-    """Hands on what stands, or asks the manager."""
+    """Returns `standing` if it is for the same stack file, and otherwise runs the module."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

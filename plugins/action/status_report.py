@@ -40,11 +40,11 @@ class ActionModule(ActionBase):
         statuses = {name: task_vars["hostvars"][name].get(variable) for name in args["managers"]}
         found = status.first_answer(statuses)
         if not found:
-            said = "; ".join(
-                f"{name}: {(one or {}).get('error') or 'cannot be reached'}"
-                for name, one in statuses.items()
+            reasons = "; ".join(
+                f"{name}: {(result or {}).get('error') or 'cannot be reached'}"
+                for name, result in statuses.items()
             )
-            msg = f"no manager reports a swarm ({said}). playbooks/doctor.yml says why."
+            msg = f"no manager reports a swarm ({reasons}). playbooks/doctor.yml says why."
             if {(one or {}).get("error") for one in statuses.values()} == {status.NO_MANAGER}:
                 msg = f"none of {', '.join(statuses)} is a manager of a swarm. site.yml makes one."
             return printing.refuse(self, msg)
@@ -52,9 +52,9 @@ class ActionModule(ActionBase):
             return printing.say(self._display, status.releases_lines(found[1], args["releases"]))
         newest: list[dict[str, Any]] = next(
             (
-                one["images"]
+                info["images"]
                 for name in args["managers"]
-                if "images" in (one := task_vars["hostvars"][name].get(status.NEWEST) or {})
+                if "images" in (info := task_vars["hostvars"][name].get(status.NEWEST) or {})
             ),
             [],
         )
@@ -69,6 +69,6 @@ class ActionModule(ActionBase):
             if problem := reports.write(args["page"], page):
                 return printing.refuse(self, [*lines, problem])
             lines += ["", f"As an HTML page: {args['page']}"]
-        # A page for people is no part of any host's state, so this is never a change.
+        # The page changes no host, so the task is never `changed`.
         printed = printing.say(self._display, lines)
         return {**printed, "view": view, "table": deprecated.value(table, "table of status_report")}

@@ -11,6 +11,6 @@ from ..plugin_utils.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):
-    """Tells the module whose locks those are."""
+    """Passes the owner of the run's locks to the module."""
 
     says_lines = True

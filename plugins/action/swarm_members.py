@@ -11,4 +11,4 @@ from ..plugin_utils.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):
-    """Tells the module whose locks those are."""
+    """Passes the owner of the run's locks to the module."""

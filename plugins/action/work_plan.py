@@ -47,18 +47,18 @@ class ActionModule(ActionBase):
         if refusals := [line for *_of, one in needs for line in one.get("refusals", ())]:
             return printing.refuse(self, rejections("node-settings", dict.fromkeys(refusals)))
         if kept := [host for host, _role, one in needs if one.get("kept")]:
-            # Before the work: an image may not come without the mirrors that they do not get.
+            # Print this first: a pull may fail later because these engines lack new mirrors.
             printing.say(self._display, KEPT.format(", ".join(kept)))
         work: dict[str, list[str]] = {}
-        for host, role, one in needs:
-            if one["work"]:
+        for host, role, need in needs:
+            if need["work"]:
                 work.setdefault(role, []).append(host)
         turns = [host for host, _role, one in needs if one.get("turn")]
         lock = bool(turns) or any(one.get("lock") for *_of, one in needs)
         return {"changed": False, "work": work, "turns": turns, "lock": lock}
 
     def _needs(self, role: str, variables: dict[str, Any]) -> dict[str, Any]:
-        """The role's own answer, among its defaults and variables."""
+        """Evaluate the role's variable ROLE_needs, with its defaults and variables."""
         path = COLLECTION / "roles" / role
         defaults, own = (
             content_of(self._loader, str(path / part / "main.yml")) for part in ("defaults", "vars")

@@ -72,7 +72,7 @@ from ..module_utils.engine import firewall
 
 
 def firewall_rules(nodes: list[str], **more: Any) -> str:
-    """The rules; what is no address is an error of the filter."""
+    """Return the firewall rules. Raises AnsibleFilterError for an invalid address."""
     try:
         return firewall.rules(nodes, **more)
     except ValueError as error:

@@ -59,7 +59,7 @@ def maintenance_page(
     message: str = "",
     allow: Iterable[str] = (),
 ) -> dict[str, str]:
-    """routes.closed. Raises AnsibleFilterError for a network that is none."""
+    """Call routes.closed. Raises AnsibleFilterError for an invalid network."""
     try:
         return closed(stack, routes, message, allow)
     except ValueError as problem:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the nodes that a manager lists are what they are to be."""
+"""Whether the nodes that a manager lists already match the inventory."""
 
 from __future__ import annotations
 

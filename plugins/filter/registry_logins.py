@@ -50,10 +50,10 @@ from ..module_utils.model.findings import Finding
 def registry_logins(given: Any, own: str = "") -> dict[str, Any]:
     logins, errors = registries.read_logins(given, own)
     ending = registries.check_lasting(logins, time.time())
-    return {"logins": logins, "errors": _said(errors), "ending": _said(ending)}
+    return {"logins": logins, "errors": _as_data(errors), "ending": _as_data(ending)}
 
 
-def _said(findings: Iterable[Finding]) -> list[dict[str, str]]:
+def _as_data(findings: Iterable[Finding]) -> list[dict[str, str]]:
     return [{"where": one.where, "problem": one.problem, "remedy": one.remedy} for one in findings]
 
 

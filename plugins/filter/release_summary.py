@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter of the release plays: thin over module_utils/release/summary.py."""
+"""The filter release_summary, a thin wrapper around module_utils/release/summary.py."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ from ..plugin_utils.release_summary import summary
 
 
 class FilterModule:
-    """What Ansible looks for in a file of filters."""
+    """Registers the filter with Ansible."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {"release_summary": summary}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the stack `edge` shows to browsers: given certificates, or those of a private CA."""
+"""The certificates that the stack `edge` serves: user-supplied, or from a private CA."""
 
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ class LookupModule(LookupBase):
     def run(
         self, terms: Sequence[str], variables: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[str]:
-        """One text. Raises AnsibleError for a certificate that browsers would refuse."""
+        """Return one text. Raises AnsibleError for a certificate that browsers would reject."""
         if not certificates.HAS_CRYPTOGRAPHY:
             raise AnsibleError(lacking("certificates", "cryptography"))
         self.set_options(var_options=variables, direct=kwargs)
@@ -117,20 +117,20 @@ class LookupModule(LookupBase):
         if self.get_option("given"):
             return [self._given(terms)]
         if self.get_option("judge"):
-            return [self._wrong_ca()]
+            return [self._ca_error()]
         if self.get_option("authority"):
             known = self._known_ca()
             return [known.certificate if known else ""]
-        with self._alone():
-            return [self._made(terms)]
+        with self._folder_lock():
+            return [self._from_private_ca(terms)]
 
     def _given(self, terms: Sequence[str]) -> str:
-        """What browsers get, or what is wrong with it where that alone is asked for."""
+        """Return the result for user-supplied certificates; with `judge`, only their error."""
         judge = self.get_option("judge")
         try:
             pairs, every = certificates.read_given(self.get_option("given"), self._now)
             if self.get_option("authority"):
-                # As they are: who signed them may be the company's own.
+                # Trust these certificates themselves: their issuer may be a company's own CA.
                 return "".join(pair.certificate for pair in pairs)
             if self.get_option("lacking"):
                 return " ".join(name for name in terms if not certificates.covers(every, name))
@@ -141,8 +141,8 @@ class LookupModule(LookupBase):
             raise AnsibleError(f"edge_certificates: {problem}.") from problem
         return "" if judge else certificates.for_traefik(pairs)
 
-    def _wrong_ca(self) -> str:
-        """What is wrong with the CA of the inventory, or nothing."""
+    def _ca_error(self) -> str:
+        """Return the error in the inventory's CA, or an empty string."""
         ca = Pair(self.get_option("ca_key"), self.get_option("ca_certificate"))
         try:
             certificates.issue(ca, [certificates.NO_NAME], self._now)
@@ -150,8 +150,8 @@ class LookupModule(LookupBase):
             return str(problem)
         return ""
 
-    def _made(self, terms: Sequence[str]) -> str:
-        """What this controller has, or makes now."""
+    def _from_private_ca(self, terms: Sequence[str]) -> str:
+        """Return Traefik's configuration with a certificate from the private CA."""
         if not terms:
             raise AnsibleError(
                 "edge: no name is known to make a certificate for. Write the names that clients "
@@ -160,8 +160,8 @@ class LookupModule(LookupBase):
         return certificates.for_traefik([self._own(terms)])
 
     @contextlib.contextmanager
-    def _alone(self) -> Iterator[None]:
-        """Stacks are released side by side, and there must be one CA."""
+    def _folder_lock(self) -> Iterator[None]:
+        """Lock the folder, so that parallel releases of stacks create only one CA."""
         folder = Path(self.get_option("folder"))
         if self._dry:
             yield
@@ -172,17 +172,17 @@ class LookupModule(LookupBase):
             yield
 
     def _own(self, names: Sequence[str]) -> Pair:
-        """The certificate that this controller has or makes."""
+        """Return the stored certificate if it is still good, or else issue a new one."""
         ca = self._ca()
         folder = Path(self.get_option("folder"))
-        if pair := self._kept(folder, SERVER):
+        if pair := self._load(folder, SERVER):
             try:
                 current = certificates.read(pair, self._now)
                 signed = pair.certificate.strip().endswith(ca.certificate.strip())
                 if signed and not certificates.is_due(current, names, self._now):
                     return pair
             except CertificateError:
-                pass  # it ended, or a file is damaged: a new one takes its place
+                pass  # it expired or a file is damaged, so issue a new one
         try:
             pair = certificates.issue(ca, names, self._now)
         except CertificateError as problem:
@@ -190,13 +190,13 @@ class LookupModule(LookupBase):
                 raise AnsibleError(f"edge_ca_certificate: {problem}.") from problem
             text = f"{folder / CA}.pem: {problem}. Bring the private CA from a backup, or remove"
             raise AnsibleError(f"{text} {CA}.pem and {CA}.key for a new one.") from problem
-        return self._keep(folder, SERVER, pair)
+        return self._store(folder, SERVER, pair)
 
     def _known_ca(self) -> Pair | None:
         given = Pair(self.get_option("ca_key"), self.get_option("ca_certificate"))
         if given.key and given.certificate:
             return given
-        return self._kept(Path(self.get_option("folder")), CA)
+        return self._load(Path(self.get_option("folder")), CA)
 
     def _ca(self) -> Pair:
         if pair := self._known_ca():
@@ -210,9 +210,9 @@ class LookupModule(LookupBase):
                 "permanently lost: -e new_credentials=true makes a new CA, which every browser "
                 "must then trust."
             )
-        return self._keep(folder, CA, certificates.make_ca("CA of the edge", self._now))
+        return self._store(folder, CA, certificates.make_ca("CA of the edge", self._now))
 
-    def _kept(self, folder: Path, name: str) -> Pair | None:
+    def _load(self, folder: Path, name: str) -> Pair | None:
         try:
             return Pair(*((folder / f"{name}.{end}").read_text("utf-8") for end in ("key", "pem")))
         except FileNotFoundError:
@@ -220,7 +220,7 @@ class LookupModule(LookupBase):
         except (OSError, UnicodeDecodeError) as problem:
             raise AnsibleError(f"{folder / name}: it cannot be read: {problem}.") from problem
 
-    def _keep(self, folder: Path, name: str, pair: Pair) -> Pair:
+    def _store(self, folder: Path, name: str, pair: Pair) -> Pair:
         if not self._dry:
             write(folder / f"{name}.key", pair.key)
             write(folder / f"{name}.pem", pair.certificate)

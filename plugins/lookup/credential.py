@@ -74,12 +74,12 @@ from ..module_utils.cluster.credentials import ABSENT, PREVIOUS, file_of
 
 
 class LookupModule(LookupBase):
-    """The builtin lookup `password`, which writes in check mode too, with another place there."""
+    """Wraps the builtin lookup `password`, and keeps it from writing files in check mode."""
 
     def run(
         self, terms: Sequence[str], variables: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Any]:
-        """One value for each name. Raises AnsibleError where a file cannot be read or written."""
+        """Return each name's value. Raises AnsibleError if a file cannot be read or written."""
         self.set_options(var_options=variables, direct=kwargs)
         if self.get_option("outgoing"):
             earlier = dict(zip(terms, self._files(terms, variables, PREVIOUS), strict=True))
@@ -97,13 +97,13 @@ class LookupModule(LookupBase):
             )
         made = self._made([name for name in terms if name not in withheld], variables)
         for name in withheld:
-            # Of a kept one there are two stand-ins: whatever differs with them needs its value.
+            # A kept secret gets two placeholders in turn, to reveal the secrets derived from it.
             other = state.get("stand_in") if name in (state.get("kept") or {}) else None
             made.setdefault(name, f"{ABSENT} {other or ''}".strip())
         return [made[name] for name in terms]
 
     def _made(self, terms: Sequence[str], variables: Mapping[str, Any] | None) -> dict[str, str]:
-        """The value by name, from its file, which is made where it is missing."""
+        """Return the values by name from their files, and create the missing files."""
         files = self._files(terms, variables)
         if (variables or {}).get("ansible_check_mode"):
             files = [name if os.path.exists(name) else os.devnull for name in files]
@@ -121,7 +121,7 @@ class LookupModule(LookupBase):
     def _files(
         self, terms: Sequence[str], variables: Mapping[str, Any] | None, ending: str = ""
     ) -> list[str]:
-        """Where the credentials lie."""
+        """Return the paths of the credentials' files."""
         variables, folder = variables or {}, self.get_option("folder")
         named = [f"{name}{ending}" for name in terms]
         stack = self._templar.template(variables.get("__stack", ""))
@@ -129,6 +129,6 @@ class LookupModule(LookupBase):
             os.path.join(folder, file_of(folder, name, stack, instance=True)) for name in named
         ]
         if all(map(os.path.exists, files)):
-            return files  # whether it is an instance takes time to find out, and is asked often
+            return files  # avoid evaluating __instance, which is slow for so frequent a call
         instance = self._templar.template(variables.get("__instance", False))
         return [os.path.join(folder, file_of(folder, name, stack, instance)) for name in named]

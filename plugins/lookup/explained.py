@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The playbooks and the words of the command line, explained to people."""
+"""The help text for the playbooks and their extra variables."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where the command line is judged: evaluated even where options pass over every task."""
+"""The hosts that validate the command line. It is evaluated even if options skip all tasks."""
 
 from __future__ import annotations
 
@@ -51,10 +51,10 @@ class LookupModule(LookupBase):
                 "--start-at-task skips preflight, which all other tasks need. Remove it: to "
                 "resume an interrupted run, repeat its command."
             )
-        # Ansible's own words for many tasks, those that judge among them.
+        # These special tags of Ansible match many tasks, including those of preflight.
         for tag in {"always", "tagged", "all"} & set(_compat.cli_option("skip_tags") or ()):
             raise AnsibleOptionsError(
                 f"--skip-tags {tag} skips preflight, which all other tasks need. Remove it."
             )
-        load_once()  # the first that is evaluated in a run, before there is any fork
+        load_once()  # this lookup runs first, before Ansible forks
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

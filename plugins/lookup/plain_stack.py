@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stack file of Docker's with its variables filled in, and what lies beside it."""
+"""A plain stack file with its variables filled in, and its secrets and configs."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ class LookupModule(LookupBase):
     def run(
         self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[dict[str, Any]]:
-        """One dictionary. The action stack_inputs says what is wrong with the files."""
+        """Return one dictionary. The action stack_inputs reports errors in the files."""
         self.set_options(var_options=variables, direct=kwargs)
         folder, name = terms[0], self.get_option("name")
         if not plain_stacks.is_plain(folder):

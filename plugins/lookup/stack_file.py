@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The stack's own file, judged before anything in it is evaluated."""
+"""Find a stack's definition.yml, and validate it before anything in it is evaluated."""
 
 from __future__ import annotations
 
@@ -76,8 +76,8 @@ from ..plugin_utils.stack_files import (
 from ..plugin_utils.vocabulary import COLLECTION
 
 WORD = {"stacks_dir": Word("path", inventory=True)}
-# Asked for with every task and host: {path: what stat said of a file that was right}.
-_judged: dict[str, tuple[int, ...]] = {}
+# A cache of valid files, {path: stat values}, because the lookup runs for every task and host.
+_validated: dict[str, tuple[int, ...]] = {}
 
 
 class LookupModule(LookupBase):
@@ -86,36 +86,36 @@ class LookupModule(LookupBase):
     def run(
         self, terms: list[Any], variables: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Any]:
-        """The file. Raises AnsibleOptionsError where it is missing or is not right."""
+        """Return the definition's path. Raises AnsibleOptionsError if missing or invalid."""
         self.set_options(var_options=variables, direct=kwargs)
         variables = variables or {}
         self._playbooks = Path(variables.get("playbook_dir") or COLLECTION / "playbooks")
         self._own = Path(os.path.abspath(self._playbooks / "../stacks"))
-        # Before each play Ansible asks without any host, so without the inventory's variables.
+        # Before each play Ansible calls this without a host, so without inventory variables.
         self._without_host = "inventory_hostname" not in variables
         stacks = Path(os.path.abspath(self._stacks(variables)))
         if self.get_option("all"):
             return [
-                {"name": one.name, "file": self._file(folder), "folder": str(folder)}
-                for one in listed_stacks(variables, self._templar)
-                for folder in [self._folder(stacks, one.folder)]
+                {"name": stack.name, "file": self._file(folder), "folder": str(folder)}
+                for stack in listed_stacks(variables, self._templar)
+                for folder in [self._folder(stacks, stack.folder)]
             ]
         folder = self._folder(stacks, asked_stack(variables, terms[0], self._templar).folder)
         return [str(folder) if self.get_option("folder") else self._file(folder)]
 
     def _folder(self, stacks: Path, name: str) -> Path:
-        """A stack's folder: among the user's own, else the one that comes with the playbooks."""
+        """Return a stack's folder: the user's own, else the bundled one."""
         own = self._own / name
         return own if not (stacks / name).is_dir() and own.is_dir() else stacks / name
 
     def _file(self, folder: Path) -> str:
-        """The stack's own file, judged."""
+        """Validate a stack's definition, and return its path."""
         files = (folder / FILE, folder / FORMER_FILE)
         for file in files:
-            if str(file) in _judged and _judged[str(file)] == _state(file):
+            if str(file) in _validated and _validated[str(file)] == _state(file):
                 return str(file)
         file = self._choose(*files)
-        if str(file) in _judged and _judged[str(file)] == _state(file):
+        if str(file) in _validated and _validated[str(file)] == _state(file):
             return str(file)
         state = _state(file)
         findings = as_typed.check_definition(str(file), nodes_of(file))
@@ -124,11 +124,11 @@ class LookupModule(LookupBase):
         if file.name == FORMER_FILE:
             text = f"{file} is called {FILE} from now on: rename it."
             Display().warning(f"{text} Docker's own stack files are often called {FORMER_FILE}.")
-        _judged[str(file)] = state
+        _validated[str(file)] = state
         return str(file)
 
     def _choose(self, file: Path, former: Path) -> Path:
-        """The one of both that is there, where a stack file of Docker's may lie beside it."""
+        """Choose definition.yml or its former name, unless that is a Docker stack file."""
         if _state(file) and not _state(former):
             return file
         if not _state(file) and (other := _misnamed(file)):
@@ -148,7 +148,7 @@ class LookupModule(LookupBase):
         try:
             docker = has_services(former) or is_stack_file(self._read(former))
         except AnsibleOptionsError:
-            # Docker's files may have more than YAML that Ansible can read.
+            # A Docker stack file may use YAML that Ansible cannot read.
             if has_definition(former):
                 raise
             docker = True
@@ -165,11 +165,11 @@ class LookupModule(LookupBase):
         try:
             return content_of(self._loader, str(file))
         except (OSError, UnicodeDecodeError, AnsibleError) as problem:
-            nodes_of(file)  # which says more, if it can
+            nodes_of(file)  # raises a more precise error, if it can
             raise AnsibleOptionsError(f"{file} cannot be read. Correct it.") from problem
 
     def _stacks(self, variables: Mapping[str, Any]) -> str:
-        """Where the stacks are; taken as it is: a template would be evaluated on the way here."""
+        """Return the stacks' folder. A value passed with -e is not evaluated as a template."""
         if "stacks_dir" not in variables:
             return str(self._own)
         given = {"stacks_dir": variables["stacks_dir"]}
@@ -184,22 +184,22 @@ class LookupModule(LookupBase):
 
 
 def _misnamed(file: Path) -> Path | None:
-    """What was meant to be this file and has another ending, or a slip in its name."""
+    """Return a file that looks like this one with another extension or a typo, or None."""
     if (other := file.with_suffix(".yaml")).is_file():
         return other
     names = [one.name for one in file.parent.glob("*.y*ml") if one.is_file()]
     alike = (file.with_name(name) for name in difflib.get_close_matches(FILE, names, cutoff=0.8))
-    # By its content too: definitions.yml may be a service's config.
+    # Check the content too: definitions.yml may be a service's config.
     return next(filter(has_definition, alike), None)
 
 
 def _state(file: Path) -> tuple[int, ...]:
-    """What tells a file from its next version; nothing where there is none."""
+    """Return (inode, mtime, size) to detect changes of a file, or () if it is missing."""
     try:
         about = file.stat()
     except (FileNotFoundError, NotADirectoryError):
         return (0,) if file.name == FILE and file.is_symlink() else ()
     except OSError:
-        # It is there, and whoever reads it learns what is wrong.
+        # The file exists, and reading it will report the error.
         return (0,)
     return about.st_ino, about.st_mtime_ns, about.st_size

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One manager, once for each of several stacks."""
+"""Build the arguments of add_host that give each stack its own alias of one manager."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ from ansible.template import trust_as_template
 from ..module_utils.checks.variables import is_result
 from ..plugin_utils import _compat
 
-# What Ansible itself says of a host or a run; the new host has its own.
+# Ansible's magic variables, which the new host gets by itself.
 MAGIC = frozenset(
     (
         *("ansible_facts", "group_names", "groups", "hostvars", "inventory_hostname"),
@@ -71,14 +71,14 @@ class LookupModule(LookupBase):
     def run(
         self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[dict[str, Any]]:
-        """One dictionary for each stack."""
+        """Return one dictionary for each stack."""
         self.set_options(var_options=variables, direct=kwargs)
         manager = self.get_option("through")
         given = _compat.host_variables((variables or {})["hostvars"], manager)
         for name in MAGIC | ARGUMENTS:
             given.pop(name, None)
         for name in given:
-            # What the run has registered there, as it will be when somebody asks for it.
+            # Refer to the manager's registered results, so that they are current when read.
             if is_result(name):
                 given[name] = trust_as_template(f"{{{{ hostvars[{manager!r}][{name!r}] }}}}")
         given.setdefault("ansible_host", manager)

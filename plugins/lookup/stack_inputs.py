@@ -61,7 +61,7 @@ class LookupModule(LookupBase):
         variables: Mapping[str, Any] | None = None,
         **kwargs: Any,
     ) -> list[dict[str, Any]]:
-        """One dictionary. Raises AnsibleLookupError where a release is asked for that is none."""
+        """Return one dictionary. Raises AnsibleLookupError for an unknown release."""
         self.set_options(var_options=variables, direct=kwargs)
         asked, running = self.get_option("asked"), self.get_option("running")
         try:

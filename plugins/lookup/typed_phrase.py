@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A word of the command line that may have spaces and braces, as it was typed."""
+"""An extra variable that may contain spaces and braces, exactly as it was passed with -e."""
 
 from __future__ import annotations
 

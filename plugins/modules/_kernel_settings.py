@@ -63,7 +63,7 @@ from ..module_utils.engine.system import read
 
 
 def unavailable(name: str, value: object, dry: bool) -> str | None:
-    """Sets one; why the host does not allow that, or None. Raises OSError for a bad value."""
+    """Set a sysctl; return why the host forbids it, or None. Raises OSError for a bad value."""
     try:
         descriptor = os.open(sysctl.place(name), os.O_WRONLY)
         try:
@@ -108,7 +108,7 @@ def main() -> None:
                 "docker_engine_sysctl."
             )
     after = sysctl.file_for(wanted, kept, skipped)
-    # Last: the file tells the next run that nothing is left to do.
+    # Write the file last, because it tells the next run that nothing is left to do.
     if after != before and not module.check_mode:
         path.parent.mkdir(parents=True, exist_ok=True)
         partial = path.with_suffix(".partial")

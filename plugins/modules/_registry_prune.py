@@ -64,7 +64,7 @@ from ..module_utils.release import history
 from ..module_utils.release.services import ServiceError, wait
 
 RUNNING = {"label": ["com.docker.swarm.service.name=registry"], "status": ["running"]}
-# In the storage folder, from the first removal to the restart: the next run finishes the work.
+# This marker file exists from the first removal to the restart, so the next run can resume.
 UNFINISHED = ".pruning"
 
 
@@ -73,7 +73,7 @@ def size_of(storage: Path) -> int:
 
 
 def collect_garbage(engine: Engine, container: Mapping[str, Any]) -> None:
-    """Without --delete-untagged: releases name their images by digest."""
+    """Collect garbage without --delete-untagged, because releases use images by digest."""
     config = container["Command"].split()[-1]
     body = {"Cmd": ["registry", "garbage-collect", config], "AttachStderr": True}
     made = engine.post(f"/containers/{container['Id']}/exec", body)

@@ -56,7 +56,7 @@ from ..module_utils.model.nodes import GIVEN_UP
 
 
 def relabelled(node_id: str, pins: Mapping[str, str], spec: dict[str, Any]) -> dict[str, Any]:
-    """A node's Spec with its own pins of these, and without the others."""
+    """Return a node's Spec with the `pins` that it should hold, and without the others."""
     there = spec.get("Labels") or {}
     labels = {key: text for key, text in there.items() if key.removeprefix(GIVEN_UP) not in pins}
     labels |= {label: "true" for label, holder in pins.items() if holder == node_id}
@@ -64,7 +64,7 @@ def relabelled(node_id: str, pins: Mapping[str, str], spec: dict[str, Any]) -> d
 
 
 def place(engine: Engine, pins: Mapping[str, str], dry: bool) -> bool:
-    """Whether a label moved. Those that lose one come first. Raises EngineError."""
+    """Move pins, removals first, and return whether any label changed. Raises EngineError."""
     nodes = sorted(engine.get("/nodes"), key=lambda node: node["ID"] in pins.values())
     changing = [one for one in nodes if relabelled(one["ID"], pins, one["Spec"]) != one["Spec"]]
     for node in () if dry else changing:
@@ -73,7 +73,7 @@ def place(engine: Engine, pins: Mapping[str, str], dry: bool) -> bool:
 
 
 def create(paths: list[str], dry: bool) -> bool:
-    """Whether a folder was missing. Raises OSError."""
+    """Create the missing folders, and return whether there were any. Raises OSError."""
     if why := folders.why_unmounted():
         raise OSError(why)
     missing = folders.within(lambda: [path for path in paths if not os.path.isdir(path)])

@@ -76,7 +76,7 @@ SPARE_SECONDS = 120
 
 
 def without(ports: list[str], spec: dict[str, Any]) -> dict[str, Any]:
-    """A service's Spec without these published ports (`80/tcp`)."""
+    """Return a service's Spec without these published ports (`80/tcp`)."""
     endpoint = spec.get("EndpointSpec") or {}
     before = endpoint.get("Ports") or []
     kept = [one for one in before if f"{one.get('PublishedPort')}/{one['Protocol']}" not in ports]
@@ -84,7 +84,7 @@ def without(ports: list[str], spec: dict[str, Any]) -> dict[str, Any]:
 
 
 def clear(module: AnsibleModule, engine: Engine) -> list[str]:
-    """What was removed. Raises ServiceError for what does not go in time."""
+    """Remove the obstacles, and return a line for each. Raises ServiceError on a timeout."""
     stack, work = module.params["stack"], module.params["obstacles"]
     mine = stack_filter(stack)
     there = {short_name(stack, drain.name_of(s)): s for s in engine.get("/services", filters=mine)}
@@ -118,19 +118,19 @@ def clear(module: AnsibleModule, engine: Engine) -> list[str]:
         return f"{name} still publishes its port" if held.intersection(ports[name]) else ""
 
     def ended() -> str:
-        # Those of a service that is gone have no filter.
+        # No API filter finds the tasks of a removed service.
         ids = [one["ID"] for one in services]
         left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), ids)
         return "tasks of the removed services still run" if left else ""
 
-    for one in services:
-        until(partial(removed, f"/services/{one['ID']}", drain.name_of(one)))
+    for item in services:
+        until(partial(removed, f"/services/{item['ID']}", drain.name_of(item)))
     for name in ports:
         until(partial(closed, name))
     if services:
         until(ended)
-    for one in networks:
-        until(partial(removed, f"/networks/{one['Id']}", one["Name"]))
+    for item in networks:
+        until(partial(removed, f"/networks/{item['Id']}", item["Name"]))
     return lines
 
 

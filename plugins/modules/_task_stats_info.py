@@ -55,7 +55,7 @@ SAMPLE_SECONDS = 2.0
 
 
 def read(engine: Engine, stack: str, service: str) -> list[dict[str, Any]]:
-    """See RETURN. A container that ends meanwhile is left out. Raises EngineError."""
+    """Return each container's usage, without those that end meanwhile. Raises EngineError."""
 
     def sample(container: str) -> Any:
         # Without one-shot the engine waits a second for each container.

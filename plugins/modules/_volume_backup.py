@@ -92,7 +92,7 @@ def systemctl(*words: str) -> None:
 
 
 def install(config: str, create: bool, dry: bool) -> bool:
-    """Whether the configuration changes."""
+    """Install the configuration, and return whether it changed."""
     changed = not backups.CONFIG.exists() or backups.CONFIG.read_text("utf-8") != config
     if not dry:
         with open(f"{backups.CONFIG}.new", "w", encoding="utf-8", opener=private) as file:
@@ -102,7 +102,7 @@ def install(config: str, create: bool, dry: bool) -> bool:
 
 
 def schedule(jobs: list[str], dry: bool) -> bool:
-    """Whether a timer is started or stopped."""
+    """Enable exactly the timers of `jobs`, and return whether any started or stopped."""
     running = backups.running_timers()
     if not dry:
         systemctl("daemon-reload")
@@ -114,7 +114,7 @@ def schedule(jobs: list[str], dry: bool) -> bool:
 
 
 def stop(dry: bool) -> bool:
-    """Whether there are units. A backup that is stopped runs its `after` commands."""
+    """Stop the units, and return whether any exist. A stopped backup runs its `after` hooks."""
     units = [*(backups.unit(job, "timer") for job in backups.JOBS), backups.BOOT_UNIT]
     there = [unit for unit in units if os.path.exists(f"/etc/systemd/system/{unit}")]
     if there and not dry:
@@ -124,7 +124,7 @@ def stop(dry: bool) -> bool:
 
 
 def run_job(job: str, dry: bool) -> list[str]:
-    """The job's report."""
+    """Run a job through systemd, and return its report."""
     if not backups.CONFIG.exists():
         raise BackupError(backups.MISSING)
     if dry:
@@ -145,7 +145,7 @@ def run_job(job: str, dry: bool) -> list[str]:
 
 
 def survey(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
-    if dry:  # the program may be yet to come
+    if dry:  # the program may not be installed yet
         return backups.left_out(patterns) or []
     if not backups.CONFIG.exists():
         return []

@@ -88,7 +88,7 @@ from ..module_utils.engine.transfer import TransferError
 
 
 def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -> str:
-    """The folder of a volume or a shared path; with `labels` one that is missing is created."""
+    """Return the folder of a volume or shared path; with `labels`, create a missing one."""
     if name.startswith("/"):
         if why := folders.why_unmounted():
             raise TransferError(f"{why}. Set shared_storage_type and run site.yml.")
@@ -106,9 +106,9 @@ def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -
 
 def measured(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     size = sum(folders.size_of(folder_of(engine, one["source"])) for one in params["copies"])
-    for one in params["copies"]:
-        if one["target"].startswith("/"):
-            folder_of(engine, one["target"])
+    for copy in params["copies"]:
+        if copy["target"].startswith("/"):
+            folder_of(engine, copy["target"])
     installer = "" if os.path.exists("/usr/bin/rsync") else system.package_manager()
     return {"changed": False, "size": size, "installer": installer}
 
@@ -119,17 +119,17 @@ def served(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
 
 
 def passes(engine: Engine, params: dict[str, Any]) -> list[tuple[str, str, str]]:
-    """(what rsync reads, the folder of the unfinished copy, the target) of each copy."""
+    """Return (rsync's source, the staging folder, the target) for each copy."""
     served_at = f"rsync://{params['address']}/data"
     return [
         (
-            f"{served_at}/{one['source']}"
+            f"{served_at}/{copy['source']}"
             if params["address"]
-            else folder_of(engine, one["source"]),
-            folder_of(engine, f"{one['target']}-moving", {}),
-            one["target"],
+            else folder_of(engine, copy["source"]),
+            folder_of(engine, f"{copy['target']}-moving", {}),
+            copy["target"],
         )
-        for one in params["copies"]
+        for copy in params["copies"]
     ]
 
 

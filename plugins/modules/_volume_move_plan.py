@@ -68,7 +68,7 @@ from ..module_utils.release.records import look_at_releases
 
 
 def planned(engine: Engine, request: move.Request) -> dict[str, Any]:
-    """The result's `move`. Raises MoveError, ComposeError and EngineError."""
+    """Return the result's `move`. Raises MoveError, ComposeError and EngineError."""
     stack = request.stack
     records, _ids, running = look_at_releases(engine, stack)
     record = history.current_record(records)

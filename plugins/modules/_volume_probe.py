@@ -73,8 +73,8 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.model.mounts import Mount, masked
 
 
-def look_at_volume(engine: Engine, name: str) -> dict[str, Any]:
-    """One entry of the result's `volumes`. Raises EngineError and OSError."""
+def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
+    """Return one entry of the result's `volumes`. Raises EngineError and OSError."""
     found = engine.find(f"/volumes/{name}")
     if not found:
         return {}
@@ -84,21 +84,21 @@ def look_at_volume(engine: Engine, name: str) -> dict[str, Any]:
 
 
 def try_writes(wanted: list[dict[str, Any]]) -> tuple[str, dict[str, str]]:
-    """Why the shared storage is not there, and the result's `writes`.
+    """Return (why the shared storage is not mounted, the result's `writes`).
 
     Volumes with their own server are tried side by side, so a dead one costs one timeout.
     """
     shared = [one for one in wanted if "path" in one]
     with ThreadPoolExecutor(8) as pool:
         own = {
-            one["place"]: pool.submit(folders.try_nfs, one["options"], one["read_only"])
-            for one in wanted
-            if "path" not in one
+            test["place"]: pool.submit(folders.try_nfs, test["options"], test["read_only"])
+            for test in wanted
+            if "path" not in test
         }
         dead = folders.why_unmounted() if shared else ""
         writes = {
-            one["place"]: dead or folders.try_shared(one["path"], one["read_only"])
-            for one in shared
+            test["place"]: dead or folders.try_shared(test["path"], test["read_only"])
+            for test in shared
         }
         return dead, writes | {place: tried.result() for place, tried in own.items()}
 
@@ -126,7 +126,7 @@ def main() -> None:
         engine = Engine(params["docker_host"])
         # The engine locks a volume while it waits for its server.
         for name in () if any(writes.values()) else params["volumes"]:
-            volumes[name] = look_at_volume(engine, name)
+            volumes[name] = inspect_volume(engine, name)
     except (EngineError, OSError) as problem:
         module.fail_json(msg=f"its volumes cannot be inspected: {problem}")
     module.exit_json(

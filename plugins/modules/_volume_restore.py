@@ -115,17 +115,17 @@ from ..module_utils.model import mounts
 from ..module_utils.model.api import Api
 
 SERVICE = "com.docker.swarm.service.name"
-SCRATCH = ".restoring"  # behind the volume's name
-# Beside the volume's data, so that it goes when the volume does.
+SCRATCH = ".restoring"  # the suffix of a scratch volume's name
+# This file lies beside the volume's data, so that it is removed with the volume.
 MARK = "restored.json"
 STORAGE_SECONDS = "60"
 MOUNTS = Path("/proc/self/mounts")
-# For find: sockets, pipes and devices.
+# The arguments of find that match sockets, pipes and devices.
 SPECIAL = ("(", "-type", "s", "-o", "-type", "p", "-o", "-type", "b", "-o", "-type", "c", ")")
 
 
 def command(*words: str) -> str:
-    """A program's output. Raises BackupError."""
+    """Run a program and return its output. Raises BackupError."""
     code, output, errors = commands.run(words)
     if code:
         raise BackupError(" ".join(errors.split())[:500] or f"{words[-1]} does not respond.")
@@ -142,9 +142,9 @@ def found(engine: Engine) -> dict[str, Any]:
         volumes[name] = {
             "used": max([epoch(volume.get("CreatedAt", "")), *(one["Created"] for one in users)]),
             "containers": [
-                one["Names"][0].lstrip("/")
-                for one in users
-                if one["State"] == "running" and SERVICE not in (one.get("Labels") or {})
+                user["Names"][0].lstrip("/")
+                for user in users
+                if user["State"] == "running" and SERVICE not in (user.get("Labels") or {})
             ],
             "restored": json.loads(mark.read_text("utf-8")) if mark.is_file() else None,
         }
@@ -161,28 +161,28 @@ def found(engine: Engine) -> dict[str, Any]:
 
 
 def binds(containers: Sequence[Api]) -> list[dict[str, Any]]:
-    """The bind mounts of those containers that run."""
+    """Return the bind mounts of the running containers."""
     return [
         {
-            "container": one["Names"][0].lstrip("/"),
+            "container": container["Names"][0].lstrip("/"),
             "path": mounts.normal(mount["Source"]),
             "read_only": not mount["RW"],
         }
-        for one in containers
-        for mount in one.get("Mounts") or ()
-        if one["State"] == "running" and mount.get("Type") == "bind"
+        for container in containers
+        for mount in container.get("Mounts") or ()
+        if container["State"] == "running" and mount.get("Type") == "bind"
     ]
 
 
 def mounted() -> list[list[str]]:
-    """[source, mount point, type] of each file system."""
+    """Return [source, mount point, type] of each file system."""
     lines = MOUNTS.read_text("utf-8", "replace").splitlines()
     return [[word.replace("\\040", " ") for word in line.split()[:3]] for line in lines]
 
 
 def host_path(name: str, scratch: Path) -> Path:
-    """The real path behind a host path, which may be missing. Raises BackupError unless a restore
-    may write there."""
+    """Return the real path behind a host path, which may be missing. Raises BackupError unless a
+    restore may write there."""
     limited = ("timeout", "-s", "KILL", STORAGE_SECONDS)
     path = Path(command(*limited, "realpath", "-m", name).rstrip("\n"))
     engines = scratch.resolve().parents[1]  # all volumes, wherever the engine keeps them
@@ -203,7 +203,7 @@ def host_path(name: str, scratch: Path) -> Path:
 
 
 def bound_folder(volume: Api) -> str:
-    """The host's folder behind a volume, or an empty text."""
+    """Return the host's folder behind a volume, or an empty text."""
     options = volume.get("Options") or {}
     return options["device"] if {"bind", "rbind"} & set(options.get("o", "").split(",")) else ""
 
@@ -216,7 +216,7 @@ def is_plain(volume: Api) -> bool:
 
 @contextlib.contextmanager
 def opened(volume: Api) -> Iterator[Path]:
-    """The data of a volume that is not plain, mounted as the engine does it."""
+    """Yield the data folder of a volume that is not plain, mounted as the engine would."""
     options = volume.get("Options") or {}
     if bound_folder(volume) or "device" not in options:
         folder = bound_folder(volume) or volume["Mountpoint"]
@@ -259,7 +259,7 @@ def remove_scratch(engine: Engine, name: str) -> None:
 
 
 def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
-    """Leaves the volume's root as the folder `root` of its scratch volume."""
+    """Fetch a volume's backup into the folder `root` of its scratch volume."""
     name = wanted["name"]
     if not (name.startswith("/") or engine.find(f"/volumes/{name}") or wanted["create"]):
         raise BackupError("this node lacks the volume. Start its service once: start.yml.")
@@ -289,7 +289,7 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
 
 
 def check_target(root: Path, target: Path) -> None:
-    """Raises BackupError or OSError unless `root` can be copied over `target`, and that be kept."""
+    """Raise BackupError or OSError unless `target` can be saved and then replaced by `root`."""
     if target.exists() and target.is_dir() != root.is_dir():
         raise BackupError(
             f"one of {target} and its backup is a file, the other a folder. Move {target} away."
@@ -310,7 +310,7 @@ def copy_over(source: Path, target: Path) -> None:
     """Makes `target` a copy of `source`, with owners, modes and extended attributes.
 
     Sockets, pipes and devices in `target` stay, because a program of the host may have them open.
-    `source` loses what it has in their places.
+    Files at the same paths in `source` are deleted.
     """
     if source.is_file():
         command("cp", "-aT", str(source), str(target))
@@ -342,7 +342,7 @@ def exchange(root: Path, target: Path, aside: Path) -> None:
 
 
 def users_of(engine: Engine, name: str) -> list[str]:
-    """The running containers that use a volume or host path."""
+    """Return the running containers that use a volume or host path."""
     if not name.startswith("/"):
         users = engine.get("/containers/json", filters={"volume": [name]})
         return [one["Names"][0].lstrip("/") for one in users]
@@ -373,7 +373,7 @@ def replace(engine: Engine, wanted: Api) -> None:
     if volume is None:
         exchange(root, data, aside)
     elif is_plain(volume):
-        if data.exists():  # an interrupted run has moved it aside
+        if data.exists():  # otherwise an interrupted run has moved it aside
             data.rename(aside)
         root.rename(data)
     else:

@@ -87,13 +87,13 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         return ", ".join(sorted({names[task["ServiceID"]] for task in left}))
 
     changes: dict[str, Callable[[dict[str, Any]], dict[str, Any]]] = {}
-    for one in named:
+    for svc in named:
         if state == "stopped":
-            wanted = functools.partial(restores.paused, on=restores.nodes_of(one, tasks))
+            wanted = functools.partial(restores.paused, on=restores.nodes_of(svc, tasks))
         else:
             wanted = functools.partial(restores.resumed, nodes=[node["ID"] for node in nodes])
-        if wanted(one["Spec"]) != one["Spec"] or (state == "started" and restores.is_paused(one)):
-            changes[drain.name_of(one)] = wanted
+        if wanted(svc["Spec"]) != svc["Spec"] or (state == "started" and restores.is_paused(svc)):
+            changes[drain.name_of(svc)] = wanted
     lines = [f"{name}: {'would be ' * module.check_mode}{state}" for name in changes]
     if module.check_mode:
         return {"changed": bool(changes), "services": list(changes), "lines": lines}
@@ -108,7 +108,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 
 def starting(engine: Engine, service: str, replicas: int) -> str:
-    """The service's name until its tasks run."""
+    """Return the service's name while too few of its tasks run, else an empty string."""
     tasks = engine.get("/tasks", filters={"service": [service], "desired-state": ["running"]})
     return "" if sum(one["Status"]["State"] == "running" for one in tasks) >= replicas else service
 

@@ -311,7 +311,7 @@ from ..module_utils.watch.secure import Ways
 
 
 def start(options: dict[str, Any]) -> dict[str, Any]:
-    """Begin on this host; where, and what is to be read from there next."""
+    """Start the probe on this host; return its folder, the next read offset and its age."""
     folder = ProbeFolder(Path(tempfile.mkdtemp(prefix="monsterstack-probe-")))
     detach(lambda: folder.work_on_lease(options), folder.note_failure)
     head = folder.begun()
@@ -324,7 +324,7 @@ def start(options: dict[str, Any]) -> dict[str, Any]:
 
 
 def read(params: dict[str, Any]) -> dict[str, Any]:
-    """What the probe of this host saw since; asking for it lets the probe go on."""
+    """Return the probe's samples after `offset`, and renew its lease."""
     folder, options = ProbeFolder(Path(params["place"])), params["probe"]
     if params["forget"]:
         folder.forget()
@@ -335,7 +335,7 @@ def read(params: dict[str, Any]) -> dict[str, Any]:
     if params["end"]:
         folder.ask_to_end()
         wait_until(folder.has_ended, options["request_timeout"] + SPARE_SECONDS, 0.05)
-    ended = folder.has_ended()  # asked first: then all that it saw is in the file
+    ended = folder.has_ended()  # check first, so that no last sample is missed
     text, offset = folder.read_from(params["offset"])
     problem = folder.problem() if ended else ""
     return {"text": text, "offset": offset, "ended": ended, "problem": problem}

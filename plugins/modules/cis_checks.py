@@ -65,7 +65,7 @@ FILES = (
 
 
 def read(path: str) -> str | None:
-    """A file's text, or None when it is missing."""
+    """Return a file's text, or None when it is missing."""
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read()
@@ -74,7 +74,7 @@ def read(path: str) -> str | None:
 
 
 def name_of(number: int, group: bool) -> str:
-    """The name of a user or group, or its number."""
+    """Return the name of a user or group, or its number."""
     try:
         return grp.getgrgid(number).gr_name if group else pwd.getpwuid(number).pw_name
     except KeyError:
@@ -82,7 +82,7 @@ def name_of(number: int, group: bool) -> str:
 
 
 def file_facts() -> dict[str, dict[str, Any]]:
-    """Owner and mode of the engine's files."""
+    """Return the owner and mode of the engine's files."""
     found: dict[str, dict[str, Any]] = {}
     for pattern in FILES:
         for path in glob.glob(pattern):
@@ -93,7 +93,7 @@ def file_facts() -> dict[str, dict[str, Any]]:
 
 
 def docker_users() -> list[str]:
-    """The members of the group docker, also those who have it as their primary group."""
+    """Return the members of the group docker, also those who have it as their primary group."""
     try:
         group = grp.getgrnam("docker")
     except KeyError:
@@ -103,7 +103,7 @@ def docker_users() -> list[str]:
 
 
 def engine_ports() -> list[int]:
-    """TCP ports of an engine's interface that anything listens on, on any address."""
+    """Return the Docker API's TCP ports on which any process listens, on any address."""
     tables = (read(f"/proc/net/tcp{suffix}") or "" for suffix in ("", "6"))
     ports = {port for table in tables for port, _a, _i in host_parsers.parse_sockets(table, "tcp")}
     command_line = read(f"/proc/{(read('/run/docker.pid') or '').strip()}/cmdline") or ""
@@ -112,7 +112,7 @@ def engine_ports() -> list[int]:
 
 
 def containers(engine: Engine) -> list[dict[str, Any]]:
-    """The running containers, with what the kernel says of their first processes."""
+    """Return the running containers, with the kernel's status of their main processes."""
     found: list[dict[str, Any]] = []
     for listed in engine.get("/containers/json"):
         container = engine.find(f"/containers/{listed['Id']}/json")

@@ -62,7 +62,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
 def node_of(docker_host: str) -> dict[str, Any] | None:
-    """What an engine says of its swarm, or None while it does not answer."""
+    """Return the swarm part of the engine's /info, or None while it does not respond."""
     try:
         return Engine(docker_host, timeout=20).get("/info").get("Swarm") or {}
     except EngineError:
@@ -97,10 +97,10 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": False, "running": swarm is not None, "state": _state(swarm)}
     if module.check_mode:
         return {"changed": True, "running": False, "state": None}
-    # After too many starts systemd refuses one more, also when the cause is mended.
+    # After too many starts systemd refuses one more, also when the cause is fixed.
     commands.run([systemctl, "reset-failed", "docker.service", "docker.socket"])
     verb = ["enable", "--now"] if before.get("UnitFileState") == "disabled" else ["start"]
-    # Not waited for: a start that hangs would hold this module longer than its time.
+    # Do not block, because a hanging start would exceed this module's timeout.
     commands.run([systemctl, *verb, "--no-block", "docker.service"])
     end = time.monotonic() + module.params["timeout"]
     swarm = None
@@ -109,7 +109,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         state = dockerd.engine_state(True, False, unit())
         if state == "failed":
             break
-        # Before it is active its socket takes requests and keeps them waiting.
+        # Until the unit is active, its socket accepts requests but does not respond.
         if (
             state == "hung"
             and (swarm := node_of(docker_host)) is not None

@@ -64,7 +64,7 @@ from ..module_utils.engine.firewall import REMOVAL, REVERT_SECONDS, TABLE
 # The unit that loads the rules at boot reads them there.
 KEPT = Path("/etc/monsterstack-swarm-firewall.nft")
 RUN = Path("/run/monsterstack-swarm-firewall")
-# Gone after a reboot, which loads what is in force for good.
+# These files vanish at a reboot, which loads the confirmed rules.
 NEXT = RUN / "next.nft"
 PREVIOUS = RUN / "previous.nft"
 REVERTED = RUN / "reverted.nft"
@@ -95,7 +95,7 @@ def arm(module: AnsibleModule, rules: str, kept: Path) -> None:
     loaded = commands.run([nft, "list", "table", *TABLE.split()])[0] == 0
     RUN.mkdir(mode=0o700, exist_ok=True)
     disarm(module)
-    # What an interrupted run left armed is no state to go back to: the one before it is.
+    # Never revert to an interrupted run's unconfirmed rules: keep the rules from before that run.
     if not (NEXT.exists() and PREVIOUS.exists()):
         PREVIOUS.write_text((text_of(kept) if loaded else None) or REMOVAL, encoding="utf-8")
     NEXT.write_text(rules, encoding="utf-8")
@@ -107,14 +107,14 @@ def arm(module: AnsibleModule, rules: str, kept: Path) -> None:
         module,
         *("systemd-run", f"--on-active={REVERT_SECONDS}s", f"--unit={REVERT}"),
         *("--timer-property=AccuracySec=100ms", "--collect", "/bin/sh", "-c"),
-        # First what says so: whoever logs in meanwhile must not take these rules for confirmed.
+        # Rename first, so that a login during the revert cannot confirm these rules.
         f"mv {NEXT} {REVERTED} && {nft} --file {PREVIOUS} && rm {PREVIOUS}",
     )
     call(module, "nft", "--file", str(NEXT))
 
 
 def confirm(module: AnsibleModule, rules: str, kept: Path) -> bool:
-    """Keep the rules; returns whether they had been taken back before."""
+    """Keep the rules and return False, or return True if they were already reverted."""
     disarm(module)
     if text_of(NEXT) != rules:
         return True

@@ -187,7 +187,7 @@ from ..module_utils.engine.docker_config import ask_helper, read_config
 from ..module_utils.model import references
 from ..module_utils.model.deprecation import DEPRECATED
 
-# Where the engine keeps what it trusts a registry by.
+# CERTIFICATES is the folder in which the engine keeps the registries' CAs.
 TIMEOUT = 30  # seconds that a registry may take
 CERTIFICATES = Path("/etc/docker/certs.d")
 
@@ -195,9 +195,9 @@ CERTIFICATES = Path("/etc/docker/certs.d")
 def list_tags(
     name: str, login: Mapping[str, str] | None, timeout: float = TIMEOUT
 ) -> list[str] | None:
-    """The tags of an image, from the registry itself: the engine has no such question. Only to
-    help somebody who named a tag that is not there, so whatever goes wrong is just no answer."""
-    # Here, because importing it takes longer than the module's own work.
+    """Return an image's tags from the registry itself, because the engine cannot list them. They
+    are only a hint for a mistyped tag, so a failed request returns None."""
+    # This is imported here, because the import takes longer than the module's own work.
     from ansible.module_utils.urls import open_url
 
     registry = references.registry_of(name)
@@ -219,7 +219,7 @@ def list_tags(
             where = references.token_url(refusal.headers.get("WWW-Authenticate") or "")
             if refusal.code != 401 or not where:
                 raise
-            # The login is for the token service, and what that one answers for the registry.
+            # Send the login to the token service, and its token to the registry.
             token = read(where, **own)
             bearer = token.get("token") or token["access_token"]
             found = read(url, headers={"Authorization": f"Bearer {bearer}"})
@@ -233,9 +233,9 @@ def list_tags(
 def ask(
     engine: Engine, name: str, tag: str, header: dict[str, str]
 ) -> tuple[dict[str, Any], str | None, str | None]:
-    """(what the registry says, None, None), or ({}, kind of error, message). `tag` may be a digest.
+    """Return (response, None, None), or ({}, kind of error, message). `tag` may be a digest.
 
-    The first has Descriptor and Platforms, as the engine's /distribution has them.
+    The response is that of the engine's /distribution, with Descriptor and Platforms.
     """
     try:
         path = f"/distribution/{name}{'@' if ':' in tag else ':'}{tag}/json"
@@ -247,12 +247,12 @@ def ask(
 
 
 def digest_of(answer: Mapping[str, Any]) -> str | None:
-    """The digest in an answer of `ask`, if it has one."""
+    """Return the digest in a registry's response, or None for an empty response."""
     return answer["Descriptor"]["digest"] if answer else None
 
 
 def platforms_of(answer: Mapping[str, Any]) -> list[str]:
-    """What an image is made for; signatures and the like stand there as unknown/unknown."""
+    """Return an image's platforms, without unknown/unknown entries such as signatures."""
     named = {f"{one.get('os')}/{one.get('architecture')}" for one in answer.get("Platforms") or []}
     return sorted(name for name in named if not {"None", "unknown", ""} & set(name.split("/")))
 
@@ -263,7 +263,7 @@ def look_up(
     image: Mapping[str, Any],
     logins: Mapping[str, dict[str, str] | None],
 ) -> dict[str, Any]:
-    """One entry of the result."""
+    """Look up one image in its registry, and return its entry of the result."""
     name, tag, source = image["name"], image["tag"], image["source_hash"]
     login = logins[references.registry_of(name)]
     header = references.login_header(login)
@@ -293,7 +293,7 @@ def look_up(
 
 
 def wanted(module: AnsibleModule) -> list[dict[str, Any]]:
-    """Both ways to name an image as one list."""
+    """Merge the options `images` and `references` into one list."""
     found: list[dict[str, Any]] = list(module.params["images"])
     for text in module.params["references"]:
         reference = references.parse_reference(text)
@@ -351,10 +351,10 @@ def main() -> None:
         registry: references.login_for(registry, config, partial(ask_helper, module))
         for registry in {references.registry_of(image["name"]) for image in images}
     }
-    for one in module.params["logins"]:
-        key = references.login_key(one["address"])
-        login = {"username": one["username"], "password": one["password"], "serveraddress": key}
-        logins[one["address"]] = login
+    for entry in module.params["logins"]:
+        key = references.login_key(entry["address"])
+        login = {"username": entry["username"], "password": entry["password"], "serveraddress": key}
+        logins[entry["address"]] = login
     try:
         engine = Engine(
             module.params["docker_host"],

@@ -59,12 +59,12 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 
 
 def remove(engine: Engine, names: list[str]) -> str:
-    """Remove an image by all of its names; why it stays, or an empty string."""
+    """Remove an image by all of its names; return why it stays, or an empty string."""
     for name in names:
         try:
             engine.delete(f"/images/{name}")
         except EngineError as error:
-            if error.status != 404:  # with its last tag an image goes as a whole
+            if error.status != 404:  # removing the last tag removes the whole image
                 return str(error)
     return ""
 

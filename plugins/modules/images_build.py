@@ -107,15 +107,15 @@ from ..module_utils.release.bake import FILE, SPEC, image_names
 from ..module_utils.release.events import Build
 
 DAY = 86400  # seconds
-PREFIX = "monsterstack-build-"  # the folder may hold other people's too
+PREFIX = "monsterstack-build-"  # other programs may use the same folder
 
 
 def remove_left(folder: Path, before: float) -> None:
-    """Remove builds' folders in it, last changed before a moment, in seconds since 1970."""
-    for one in folder.glob(f"{PREFIX}*"):
+    """Remove the build folders that were last changed before the Unix time `before`."""
+    for path in folder.glob(f"{PREFIX}*"):
         with suppress(FileNotFoundError):  # another build has ended meanwhile
-            if one.is_dir() and not one.is_symlink() and one.stat().st_ctime < before:
-                shutil.rmtree(one)
+            if path.is_dir() and not path.is_symlink() and path.stat().st_ctime < before:
+                shutil.rmtree(path)
 
 
 def fail(module: AnsibleModule, problem: str, log: str) -> None:
@@ -149,7 +149,7 @@ def build(module: AnsibleModule) -> None:
             code, _out, log = commands.run(["tar", "-xzpf", archive, "-C", own])
             if code:
                 fail(module, f"the sources cannot be unpacked in {folder}.", log)
-            # Now: a controller that is interrupted during the build does not remove it.
+            # Remove the archive now, because an interrupted controller would leave it behind.
             with suppress(PermissionError):
                 Path(archive).unlink()
             bake = ["docker", "buildx", "bake", f"--file={FILE}", "--push", "--progress=plain"]

@@ -67,7 +67,7 @@ from ..module_utils.release.services import ServiceError, wait
 
 
 def run(module: AnsibleModule, engine: Engine) -> list[str]:
-    """What became of it. Raises ServiceError for one that does not come to its end."""
+    """Remove a leftover job, and return the report. Raises ServiceError if it does not end."""
     name, seconds = f"{module.params['stack']}_{module.params['service']}", module.params["timeout"]
     services = engine.get("/services", filters=stack_filter(module.params["stack"]))
     there = next((one for one in services if drain.name_of(one) == name), None)
@@ -79,7 +79,7 @@ def run(module: AnsibleModule, engine: Engine) -> list[str]:
     keep = Renewal(engine, module.params["lock_owner"]).keep
 
     def complaint() -> str:
-        # Those of a service that is gone have no filter.
+        # No API filter finds the tasks of a removed service.
         left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), [there["ID"]])
         return "at work" if left else ""
 

@@ -264,13 +264,13 @@ class Archiver:
     def packed(self) -> dict[str, Any]:
         """Write the copies to `folder`; the action fetches and then removes them."""
         self.folder.mkdir(parents=True, exist_ok=True)
-        self.remove_copies()  # of a run that was interrupted
+        self.remove_copies()  # an interrupted run may have left some
         # The login user must reach its files here, but nobody may list the folder.
         self.folder.chmod(0o711)
         try:
             return self.pack_all()
         except (ArchiveError, EngineError, OSError):
-            self.remove_copies()  # nobody fetches them
+            self.remove_copies()  # the action fetches nothing after a failure
             raise
 
     def remove_copies(self) -> None:

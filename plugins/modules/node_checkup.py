@@ -235,7 +235,7 @@ def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | 
         reached = inside.each_inside(pid, inside.knock, sorted(set(addresses)))
     except (FileNotFoundError, ProcessLookupError):
         return None
-    # A namespace that is being taken apart reaches nobody, which says nothing of the network.
+    # Requests from a namespace that is being torn down fail, whatever the network's state.
     if first_process(engine, container) != pid:
         return None
     return {"services": services, "names": names, "reached": reached}
@@ -286,7 +286,7 @@ def probe_published_ports(engine: Engine, address: str) -> dict[str, str]:
         return {}
     services = parse_services(engine.get(f"/networks/{ingress[0]['Id']}", verbose="true"))
     ports = sorted({str(port) for one in services.values() for port in one["published"]})
-    # Three tries meet different tasks: one that has just gone does not count.
+    # Three attempts reach different tasks, so a task that has just ended causes no failure.
     return inside.each_inside(None, lambda port: inside.knock(address, int(port), tries=3), ports)
 
 
@@ -376,11 +376,11 @@ def main() -> None:
         module.exit_json(**async_job.collect(Path(params["job"]).expanduser(), JOB_TIMEOUT))
     address, peers = params["address"], params["peers"]
     try:
-        for one in (address, *peers.values()):
-            socket.inet_pton(socket.AF_INET, one)
+        for ip in (address, *peers.values()):
+            socket.inet_pton(socket.AF_INET, ip)
     except OSError:
         module.fail_json(
-            msg=f"{one} is not an IPv4 address: the packets of this check need the addresses that "
+            msg=f"{ip} is not an IPv4 address: the packets of this check need the addresses that "
             "the nodes have in the Swarm, not names."
         )
     mtu = interface_mtu(address)

@@ -138,7 +138,7 @@ from ..module_utils.release.snapshot import Snapshot
 
 
 class DrainError(Exception):
-    """What forbids to go on, in the user's words."""
+    """The node cannot be drained or reactivated; the message is for the user."""
 
 
 def availability(node: Mapping[str, Any]) -> str:
@@ -146,7 +146,7 @@ def availability(node: Mapping[str, Any]) -> str:
 
 
 def find(engine: Engine, wanted: str) -> dict[str, Any]:
-    """The node that is meant; raises DrainError."""
+    """Return the one node with this ID or name. Raises DrainError."""
     found = [node for node in engine.get("/nodes") if same_node(node, wanted)]
     if len(found) != 1:
         text = "does not list it" if not found else "lists it more than once"
@@ -157,7 +157,7 @@ def find(engine: Engine, wanted: str) -> dict[str, Any]:
 
 
 def set_availability(engine: Engine, node_id: str, value: str, was: str | None) -> None:
-    """Write it, with what it was before in the label, or without the label."""
+    """Set a node's availability, and store `was` in its maintenance label; None removes it."""
 
     def wanted(spec: dict[str, Any]) -> dict[str, Any]:
         labels = {k: v for k, v in (spec.get("Labels") or {}).items() if k != MAINTENANCE}
@@ -169,20 +169,20 @@ def set_availability(engine: Engine, node_id: str, value: str, was: str | None) 
 
 
 def seconds(module: AnsibleModule, services: Sequence[Any], snapshot: Snapshot) -> int:
-    """How long new tasks of these services may take: many take long, one after the other."""
+    """Return the timeout for replacing these services' tasks, which grows with their number."""
     given = module.params["timeout"]
     return timing.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
 
 
 def overlays(engine: Engine) -> list[dict[str, Any]]:
-    """The overlay networks, with the services that this manager knows in them."""
+    """Return the overlay networks, with the services that this manager knows in them."""
     listed = engine.get("/networks", filters={"driver": ["overlay"]})
     found = (engine.find(f"/networks/{one['Id']}", verbose="true") for one in listed)
     return [one for one in found if one]
 
 
 def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
-    """Move the work off."""
+    """Move the node's tasks to other nodes, and drain it."""
     force, name = module.params["force"], node_name(node)
     snapshot = Snapshot.read(engine)
     nodes = [summarise_node(entry) for entry in snapshot.nodes]
@@ -200,7 +200,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     problems += room
     stuck = _services(problems)
     problems += drain.without_data(moves, snapshot)
-    # What is not whole before is not asked for a settling time.
+    # This check before the drain requires no settling time.
     problems += drain.not_whole(moved, snapshot, settle=0)
     if problems and not force:
         more = (
@@ -224,7 +224,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     try:
         needed = {one["ID"]: seconds(module, [one], snapshot) for one in snapshot.services}
         move_all(engine, node["ID"], moves, was, needed, keep, _services(problems), stuck)
-        refuse_now(engine, node["ID"], refuse)
+        recheck_quorum(engine, node["ID"], refuse)
     except (DrainError, EngineError, LockLostError) as problem:
         set_availability(engine, node["ID"], was, None)
         raise DrainError(f"{name} takes tasks as before ({was}): {problem}") from problem
@@ -233,7 +233,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
 
 
 def _services(problems: Sequence[str]) -> set[str]:
-    """The names of the services that these problems begin with."""
+    """Return the names of the services that these problems begin with."""
     return {re.split("[: ]", problem, maxsplit=1)[0] for problem in problems}
 
 
@@ -247,11 +247,11 @@ def move_all(
     forced: Collection[str] = (),
     stuck: Collection[str] = (),
 ) -> None:
-    """Roll, drain, wait; `needed` are the seconds for each service's ID. Nobody waits until the
-    services `forced` are whole, and those of them that are `stuck` find no place elsewhere."""
+    """Roll services off the node, drain it, and wait; `needed` has seconds by service ID. The
+    `forced` services need not reach full strength, and the `stuck` ones fit on no other node."""
     rolled = [move for move in moves if move.how == "roll" and move.service not in stuck]
     if rolled:
-        set_availability(engine, node_id, "pause", was)  # no new tasks, the old ones go on
+        set_availability(engine, node_id, "pause", was)  # no new tasks; the old ones keep running
     for move in rolled:
         progress.event(f"{move.service}: starting its replicas on other nodes")
         roll(engine, move.service_id)
@@ -271,11 +271,11 @@ def move_all(
         raise DrainError(f"after {timeout:.0f} s {complaint}")
 
 
-def refuse_now(
+def recheck_quorum(
     engine: Engine, node_id: str, refuse: Callable[[Sequence[quorum.Node], quorum.Node], str | None]
 ) -> None:
-    """Quorum once more, now that the work has moved off: that may have taken minutes, and the
-    engine is stopped next."""
+    """Check the quorum again after the drain, which may have taken minutes, because the engine is
+    stopped next."""
     nodes = [summarise_node(entry) for entry in engine.get("/nodes")]
     own = next(entry for entry in nodes if entry["id"] == node_id)
     if refusal := refuse(nodes, own):
@@ -285,7 +285,7 @@ def refuse_now(
 def still_here(
     engine: Engine, node_id: str, names: Sequence[str], ids: Sequence[str] | None = None
 ) -> str:
-    """What is not moved yet: containers on the node, services that are not whole."""
+    """Describe what the drain still waits for: tasks on the node, or degraded services."""
     snapshot = Snapshot.read(engine)
     left = [
         task
@@ -299,7 +299,7 @@ def still_here(
 
 
 def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
-    """Give the work back."""
+    """Restore the node's earlier availability, and wait for its services."""
     name, timeout = node_name(node), seconds(module, [], snapshot := Snapshot.read(engine))
     label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
     was = label or availability(node)
@@ -323,7 +323,7 @@ def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dic
 
 
 def not_ready(engine: Engine, node_id: str) -> str:
-    """Why a node cannot be given work yet; a manager must be reached by the others, too."""
+    """Return why a node cannot take tasks yet, or "". A manager must also be reachable."""
     node = summarise_node(engine.get(f"/nodes/{node_id}"))
     if node["status"] != "ready":
         return f"the swarm lists it as {node['status']}"
@@ -334,7 +334,7 @@ def not_ready(engine: Engine, node_id: str) -> str:
 
 
 def not_back(engine: Engine, node_id: str) -> str:
-    """Which services that may run there only, or run on every node, do not run yet."""
+    """Describe the global services, and those bound to this node, that do not run yet."""
     snapshot = Snapshot.read(engine)
     node = next(entry for entry in snapshot.nodes if entry["ID"] == node_id)
     if availability(node) == "drain":
@@ -349,7 +349,7 @@ def not_back(engine: Engine, node_id: str) -> str:
         for service in snapshot.services
         if drain.only_here(service, node, snapshot.nodes)
     ]
-    # What fails on another node is no fault of this one, and would end every maintenance.
+    # Ignore tasks on other nodes, whose failures would otherwise abort every maintenance.
     own = [task for task in snapshot.tasks if task.get("NodeID") == node_id]
     part = dataclasses.replace(snapshot, nodes=[node], tasks=own)
     alone = [name for name in here if name not in everywhere]

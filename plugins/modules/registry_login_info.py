@@ -89,7 +89,7 @@ SOON = 14 * registries.DAY
 
 
 def ask(engine: Engine, login: dict[str, str]) -> dict[str, Any]:
-    """One entry of the result."""
+    """Try one registry login, and return its entry of the result."""
     address, username, password = login["address"], login["username"], login["password"]
     kind, message = None, None
     try:

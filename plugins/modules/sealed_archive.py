@@ -186,7 +186,7 @@ from ..module_utils.cluster import age, archive, single_archive
 
 
 def main() -> None:
-    """Only for the deprecated option `path`; the action plugin does everything else."""
+    """Handle only the deprecated option `path`; the action plugin does everything else."""
     module = AnsibleModule(
         argument_spec=archive.SPEC,
         required_by={"path": "key_file"},

@@ -67,11 +67,11 @@ from ..module_utils.model import references
 from ..module_utils.release import logins
 
 
-def hand_over(engine: Engine, service_id: str, registry: str, header: dict[str, str]) -> str:
-    """Give a service a login; why it was left alone, or an empty string."""
+def renew_login(engine: Engine, service_id: str, registry: str, header: dict[str, str]) -> str:
+    """Give a service a registry login; return why it was skipped, or an empty string."""
 
     def why_not(service: dict[str, Any]) -> str:
-        # What has begun since the list was made counts.
+        # Check again, because an update may have started since the services were listed.
         renewed, left = logins.at_registries([service], [registry])
         return (
             "" if renewed else "".join(left) or f"{service['Spec']['Name']}: has another image now."
@@ -102,7 +102,7 @@ def main() -> None:
                     module.fail_json(msg=text)
             for service_id, (_name, registry) in list(renewed.items()):
                 header = references.login_header(found[registry])
-                why = hand_over(engine, service_id, registry, header)
+                why = renew_login(engine, service_id, registry, header)
                 if why:
                     del renewed[service_id]
                     left.append(why)

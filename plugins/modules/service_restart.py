@@ -82,7 +82,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     snapshot = look(engine, stack_filter(stack))
     if not snapshot.services:
         raise ServiceError(f"the stack {stack} has no services.")
-    # The look before the lock does not see a stop.yml that this run has waited for.
+    # Preflight ran before the lock, so it missed a stop.yml that this run has waited for.
     if any(stopped.is_stopped(service["Spec"]) for service in snapshot.services):
         raise ServiceError(f"the stack {stack} is stopped, so nothing of it is restarted.")
     lines: list[str] = []

@@ -71,8 +71,8 @@ from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.release.services import ServiceError, choose, roll_over
 from ..module_utils.release.snapshot import Snapshot
 
-# Where two nodes are equal Swarm takes the one with less work of other services, so both of two
-# tasks may end on the new node (seen in one of three runs). Then the same again.
+# Between equal nodes Swarm picks the one with fewer tasks of other services, so both of two tasks
+# may land on the new node (seen in one of three runs). The service is then rolled again.
 ROUNDS = 3
 
 

@@ -129,7 +129,7 @@ from ..module_utils.release.records import look_at_releases, store
 
 
 def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Compare, and record what runs."""
+    """Compare the stack file with the running services, and record them as a release."""
     params = module.params
     stack, docker = params["stack"], module.get_bin_path("docker", required=True)
     records, _ids, state = look_at_releases(engine, stack)
@@ -153,7 +153,7 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     taken = adoption.take(meant, running, texts)
     text = compose.dump(compose.escaped(adoption.as_it_runs(meant, taken)))
     document, _warnings = stack_client.normalised(docker, text)
-    # Those that no service uses yet are made by the next release.
+    # The next release creates the secrets and configs that no service uses yet.
     there = {*texts, *(one["Spec"]["Name"] for one in engine.get("/secrets"))}
     coming = {section: set(names.values()) - there for section, names in meant.names.items()}
     wanted = rehearsal.rehearsed(docker, engine, stack, text, coming)
@@ -183,7 +183,7 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         adopted=adoption.adopted(meant, taken),
         when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
     )
-    # What differs is no release of this file yet: the next run makes it one.
+    # Record no hash for a service that differs from the file, so the next run deploys it.
     hashes = record["config_hashes"]
     record["config_hashes"] = {name: hashes[name] for name in hashes if name not in found}
     if not module.check_mode:
@@ -197,13 +197,13 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 
 def content_of(config: dict[str, Any]) -> objects.Content:
-    """The content of a config, in the form that the reader of stack files gives it."""
+    """Return the content of a config, in the form that the reader of stack files gives it."""
     driver = (config["Spec"].get("Templating") or {}).get("Name") or ""
     return objects.content_of(base64.b64decode(config["Spec"].get("Data") or ""), driver)
 
 
 def refuse(module: AnsibleModule, lines: list[str]) -> None:
-    """Ends the module."""
+    """Fail the module with these lines."""
     module.fail_json(msg=headline(lines), findings=as_lines(lines))
 
 

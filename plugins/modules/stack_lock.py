@@ -169,16 +169,16 @@ from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.release import history
 from ..module_utils.release.records import look_at_releases
 
-# Seconds between two looks at a lock that may be renewed.
+# Seconds between two checks of a lock that may be renewed.
 PAUSE = 3.0
 
 
 class LockError(Exception):
-    """What forbids to go on, in the user's words."""
+    """A lock cannot be taken or freed; the message is for the user."""
 
 
 def take(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Take the lock and see what runs, or tell who has it."""
+    """Take the lock and return the stack's state, or return the conflicting locks."""
     result = take_lock(module, engine)
     stack = wanted(module)
     if not result["others"] and stack:
@@ -188,30 +188,30 @@ def take(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 
 def wanted(module: AnsibleModule) -> str | None:
-    """The stack, or None for the cluster."""
+    """Return the stack to lock, or None for the cluster's lock."""
     return module.params["stack"] if module.params["scope"] == "stack" else None
 
 
 def take_lock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Take the lock, then look at the others; give it back where one of them is in the way.
+    """Take the lock, then check the other locks, and release it again on a conflict.
 
-    Two that take theirs at the same moment may both find the other and both give back, but never
-    both go on.
+    Two runs that lock at the same moment may see each other and both release, but they never both
+    continue.
     """
     stack, owner = wanted(module), module.params["owner"]
     recovered: list[dict[str, Any]] = []
     made = not module.check_mode and create(engine, stack, owner)
-    others, over = judge(module, engine, stack, owner)
+    others, over = find_conflicts(module, engine, stack, owner)
     if over and not module.check_mode:
-        for one in over:
-            lock.remove(engine, one.id)
+        for stale in over:
+            lock.remove(engine, stale.id)
         recovered = [one.describe(time.time()) for one in over if one.id not in replaced(module)]
         made = create(engine, stack, owner) or made
-        others, _over = judge(module, engine, stack, owner, watch=0)
+        others, _over = find_conflicts(module, engine, stack, owner, watch=0)
     if others and made:
         lock.give_back(engine, stack, owner)
-    missing = not (others or made or module.check_mode or have(engine, stack, owner))
-    # Its owner gave it back between the two questions; or it is no lock at all.
+    missing = not (others or made or module.check_mode or is_held(engine, stack, owner))
+    # Either the owner released the lock between the two requests, or the config is not a lock.
     if missing and not create(engine, stack, owner):
         name = lock.config_name(stack)
         raise LockError(
@@ -230,34 +230,34 @@ def replaced(module: AnsibleModule) -> list[str]:
     return module.params["replace"] or []
 
 
-def judge(
+def find_conflicts(
     module: AnsibleModule,
     engine: Engine,
     stack: str | None,
     owner: dict[str, Any],
     watch: float = lock.WATCH_SECONDS,
 ) -> tuple[list[lock.Lock], list[lock.Lock]]:
-    """(the locks in the way, those among them that hold no more and are removed)."""
+    """Return the conflicting locks as (those still held, the stale ones to remove)."""
     others = lock.in_the_way(lock.find_all(engine), stack, owner)
     judged = [one for one in others if one.id in replaced(module)]
     maybe = [one for one in others if one not in judged and end_of(module, one) < time.time()]
     old = [one for one in maybe if one.lease is None]
     leased = [one for one in maybe if one.lease is not None]
-    # Somebody who is alive anyway spares the watch.
+    # If another holder is alive anyway, watching for renewals is pointless.
     if len(judged) + len(maybe) < len(others) or module.check_mode or not watch:
         leased = []
     over = [*judged, *old, *not_renewed(engine, leased, watch)]
     return [one for one in others if one not in over], over
 
 
-def end_of(module: AnsibleModule, one: lock.Lock) -> float:
-    """When a lock ends, with the deprecated option stale_after."""
+def end_of(module: AnsibleModule, held: lock.Lock) -> float:
+    """Return a lock's expiry time, honouring the deprecated option stale_after."""
     seconds = module.params.get("stale_after")
-    return one.renewed + seconds if seconds and one.lease is None else one.end
+    return held.renewed + seconds if seconds and held.lease is None else held.end
 
 
 def not_renewed(engine: Engine, locks: Sequence[lock.Lock], seconds: float) -> list[lock.Lock]:
-    """Those of these locks that nobody renews while they are watched."""
+    """Watch the locks for `seconds`, and return those that were not renewed."""
     left = list(locks)
     end = time.monotonic() + seconds
     while left and time.monotonic() < end:
@@ -268,7 +268,7 @@ def not_renewed(engine: Engine, locks: Sequence[lock.Lock], seconds: float) -> l
 
 
 def create(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
-    """Make the lock; False where its name is taken already."""
+    """Create the lock, and return False if its name is already taken."""
     try:
         engine.post("/configs/create", lock.new_config(stack, owner))
     except EngineError as error:
@@ -278,54 +278,54 @@ def create(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
     return True
 
 
-def have(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
+def is_held(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
     """Whether the lock is this run's already."""
     name = lock.config_name(stack)
     return any(one.name == name and lock.same(one.content, owner) for one in lock.find_all(engine))
 
 
 def unlock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Give one's own lock back."""
+    """Release this run's lock."""
     if not module.check_mode:
         lock.give_back(engine, wanted(module), module.params["owner"])
     return {"changed": False, "held": False}
 
 
 def read(_module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """All locks."""
+    """List all locks."""
     locks = [one.describe(time.time()) for one in lock.find_all(engine)]
     lines = [f"{one['name']} ({one['scope']}): {lock.line(one)}" for one in locks]
     return {"changed": False, "locks": locks, "lines": lines}
 
 
 def free(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Remove a lock by its name, when nobody renews it; all of them without a name."""
+    """Remove the named lock unless it is being renewed; without a name, remove all locks."""
     name, force = module.params["name"], module.params["force"]
     locks = lock.find_all(engine)
     if not name:
-        for one in locks:
-            lock.remove(engine, one.id)
+        for held in locks:
+            lock.remove(engine, held.id)
         return {"changed": bool(locks), "lines": [f"freed {one.name}" for one in locks]}
     found = next((one for one in locks if one.name == name), None)
     if found is None:
         there = ", ".join(one.name for one in locks) or "none"
         hint = f" Did you mean {name}_lock?" if f"{name}_lock" in there.split(", ") else ""
         raise LockError(f"there is no lock {name!r}. Locks: {there}.{hint}")
-    said = lock.line(found.describe(time.time()))
+    text = lock.line(found.describe(time.time()))
     if module.check_mode:
-        return {"changed": True, "lines": [f"would free {name}: {said}"]}
+        return {"changed": True, "lines": [f"would free {name}: {text}"]}
     if (
         found.lease is not None
         and not force
         and not not_renewed(engine, [found], lock.WATCH_SECONDS)
     ):
         raise LockError(
-            f"{name} is in use: {said}. Its owner has just renewed or released it, so that run is "
+            f"{name} is in use: {text}. Its owner has just renewed or released it, so that run is "
             "active. Wait until it is over, or end it on its controller (Ctrl-C): its lock is "
             "then gone after two minutes at the latest."
         )
     lock.remove(engine, found.id)
-    return {"changed": True, "lines": [f"freed {name}: {said}"]}
+    return {"changed": True, "lines": [f"freed {name}: {text}"]}
 
 
 def renewed(module: AnsibleModule, engine: Engine) -> dict[str, Any]:

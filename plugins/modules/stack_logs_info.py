@@ -99,7 +99,7 @@ from ..module_utils.watch import logs
 
 
 def read(params: Mapping[str, Any], engine: Engine) -> dict[str, Any]:
-    """See RETURN. Raises EngineError and ComposeError."""
+    """Read the stack's container logs on this node. Raises EngineError and ComposeError."""
     query = {"stdout": "true", "stderr": "true", "timestamps": "true"}
     if params["since"]:
         query["since"] = f"{time.time() - seconds(params['since'], 'since'):.0f}"

@@ -432,7 +432,7 @@ STATES = ["read", "recorded", "labelled", "admitted", "marked"]
 
 
 def work(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """The result for the state that is wanted."""
+    """Do the work of the option `state`, and return the module's result."""
     params, dry = module.params, module.check_mode
     state, stack = params["state"], params["stack"]
     if state == "recorded":

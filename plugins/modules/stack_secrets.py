@@ -128,13 +128,13 @@ class QuietModule(AnsibleModule):
 
 
 def kinds(module: AnsibleModule) -> dict[str, str]:
-    """The kinds to work on, each with the option that has its values."""
+    """Return the kinds to work on, each with the option that has its values."""
     only = module.params.get("kind")
     return {only: "secrets"} if only else {kind: f"{kind}s" for kind in KINDS}
 
 
 def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Create what is missing."""
+    """Create the missing secrets and configs."""
     stack = module.params["stack"]
     names: dict[str, str] = {}
     created: list[str] = []
@@ -155,7 +155,7 @@ def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
 
 def prune(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Remove what nobody needs any more."""
+    """Remove the secrets and configs that are no longer needed."""
     stack, keep = module.params["stack"], module.params["keep"]
     removed = cleanup.prune(engine, stack, kinds(module), keep, module.check_mode)
     return {"changed": bool(removed), "removed": removed}

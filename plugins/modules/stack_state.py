@@ -83,7 +83,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         raise ServiceError(f"the stack {stack} has no services.")
     lines: list[str] = []
     changed: dict[str, str] = {}
-    # Also what was stopped before: an interrupted run may have left containers that still write.
+    # Wait for already stopped services too: an interrupted run may have left writing containers.
     ending = {
         one["ID"]: name for name, one in services.items() if stops and stopped.can_stop(one["Spec"])
     }

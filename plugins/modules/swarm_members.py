@@ -82,7 +82,7 @@ from ..module_utils.release.services import wait
 
 
 class MemberError(Exception):
-    """What forbids to go on, in the user's words."""
+    """A node cannot be promoted, demoted or removed; the message is for the user."""
 
 
 def forgotten(node: dict[str, Any]) -> bool:
@@ -94,7 +94,7 @@ def forgotten(node: dict[str, Any]) -> bool:
 
 
 class Members:
-    """The steps, each with its effect waited for."""
+    """Promotes, demotes and removes nodes, and waits until each change takes effect."""
 
     def __init__(
         self,

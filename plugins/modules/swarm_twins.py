@@ -108,7 +108,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         name = node_name(heir.node)
         before[name] = dict(sorted((heir.node["Spec"].get("Labels") or {}).items()))
         after[name] = dict(sorted(heir.spec["Labels"].items()))
-        # The labels go first: interrupted here, the next call finds the twin again.
+        # Copy the labels first: after an interruption, the next call finds the stale node again.
         if not module.check_mode:
             path = f"/nodes/{heir.node['ID']}"
             update(engine, path, functools.partial(with_labels, heir))

@@ -82,7 +82,7 @@ from ..module_utils.model.ports import GOSSIP_PORT
 
 
 def state_of(engine: Engine) -> str:
-    """LocalNodeState of the engine."""
+    """Return the engine's LocalNodeState."""
     return str((engine.get("/info").get("Swarm") or {}).get("LocalNodeState") or "inactive")
 
 
@@ -128,7 +128,7 @@ def unlock(module: AnsibleModule, engine: Engine) -> str:
 
 def restart(module: AnsibleModule, engine: Engine) -> str:
     """Restart and unlock the engine, and return its new state."""
-    # Docker's unit may start three times a minute, and counts these.
+    # Reset the counter, because Docker's unit may start only three times a minute.
     commands.run(["systemctl", "reset-failed", "docker.service"])
     code, _output, errors = commands.run(["systemctl", "restart", "docker.service"])
     if code:

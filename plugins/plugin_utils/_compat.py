@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""All that this collection needs of ansible-core beyond its documented plugin API.
+"""Wrap every use of ansible-core that goes beyond its documented plugin API.
 
 Any release of ansible-core may change these. tests/unit/test_compat.py has the contract of each.
 """
@@ -25,17 +25,17 @@ from ansible.utils.vars import load_extra_vars
 
 
 def cli_option(name: str) -> Any:
-    """An option of ansible-playbook by its parser's name, such as `args`; None if it is unknown."""
+    """Return an ansible-playbook option by its parser name, such as `args`, or None."""
     return context.CLIARGS.get(name)
 
 
 def extra_variables() -> dict[str, Any]:
-    """What this run was given with -e, not evaluated."""
+    """Return the run's extra variables, unevaluated."""
     return dict(load_extra_vars(DataLoader()))
 
 
 def controller_pid() -> int:
-    """The process ID of ansible-playbook, asked in a task: each task is a fork of that process."""
+    """Return the pid of ansible-playbook. Call this in a task, which is a fork of it."""
     return os.getppid()
 
 
@@ -65,7 +65,7 @@ def is_rescued(task: Any) -> bool:
 
 
 def role_call_variables(task: Any) -> Mapping[str, Any]:
-    """The `vars` of the include, import or entry under `roles` that brought a task's role."""
+    """Return the `vars` of the include, import or `roles` entry that loaded a task's role."""
     call = task
     while call is not None and not isinstance(call, IncludeRole):
         call = call._parent
@@ -74,7 +74,7 @@ def role_call_variables(task: Any) -> Mapping[str, Any]:
 
 
 def task_variables(task: Any, host: str) -> dict[str, Any]:
-    """What a task would see on another host; `hostvars` lacks the variables of play and task."""
+    """Return a task's variables on another host; `hostvars` lacks play and task variables."""
     manager = task.get_variable_manager()
     found: dict[str, Any] = manager.get_vars(
         play=task.get_play(), host=manager._inventory.get_host(host), task=task
@@ -83,14 +83,14 @@ def task_variables(task: Any, host: str) -> dict[str, Any]:
 
 
 def host_variables(hostvars: Any, host: str) -> dict[str, Any]:
-    """`hostvars[host]`, not evaluated."""
+    """Return `hostvars[host]`, unevaluated."""
     return dict(hostvars.raw_get(host))
 
 
 def run_action(
     caller: ActionBase, name: str, args: Mapping[str, Any], templar: Templar
 ) -> dict[str, Any]:
-    """The result of another action, run within the caller's task with the templar's variables."""
+    """Run another action within the caller's task, with the templar's variables."""
     task = copy.copy(caller._task)
     task.action, task.args = name, dict(args)
     action = action_loader.get(

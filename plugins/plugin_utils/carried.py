@@ -16,7 +16,7 @@ from ..module_utils.model.stack_file import StackFile
 
 
 def carry(stack: StackFile, beside: Path, root: Path) -> None:
-    """relative_mounts.carry. Paths start at `beside`; `root` is the stack's folder."""
+    """Run relative_mounts.carry with paths from `beside`; `root` is the stack's folder."""
     relative_mounts.carry(stack, _Disk(beside, root.resolve()))
 
 
@@ -40,15 +40,15 @@ class _Disk:
         return (one.relative_to(top).as_posix() for one in self._walk(top, (top.resolve(),)))
 
     def _walk(self, folder: Path, above: tuple[Path, ...]) -> Iterator[Path]:
-        for one in sorted(one for one in folder.iterdir() if one.name != ".git"):
-            real = Path(os.path.realpath(one))
-            if not one.name.isprintable():
+        for entry in sorted(one for one in folder.iterdir() if one.name != ".git"):
+            real = Path(os.path.realpath(entry))
+            if not entry.name.isprintable():
                 raise _problem(folder, "a name in it is not UTF-8, or has a control character")
             if not (real.is_relative_to(above[0]) or real.is_relative_to(self.root)):
-                raise _problem(one, "it links to a file outside of the stack's folder")
+                raise _problem(entry, "it links to a file outside of the stack's folder")
             if any(parent.is_relative_to(real) for parent in above):
-                raise _problem(one, "it links to a folder that contains it")
-            yield from self._walk(one, (*above, real)) if one.is_dir() else [one]
+                raise _problem(entry, "it links to a folder that contains it")
+            yield from self._walk(entry, (*above, real)) if entry.is_dir() else [entry]
 
     def read(self, path: str, most: int) -> tuple[bytes, bool]:
         file = self.beside / path

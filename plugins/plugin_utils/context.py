@@ -60,9 +60,9 @@ Stacks = dict[str, dict[str, Any]]
 
 
 class Context:
-    """Computes each part when it is first asked for, and nothing that the part does not need.
+    """Computes each part when it is first read, and nothing that the part does not need.
 
-    `plain` and `logins` have secret values. So have `own_secrets`, `derived_secrets` and `secrets`,
+    `plain` and `logins` have secret values. So do `own_secrets`, `derived_secrets` and `secrets`,
     which may create them.
     """
 
@@ -75,15 +75,15 @@ class Context:
         folder = given.get("inventory_dir")
         folder = folder or (managers and given.of_host(managers[0]).get("inventory_dir"))
         self._folders = folders(given, self._here, str(folder or f"{self._here}/inventory"))
-        # Variables and definitions may use it, and as a template it would need this context.
+        # Variables and definitions may use credentials_folder; a template for it would recurse.
         self.values = given.beside(credentials_folder=self._folders.credentials)
 
     def beside(self, **more: Any) -> Context:
-        """The context after a task has registered these results."""
+        """Return a context with additional variables, such as a task's registered results."""
         return Context(self._loader, self.values.templar, self.values.beside(**more))
 
     def lookup(self, plugin: str, /, *terms: Any, **options: Any) -> list[Any]:
-        """The values of a lookup plugin."""
+        """Run a lookup plugin and return its values."""
         found = lookup_loader.get(plugin, loader=self._loader, templar=self.values.templar)
         return list(found.run(list(terms), self.values.raw, **options))
 
@@ -119,7 +119,7 @@ class Context:
 
     @cached_property
     def stacks(self) -> Stacks:
-        """The inputs of the run's stacks by name, as preflight has registered them if it has."""
+        """The inputs of the run's stacks by name, from preflight's result if there is one."""
         return self._registered or self.resolve()
 
     @property
@@ -136,9 +136,9 @@ class Context:
         return recorded and not flag(values, "survey_remove")
 
     def locate(self, name: str) -> dict[str, str]:
-        """{name, folder, file} of a stack, with `problem` where the run does without the file.
+        """Return a stack's {name, folder, file}, or `problem` for a bad file that is not needed.
 
-        Raises AnsibleOptionsError for a stack that is not there, or a file that is not right.
+        Raises AnsibleOptionsError for a missing stack or an invalid file.
         """
         of_stack = self.beside(stack=name)
         (folder,) = of_stack.lookup(f"{OURS}stack_file", name, folder=True)
@@ -152,12 +152,12 @@ class Context:
 
     @cached_property
     def located(self) -> list[dict[str, str]]:
-        """`locate` of each stack of the run."""
+        """The result of `locate` for each stack of the run."""
         names = self.listed if self.run.several_stacks else [self.run.stack]
         return [self.locate(name) for name in names]
 
     def resolve(self, running: Mapping[str, Any] | None = None, problem: str = "") -> Stacks:
-        """The inputs of the run's stacks, read anew; `running` is what the stack's lock returned.
+        """Reread the inputs of the run's stacks; `running` is the result of the stack's lock.
 
         With a `problem` the definition is not used. Raises AnsibleOptionsError, DefinitionError and
         MissingReleaseError.
@@ -234,7 +234,7 @@ class Context:
 
     @cached_property
     def draft(self) -> Any:
-        """The stack file as it will be, but for digests and the names of secrets."""
+        """The future stack file, still without digests and the full names of secrets."""
         inputs, cluster = self.inputs, self.cluster
         if self.plain:
             return complete_stack(
@@ -283,7 +283,7 @@ class Context:
 
     @property
     def own_secrets(self) -> dict[str, Any]:
-        """The definition's `secrets`, with the inventory's over them."""
+        """The definition's `secrets`, overridden by the inventory's."""
         variable = inventory_variable(self.run.stack, "secrets")
         given = self.values.strictly(variable) if variable in self.values.raw else {}
         return {**self._defined("secrets"), **(given if isinstance(given, Mapping) else {})}
@@ -300,7 +300,7 @@ class Context:
 
     @property
     def secrets(self) -> dict[str, Any]:
-        """The values that a release stores: all but the kept ones."""
+        """The secret values that a release stores, which exclude `kept_secrets`."""
         every = {**self.plain.get("secrets", {}), **self.own_secrets, **self.derived_secrets}
         kept = self.kept_secrets
         return {name: value for name, value in every.items() if name not in kept}
@@ -316,7 +316,7 @@ class Context:
 
     @cached_property
     def edge_env(self) -> Mapping[str, Any]:
-        """What the inventory sets of the edge's variables."""
+        """The edge's variables that the inventory sets."""
         env = stack_inputs.of_inventory(self.values.templar, EDGE, ("env",))[0].get("env")
         return env if isinstance(env, Mapping) else {}
 
@@ -330,14 +330,14 @@ class Context:
         return [host for inputs in stacks.values() for host in inputs["hosts"]]
 
     def route_names(self) -> certificates.RouteNames:
-        """Raises AnsibleError, and CertificateError for edge_certificates."""
+        """Return the edge's certificate names. Raises AnsibleError and CertificateError."""
         more, given = self.values.get("edge_names"), self.values.get("edge_certificates")
         now = datetime.datetime.now(datetime.UTC)
         return certificates.route_names(self.route_hosts(), more, given, self.edge_env, now)
 
     @property
     def _registered(self) -> Stacks:
-        """Empty before preflight, and where an earlier playbook of the run had another stack."""
+        """Preflight's stack inputs; empty before preflight or if it ran for another stack."""
         stacks: Stacks = self.values.get("survey_inputs", {}).get("stacks", {})
         return stacks if self.run.stack in stacks else {}
 
@@ -348,15 +348,15 @@ class Context:
         return str(inputs.get("unread", ""))
 
     def _defined(self, key: str) -> dict[str, Any]:
-        # Not by `inputs`: the other keys of a definition may use a secret.
+        # Do not use `inputs` here, because the other keys of a definition may use a secret.
         stack = self._registered.get(self.run.stack) or self.locate(self.run.stack)
         if stack.get("unread") or stack.get("problem"):
             return {}
         return dict(defined(self._loader, self.values.templar, stack["file"], [key]).get(key) or {})
 
     def _edge_ca(self) -> str:
-        """Empty with ACME, whose first certificate comes later, and for certificates with errors,
-        which preflight reports to those who deploy them."""
+        """Return the CA that the edge's clients trust. It is empty with ACME, whose certificate
+        comes later, and for invalid certificates, which preflight reports on deployment."""
         if self.edge_env.get("ACME_EMAIL"):
             return ""
         options = {
@@ -370,7 +370,7 @@ class Context:
         return ""
 
     def _lint_template(self) -> None:
-        """Adds the remarks that need the rendered template. Preflight reports one with errors."""
+        """Add the remarks that need the rendered template; preflight reports a broken one."""
         inputs = self.inputs
         if inputs["files"] or inputs["errors"] or not inputs["backup"]:
             return

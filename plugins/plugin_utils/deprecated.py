@@ -28,7 +28,7 @@ def notice(what: str) -> None:
 
 
 def announcing(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
-    """A filter that prints its notice when it is used.
+    """Wrap a filter so that it prints its deprecation notice when it is used.
 
     With a deprecation in meta/runtime.yml, Ansible prints it as soon as any filter of the
     collection is used, so in every run.
@@ -42,7 +42,7 @@ def announcing(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def options(action: ActionBase, *names: str) -> bool:
-    """Print a notice for each of these options that the task sets; whether it sets any."""
+    """Print a notice for each of these options that is set, and return whether any is."""
     given = [name for name in names if name in action._task.args]
     for name in given:
         notice(f"The option {name} of {action._task.action}")
@@ -50,7 +50,7 @@ def options(action: ActionBase, *names: str) -> bool:
 
 
 def value(content: Any, what: str) -> Any:
-    """A result that prints a notice when a template reads it."""
+    """Wrap a result so that it prints a deprecation notice when a template reads it."""
     return deprecate_value(
         content,
         f"The result {what} is deprecated.",
@@ -103,7 +103,7 @@ class Registered(Mapping[str, Mapping[str, Any]]):
 def with_host_info(
     task_vars: Mapping[str, Any] | None, info_variable: str | None
 ) -> dict[str, Any]:
-    """A task's variables, whose `hostvars` follow the option info_variable."""
+    """Return a task's variables, whose `hostvars` follow the option info_variable."""
     given = task_vars or {}
     return {**given, "hostvars": Registered(given.get("hostvars", {}), info_variable)}
 
@@ -111,19 +111,19 @@ def with_host_info(
 def for_filter(
     name: str, hostvars: Mapping[str, Mapping[str, Any]], info_variable: str | None
 ) -> Registered:
-    """The `hostvars` of the filter of that name, following its option info_variable."""
+    """Return the `hostvars` of the filter of that name, following its option info_variable."""
     if info_variable:
         notice(f"The option info_variable of {name}")
     return Registered(hostvars, info_variable)
 
 
 def with_old_keys(findings: Sequence[Mapping[str, str]]) -> list[dict[str, Any]]:
-    """stack_lint's findings, with `level` and `problem` beside `severity` and `what`."""
+    """Return stack_lint's findings, with `level` and `problem` beside `severity` and `what`."""
     return [
         {
-            **one,
-            "level": value(one["severity"], "findings[].level of stack_lint"),
-            "problem": value(one["what"], "findings[].problem of stack_lint"),
+            **finding,
+            "level": value(finding["severity"], "findings[].level of stack_lint"),
+            "problem": value(finding["what"], "findings[].problem of stack_lint"),
         }
-        for one in findings
+        for finding in findings
     ]

@@ -12,7 +12,7 @@ from typing import Any
 import yaml
 
 FOLDER = Path(__file__).resolve().parents[2] / "roles/docker_engine/vars"
-# Another system with an engine of its own gets its Python libraries as this relative does.
+# An unlisted system with its own engine gets its Python libraries like these distributions.
 _RELATIVES = {"apt": "debian", "dnf": "rocky"}
 
 
@@ -27,7 +27,7 @@ def _known() -> dict[str, dict[str, Any]]:
 
 
 def _release(system: Mapping[str, Any]) -> str | None:
-    """The key of a host's release in its file: 24.04 is itself, and 9.6 is 9."""
+    """Return a release's key in its distribution's file: 24.04 for 24.04, and 9 for 9.6."""
     version = str(system.get("version_id"))
     releases = _known().get(str(system.get("id")), {}).get("releases", {})
     return next((key for key in (version, version.partition(".")[0]) if key in releases), None)
@@ -39,9 +39,9 @@ def is_supported(system: Mapping[str, Any]) -> bool:
 
 
 def distribution(system: Mapping[str, Any]) -> dict[str, Any]:
-    """A release's entry laid over that of its distribution, with its key as `release`.
+    """Return a distribution's settings, overridden by its release's, whose key is `release`.
 
-    Empty for a system without apt or dnf.
+    The result is empty for a system without apt or dnf.
     """
     if release := _release(system):
         entry = _known()[system["id"]]

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The failures of a run as lines for people: what the callback `concise` prints last."""
+"""Format a run's failures, which the callback `concise` prints last."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .heartbeat import on_hosts
 from .printing import UNPRINTED
 
 Result = Mapping[str, Any]
-# A heading with {} for the hosts, and the cause. A refusal of ours needs no heading.
+# A heading with {} for the hosts, and the cause. The collection's own errors need no heading.
 Failure = tuple[str, tuple[str, ...]]
 
 OUTPUT_LINES = 20
@@ -21,19 +21,19 @@ HIDDEN = "The details are hidden, because the task has no_log."
 
 
 def parts(result: Result) -> list[Result]:
-    """The results of a loop's items, or the result itself."""
+    """Return the result itself, followed by the results of its loop items, if any."""
     items = result.get("results")
     is_loop = isinstance(items, list) and all(isinstance(one, Mapping) for one in items)
     return [result, *items] if is_loop and items else [result]
 
 
 def unprinted(result: Result) -> list[str]:
-    """The lines that `printing.refuse` left to the callback."""
+    """Return the lines that `printing.refuse` left to the callback."""
     return [line for one in parts(result) if one.get(UNPRINTED) for line in one["findings"]]
 
 
 def cause(result: Result) -> list[str]:
-    """A failed result's message, and the end of its program's output."""
+    """Return a failed result's message, and the end of its program's output."""
     if "censored" in result:
         return [HIDDEN]
     lines: list[str] = []
@@ -51,10 +51,10 @@ class Failures:
 
     _hosts: dict[Failure, list[str]] = field(default_factory=dict)
     _rescued: dict[str, tuple[str, list[str]]] = field(default_factory=dict)
-    _said: list[str] = field(default_factory=list)
+    _printed: list[str] = field(default_factory=list)
 
     def failed(self, host: str, task: str, result: Result, path: str = "") -> None:
-        """A failure that no rescue handles. `path` is the task's file and line."""
+        """Record a failure that no rescue handles. `path` is the task's file and line."""
         if lines := unprinted(result):
             self._add(host, ("", tuple(lines)))
         else:
@@ -66,27 +66,27 @@ class Failures:
         self._add(host, (f"{task} failed{{}}, which is unreachable:", tuple(cause(result))))
 
     def rescued(self, host: str, task: str, result: Result) -> None:
-        """Reported only if a `say` fails the host later, and only what that has left out."""
+        """Record a rescued failure. If a `say` fails the host, its omitted lines are added."""
         if lines := unprinted(result):
             self._rescued[host] = (task, lines)
         elif "censored" not in result and "findings" not in result:
             self._rescued[host] = (task, cause(result))
 
     def forget_rescued(self, host: str) -> None:
-        """The host has failed for another reason."""
+        """Drop a host's rescued failure, because the host has failed for another reason."""
         self._rescued.pop(host, None)
 
     def said(self, lines: Iterable[str]) -> None:
-        """Lines that a task has printed."""
+        """Record the lines that a task has printed, so that they are not repeated."""
         if self._rescued:
-            self._said += lines
+            self._printed += lines
 
     def take(self) -> list[str]:
-        """The lines of all failures since the last call."""
+        """Return the lines of all failures since the last call."""
         final: list[str] = []
         for (heading, lines), hosts in self._hosts.items():
             final += _block(heading, hosts, lines)
-        known = " ".join(" ".join([*self._said, *final]).split())
+        known = " ".join(" ".join([*self._printed, *final]).split())
         earlier: list[str] = []
         for host in dict.fromkeys(host for hosts in self._hosts.values() for host in hosts):
             task, told = self._rescued.pop(host, ("", []))

@@ -21,7 +21,7 @@ from . import printing
 
 
 def scan_here(options: Mapping[str, Any]) -> dict[str, str]:
-    """The state of each target of a smoke test or a probe, as the controller finds it."""
+    """Scan the targets of a smoke test or a probe from the controller."""
     ways = Ways(options["port"], options.get("edge"))
     return filtered.scan(ways, ways.nodes(options["addresses"]))
 
@@ -29,7 +29,7 @@ def scan_here(options: Mapping[str, Any]) -> dict[str, str]:
 def find(
     action: ActionBase, options: Mapping[str, Any], task_vars: dict[str, Any]
 ) -> tuple[dict[str, str], filtered.Filtered]:
-    """(The controller's scan, what is filtered.) The host is used only if a port is closed."""
+    """Return (the controller's scan, filtered targets). The host scans only closed ports."""
     outside = scan_here(options)
     pairs = filtered.inside_targets(outside, options["addresses"], options["inside"])
     if not pairs:
@@ -49,7 +49,7 @@ def find(
         result = {}
     if "ports" not in result:
         return outside, filtered.Filtered()
-    # Once more: a port that opened meanwhile, after a deploy or a reboot, is not filtered.
+    # Scan again: a port that opened meanwhile, after a deploy or a reboot, is not filtered.
     outside = scan_here(options)
     return outside, filtered.classify(outside, pairs, result["ports"])
 

@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What each of Ansible's forks would compile anew, loaded once by the process that makes them.
+"""Preload plugins in Ansible's main process, so that its forks need not compile them again.
 
-Its loader of collections uses no bytecode, and whoever asks for one filter gets the files of all.
+The collection loader uses no bytecode, and loading one filter loads the files of all filters.
 """
 
 from __future__ import annotations
@@ -20,6 +20,6 @@ def load_once() -> None:
         lookup_loader.get(f"monsterstack.swarm.{name}")
     lookup_loader.get("ansible.builtin.vars")
     filter_loader.get("monsterstack.swarm.node_set")
-    with suppress(KeyError):  # a collection that is missing is named where it is used
+    with suppress(KeyError):  # a missing collection is reported where it is used
         filter_loader.get("community.crypto.x509_certificate_info")
     _compat.prepare_for_forks()

@@ -26,12 +26,12 @@ MOST_HOSTS = 8
 
 
 def title(task: Any) -> str:
-    """A task's name, behind its role's short name."""
+    """Return a task's name, prefixed with its role's short name."""
     return str(task.get_name()).strip().removeprefix("monsterstack.swarm.").replace(" : ", ": ", 1)
 
 
 def on_hosts(hosts: Sequence[str]) -> str:
-    """` on m1, m2`; empty for the controller alone."""
+    """Return a phrase such as ` on m1, m2`, or "" for the controller alone."""
     if list(hosts) == ["localhost"]:
         return ""
     more = f" and {len(hosts) - MOST_HOSTS} more" if len(hosts) > MOST_HOSTS else ""
@@ -50,7 +50,7 @@ class Heartbeat:
         self._thread = threading.Thread(target=self._work, daemon=True)
 
     def start(self) -> None:
-        """Ansible holds the lock of stdout while it forks, so a thread may print."""
+        """Start the thread. It may print, because Ansible locks stdout while it forks."""
         self._thread.start()
         atexit.register(self.stop)
 

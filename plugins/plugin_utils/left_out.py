@@ -46,6 +46,6 @@ class Skipping(ActionBase):
             return {"changed": False, KEY: {task_vars["inventory_hostname"]: cause}}
 
     def cleanup(self, force: bool = False) -> None:
-        """Without pipelining this would connect again, to remove the module's files."""
+        """Skip the cleanup of a lost host, which would reconnect if pipelining is off."""
         if not self._lost:
             super().cleanup(force)

@@ -30,7 +30,7 @@ def publish(
 
 
 def _headline(given: Mapping[str, Any], planned: bool, summary: str) -> str:
-    """What was looked at and how much was found, in one line."""
+    """Return one line with what the lint checked and how much it found."""
     services = len(given["compose"].get("services") or ())
     about = f"The stack {given['stack']} with {services} service{'' if services == 1 else 's'}"
     if not planned:
@@ -42,7 +42,7 @@ def _headline(given: Mapping[str, Any], planned: bool, summary: str) -> str:
 
 
 def _write(path: Path, stack: str, planned: bool, findings: Sequence[Mapping[str, str]]) -> None:
-    """The findings as JSON, also when there are none."""
+    """Write the findings as JSON, also when there are none."""
     report = {
         "when": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
         "stack": stack,

@@ -32,7 +32,7 @@ def remember(receivers: Sequence[Receiver]) -> None:
 
 
 def remembered() -> list[Receiver]:
-    """The receivers of this run."""
+    """Return the receivers that `remember` stored in this run."""
     if not _file().exists():
         return []
     return [Receiver(**one) for one in json.loads(_file().read_text(encoding="utf-8"))]
@@ -49,7 +49,7 @@ def send(
         failures = [_post(receiver.url, *one, seconds) for one in requests]
         problems[receiver] = next(filter(None, failures), "")
 
-    # Daemons: a receiver that sends its response byte by byte must not hold up the exit.
+    # Use daemon threads: a receiver that sends its response slowly must not hold up the exit.
     threads = [threading.Thread(target=deliver, args=(one,), daemon=True) for one in problems]
     deadline = time.monotonic() + seconds
     for thread in threads:
@@ -60,7 +60,7 @@ def send(
 
 
 def _post(url: str, headers: dict[str, str], body: bytes, seconds: float) -> str:
-    """Why the request failed, or "". Exceptions' texts are not used: they may hold the URL."""
+    """Post and return the error or "", but no exception's text, which may hold the URL."""
     # Imported here because it is slow, and most runs notify nobody.
     from http.client import HTTPException
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""For processes of the controller that outlive the task that started them: a way to its host."""
+"""Run modules from a controller process that outlives the task that started it."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stack's folder as Docker's users have it: docker-stack.yml, .env and what they name."""
+"""Read a plain stack's folder: docker-stack.yml, .env and the files that they refer to."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ PWD = "PWD"
 
 @dataclass
 class PlainStack:
-    """The stack file with its variables' values; names of its files, and of those passed over.
+    """An interpolated stack file, with the names of the files that were read and skipped.
 
     `beside` is the folder where relative paths begin. `texts` are those of all files that may have
     variables: the stack files, what they include, and .env.
@@ -51,7 +51,7 @@ def is_plain(folder: str | Path) -> bool:
 
 
 def files_of(folder: Path) -> list[str]:
-    """The stack files of a folder that have a usual name, the one that counts first.
+    """Return a folder's stack files with a standard name, in order of precedence.
 
     A broken link counts: the next file may be meant for a laptop.
     """
@@ -65,7 +65,7 @@ def files_of(folder: Path) -> list[str]:
 
 
 def given_values(given: Any, variable: str) -> tuple[dict[str, str], list[Finding]]:
-    """The values that the inventory gives, as text. `variable` is the inventory's name for them."""
+    """Convert the values of the inventory's `variable` to strings, and report invalid ones."""
     if not isinstance(given, Mapping):
         text, remedy = "it is not a dictionary", "Write NAME: value, each on a line of its own."
         return {}, [error(variable, text, remedy)]
@@ -75,7 +75,7 @@ def given_values(given: Any, variable: str) -> tuple[dict[str, str], list[Findin
         if value is None or isinstance(value, Mapping | list | tuple):
             findings.append(error(f"{variable}.{name}", "it is not text", "Write one value."))
         elif isinstance(value, float):
-            # 1.10 is 1.1 by now.
+            # YAML has already read 1.10 as 1.1.
             text = "it is a number, which loses its last zeros"
             findings.append(error(f"{variable}.{name}", text, "Write it in quotes."))
         else:
@@ -86,12 +86,12 @@ def given_values(given: Any, variable: str) -> tuple[dict[str, str], list[Findin
 def values_of(
     folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str]
 ) -> dict[str, str]:
-    """The values of variables: `.env`, and `given` over it. `read` says what is wrong with them."""
+    """Return the variables of `.env`, overridden by `given`. `read` reports their errors."""
     return _Variables(Path(folder), definition, given).values
 
 
 def names_of(folder: str | Path, definition: Mapping[str, Any]) -> dict[str, str]:
-    """The names that `.env` has, each with an empty text."""
+    """Return the variable names in `.env`, each mapped to an empty string."""
     variables = _Variables(Path(folder), definition, {})
     return dict.fromkeys([*variables.values, *variables.incomplete], "")
 
@@ -102,7 +102,7 @@ class _Variables:
     def __init__(self, folder: Path, definition: Mapping[str, Any], given: Mapping[str, str]):
         self.file = folder / VALUES
         if not self.file.is_file():
-            self.file = _beside(folder, definition) / VALUES
+            self.file = _base_folder(folder, definition) / VALUES
         self.text, self.findings, found = "", [], DotEnv()
         try:
             self.text = text_of(self.file) if os.path.isfile(self.file) else ""
@@ -117,7 +117,7 @@ class _Variables:
         self.values |= given
 
     def judge(self, texts: Mapping[str, str], stack: stack_file.StackFile) -> None:
-        """An incomplete value is an error where a stack file names it, else a warning."""
+        """Report incomplete values: errors if a stack file uses them, otherwise warnings."""
         stack.findings += self.findings
         for name, line in self.incomplete.items():
             where = f"{self.file}:{line}"
@@ -133,19 +133,19 @@ class _Variables:
                 stack.remarks.append(warning(where, text, remedy, "env-unset"))
 
 
-def _beside(folder: Path, definition: Mapping[str, Any]) -> Path:
-    """As in Docker, the relative paths of all stack files begin beside the first."""
+def _base_folder(folder: Path, definition: Mapping[str, Any]) -> Path:
+    """Return the first stack file's folder, where all relative paths start, as in Docker."""
     files = as_list(definition.get("files"))
     return (folder / str(files[0])).parent if files else folder
 
 
 def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str]) -> PlainStack:
-    """The stack's files as one. `definition` has `files`, `profiles`, `config_folders`.
+    """Read and merge a stack's files. `definition` has `files`, `profiles`, `config_folders`.
 
     `given` are values of variables that win over `.env`.
     """
     folder = Path(os.path.abspath(folder))
-    result = PlainStack(stack_file.StackFile(), _beside(folder, definition))
+    result = PlainStack(stack_file.StackFile(), _base_folder(folder, definition))
     _choose(result, folder, [str(name) for name in definition.get("files") or ()])
     if result.read.findings:
         return result
@@ -154,7 +154,7 @@ def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, 
     paths = [os.path.normpath(folder / name) for name in result.files]
     project = includes.load(paths, values, lambda path: text_of(Path(path)))
     result.texts = [*project.texts.values(), variables.text]
-    _pass_over(result, folder, project, chosen=bool(definition.get("files")))
+    _note_unread(result, folder, project, chosen=bool(definition.get("files")))
     result.read.findings += project.findings
     variables.judge(project.texts, result.read)
     if result.read.findings:
@@ -162,7 +162,7 @@ def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, 
     remarks = result.read.remarks + project.remarks
 
     def content(path: str) -> bytes:
-        return bytes_of(_found(os.path.expanduser(path), result.beside, folder, remarks))
+        return bytes_of(_resolve(os.path.expanduser(path), result.beside, folder, remarks))
 
     profiles = [str(one) for one in definition.get("profiles") or ()]
     stack = stack_file.read(project.texts, values, content, profiles, loaded=project.documents)
@@ -181,7 +181,7 @@ def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, 
 
 
 def _choose(result: PlainStack, folder: Path, named: list[str]) -> None:
-    """The files that definition.yml names, else the first with a usual name, else the only one."""
+    """Choose definition.yml's `files`, else the first standard name, else the only file."""
     result.files = named or files_of(folder)[:1]
     if not result.files:
         others = stack_files_in(folder)
@@ -200,8 +200,8 @@ def _choose(result: PlainStack, folder: Path, named: list[str]) -> None:
         result.read.findings.append(error(str(folder / name), text, "Take it out of `files`."))
 
 
-def _pass_over(result: PlainStack, folder: Path, project: includes.Project, chosen: bool) -> None:
-    """Names the usual stack files that are not read, and the override files that Compose reads."""
+def _note_unread(result: PlainStack, folder: Path, project: includes.Project, chosen: bool) -> None:
+    """Record the unread standard stack files, and override files that Compose would read."""
     first = Path(result.files[0])
     overrides = [
         name
@@ -218,9 +218,9 @@ def _pass_over(result: PlainStack, folder: Path, project: includes.Project, chos
             result.read.remarks.append(notice(str(folder / name), text, "file-unread"))
 
 
-def _found(path: str, beside: Path, folder: Path, remarks: list[Finding]) -> Path:
-    """A relative path begins beside the first stack file. Earlier versions began in the stack's
-    folder, so a file that is only there still counts."""
+def _resolve(path: str, beside: Path, folder: Path, remarks: list[Finding]) -> Path:
+    """Resolve a relative path from the first stack file's folder. Fall back to the stack's folder,
+    where earlier versions started."""
     if os.path.lexists(beside / path) or not os.path.exists(folder / path):
         return beside / path
     text = f"it is used, but Docker would look for it in {beside}"
@@ -229,7 +229,7 @@ def _found(path: str, beside: Path, folder: Path, remarks: list[Finding]) -> Pat
 
 
 def _make_mounts_relative(document: Mapping[str, Any], folder: Path, beside: Path) -> None:
-    """`$PWD/conf` means `./conf`: the nodes do not have the controller's folder."""
+    """Rewrite `$PWD/conf` as `./conf`, because the nodes lack the controller's folder."""
     top = os.path.join(".", os.path.relpath(folder, beside))
     own = re.compile(rf"^{re.escape(str(folder))}(?=[/:]|$)")
     for body in as_mapping(document.get("services")).values():
@@ -244,15 +244,15 @@ def _make_mounts_relative(document: Mapping[str, Any], folder: Path, beside: Pat
 def _check_build(
     where: str, build: dict[str, Any], beside: Path, folder: Path, remarks: list[Finding]
 ) -> list[Finding]:
-    """Whether its Dockerfile is there. Corrects a context that begins in the stack's folder."""
-    # No errors: with images_mode: pull nothing is built.
+    """Check that a build's Dockerfile exists; fix a context relative to the stack's folder."""
+    # These are only warnings, because nothing is built with images_mode: pull.
     texts = [f"build.{key} has no effect" for key in build_options.NO_EFFECT if build.get(key)]
     texts += build_options.unsupported(build)
     remarks += [warning(where, text, build_options.ELSEWHERE, "build-ignored") for text in texts]
     if build_options.URL.search(build["context"]) or build.get("dockerfile_inline"):
         return []
     path = os.path.join(build["context"], build["dockerfile"])
-    file = _found(path, beside, folder, remarks)
+    file = _resolve(path, beside, folder, remarks)
     if not os.path.isfile(file):
         return [error(where, f"{file} cannot be found", "Correct `context` or `dockerfile`.")]
     if file != beside / path:
@@ -261,7 +261,7 @@ def _check_build(
 
 
 def _mount_folder(stack: stack_file.StackFile, own: Path, wanted: Mapping[str, Any]) -> None:
-    """One entry of `config_folders`. Hidden files and subfolders are left out."""
+    """Mount one entry of `config_folders`. Hidden files and subfolders are left out."""
     if not wanted["folder"]:
         return
     folder = own / Path(wanted["folder"]).expanduser()

@@ -35,11 +35,11 @@ SPEC: dict[str, Any] = {
 def check(
     args: Mapping[str, Any], values: Mapping[str, Any], known: Collection[str]
 ) -> list[Finding]:
-    """What `tags`, `words` and `overrides` reject; `values` are those of the words that are set."""
+    """Validate `tags`, `words` and `overrides`; `values` has the words that are set."""
     words = {name: Word(**word) for name, word in args["words"].items()}
     findings = [*check_tags(args["tags"]), *check_words(values, words)]
     if words:
         findings += check_typed(_compat.extra_variables(), known)
-    for one in args["overrides"]:
-        findings += check_overrides(one["name"], one["given"], one["defaults"])
+    for override in args["overrides"]:
+        findings += check_overrides(override["name"], override["given"], override["defaults"])
     return findings

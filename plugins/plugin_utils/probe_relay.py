@@ -20,7 +20,7 @@ from ..module_utils.watch.probe_files import ProbeFolder, alive, identity, this_
 
 # How often the samples are fetched within a lease: every 5 s of 60.
 FETCHES = 12
-LOOK_SECONDS = 0.1
+POLL_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
@@ -82,7 +82,7 @@ class Relay:
     def _wait(self, owner: int) -> None:
         """Wait until the next fetch is due, or the probe is asked to stop."""
         seconds = self.lease / FETCHES
-        wait_until(lambda: self.folder.is_to_end() or not alive(owner), seconds, LOOK_SECONDS)
+        wait_until(lambda: self.folder.is_to_end() or not alive(owner), seconds, POLL_SECONDS)
 
     def _read(
         self, place: str, offset: int, end: bool, forget: bool = False
@@ -92,9 +92,9 @@ class Relay:
         try:
             response = self.ask(asked)
         except AnsibleError as error:
-            time.sleep(LOOK_SECONDS)
+            time.sleep(POLL_SECONDS)
             return {}, f"the host does not respond ({error})"
         if response.get("failed") or "ended" not in response:
-            time.sleep(LOOK_SECONDS)
+            time.sleep(POLL_SECONDS)
             return {}, f"the host did not send its samples ({response.get('msg') or 'no reason'})"
         return response, None

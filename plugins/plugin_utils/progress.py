@@ -37,7 +37,7 @@ WAKE = "test -p {0} && true <>{0} && unlink {0}"
 
 
 def stamped(text: str) -> str:
-    """Return the text behind the minutes and seconds since the run began."""
+    """Prefix a text with the minutes and seconds since the run began."""
     minutes, seconds = divmod(int(time.monotonic() - STARTED), 60)
     return f"{minutes:2}:{seconds:02}  {text}"
 

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Writes result.json and junit.xml, and sends notifications, at the end of every playbook's run.
 
-playbooks/callback_plugins brings it: Ansible loads what lies there for whoever plays or imports one
-of the playbooks, whatever the configuration says.
+playbooks/callback_plugins imports this callback. Ansible loads that folder with any configuration,
+whenever one of the playbooks is run or imported.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ OURS = "monsterstack.swarm."
 
 
 class CallbackModule(CallbackBase):
-    """Hears what every task answered. A result that nobody may see (no_log) is censored already."""
+    """Collects every task's result. Ansible has already censored those with no_log."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
@@ -41,39 +41,39 @@ class CallbackModule(CallbackBase):
         began = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self._began))
         self._result = RunResult(name, began, dry_run=bool(cli_option("check")))
         self._file = Path("artifacts", Path(name).stem, "result.json").absolute()
-        # A run that does not come to its end must not leave the result of the one before.
+        # An interrupted run must not leave the previous run's result behind.
         self._file.unlink(missing_ok=True)
         self._file.with_name("junit.xml").unlink(missing_ok=True)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         del is_conditional
-        # After it Ansible itself goes on as if nothing had failed.
+        # After clear_host_errors, Ansible continues as if nothing had failed.
         if task.args.get("_raw_params") == "clear_host_errors":
             printing.refused()
             self._result.left_out += self._unreachable
             self._failed, self._unreachable = [], []
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        self._take(result)
+        self._collect(result)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        self._take(result)
-        # Where the play goes on from a failure, the run was not refused.
+        self._collect(result)
+        # An ignored or rescued failure does not fail the run.
         if ignore_errors or _compat.is_rescued(result.task):
             return
-        if said := printing.refused() or result.result.get("findings"):
-            self._failed += said
+        if printed := printing.refused() or result.result.get("findings"):
+            self._failed += printed
             return
         answers = [one for one in result.result.get("results", ()) if one.get("failed")]
-        for one in answers or [result.result]:
-            why = one.get("msg") or f"{result.task.get_name()}: failed"
+        for answer in answers or [result.result]:
+            why = answer.get("msg") or f"{result.task.get_name()}: failed"
             self._failed += as_lines(f"{result.host.get_name()}: {why}")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         self._unreachable.append(result.host.get_name())
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        if self._result.playbook in ("help.yml", "init.yml"):  # run anywhere, about no cluster
+        if self._result.playbook in ("help.yml", "init.yml"):  # these concern no cluster
             return
         document = self._result.document(
             time.time() - self._began, bool(stats.changed), self._failed, self._unreachable
@@ -89,7 +89,7 @@ class CallbackModule(CallbackBase):
             for warning in notifier.send(notifier.remembered(), events):
                 self._display.warning(warning)
 
-    def _take(self, result: Any) -> None:
+    def _collect(self, result: Any) -> None:
         action, answer = str(result.task.action), result.result
         if action.startswith(OURS) and isinstance(answer, Mapping):
             name = action.removeprefix(OURS)

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The locks of one run of ansible-playbook, on the controller: which it has, and who renews them.
+"""Track and renew, on the controller, the locks that one run of ansible-playbook holds.
 
-Every task is a process of its own, so what they share lies in the run's folder for temporary files,
-which Ansible removes when the run ends in any orderly way.
+Every task is a separate process, so the shared state is in the run's temporary folder, which
+Ansible removes on any orderly exit.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ from ._compat import cli_option, controller_pid, detach_display
 from .printing import told
 
 LOOK_SECONDS = 0.5
-# This process must not get it as its own: it would end with it.
+# Without O_NOCTTY the terminal could become this process's own, and end it when it closes.
 TO_TERMINAL = os.O_WRONLY | os.O_NOCTTY | os.O_NONBLOCK
-# Ansible ends at once, and its tasks with it: the process that renews the locks is what is left.
+# An interrupt ends Ansible and its tasks at once, so the process that renews locks prints this.
 INTERRUPTED = (
     "This run was interrupted while it changed the stack {stack}. If Swarm was updating services, "
     "it continues by itself, and nothing evaluates the result. The next site.yml or "
@@ -45,7 +45,7 @@ class RunLocks:
         self.pid = pid
         self.begun = lock.begun(pid)
         self.tmp = Path(constants.DEFAULT_LOCAL_TMP) if folder is None else folder
-        # A file for each: several tasks take locks at the same time.
+        # Each lock has its own file, because several tasks take locks at the same time.
         self._held = self.tmp / "monsterstack-locks"
         self._keeper = self.tmp / "monsterstack-locks.keeper"
         self._lost = self.tmp / "monsterstack-locks.lost"
@@ -56,7 +56,7 @@ class RunLocks:
 
     @property
     def names(self) -> set[str]:
-        """Names of the locks that this run has taken and not given back."""
+        """The names of the locks that this run holds."""
         return {path.name for path in self._held.glob("*")}
 
     def taken(self, name: str) -> None:
@@ -70,7 +70,7 @@ class RunLocks:
             self.end_keeper()
 
     def lost(self) -> bool:
-        """Whether a lock of this run is somebody else's now."""
+        """Return whether another run has taken over one of this run's locks."""
         return self._lost.exists()
 
     def note_lost(self) -> None:
@@ -78,12 +78,12 @@ class RunLocks:
             self._lost.touch()
 
     def runs(self) -> bool:
-        """Whether the run goes on."""
+        """Return whether the run's main process is still alive."""
         return lock.runs(self.pid, self.begun)
 
     def terminal(self) -> str:
-        """The terminal on which the run prints its errors; empty where that is a file or a pipe."""
-        if not lock.HAS_PROC:  # its controlling terminal: ps knows no other
+        """Return the terminal of the run's stderr, or "" for a file or a pipe."""
+        if not lock.HAS_PROC:  # ps shows only the controlling terminal
             name = lock.ps(self.pid, "tty")
             return f"/dev/{name}" if name.startswith(("pts/", "tty")) else ""
         try:
@@ -92,15 +92,15 @@ class RunLocks:
             return ""
         return name if name.startswith(("/dev/pts/", "/dev/tty")) else ""
 
-    # The keeper
+    # The keeper is the background process that renews the locks.
 
     def end_keeper(self) -> None:
-        """End the process that renews, if there is one."""
+        """Stop the keeper, if one is running."""
         try:
             pid, begun = self._keeper.read_text(encoding="utf-8").split()
         except (OSError, ValueError):
             return
-        # Only this very process: another one may have its number by now.
+        # Compare the start time too, because the pid may have been reused.
         if lock.begun(int(pid)) == begun:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(int(pid), signal.SIGTERM)
@@ -109,10 +109,10 @@ class RunLocks:
     def start_keeper(
         self, renew: Callable[[], list[str]], give_back: Callable[[str], None]
     ) -> None:
-        """Start a process that renews until the run is over; one before it ends.
+        """Start a keeper that renews the locks until the run ends, replacing any earlier one.
 
-        `renew` returns the names that were renewed; both may raise anything while no manager can
-        be reached.
+        `renew` returns the renewed names. Both callbacks may raise any exception while no manager
+        is reachable.
         """
         self.end_keeper()
 
@@ -123,10 +123,10 @@ class RunLocks:
         detach(work)
 
     def keep(self, renew: Callable[[], list[str]], give_back: Callable[[str], None]) -> None:
-        """In the keeper: renew while the run lives.
+        """Renew the locks while the run is alive. This is the keeper's main loop.
 
-        A run that ended in an orderly way (its folder is gone) gives back what it has. One that
-        was killed may have left a task at work: its locks end by themselves.
+        After an orderly exit, which removes the run's folder, the locks are released. A killed run
+        may have left a task running, so its locks are left to expire.
         """
         me = os.getpid()
         self._keeper.write_text(f"{me} {lock.begun(me)}", encoding="utf-8")
@@ -138,9 +138,9 @@ class RunLocks:
             if time.monotonic() < due or not names:
                 continue
             due = time.monotonic() + lock.RENEW_SECONDS
-            with contextlib.suppress(Exception):  # no manager answers: again in the next round
+            with contextlib.suppress(Exception):  # no manager responds; retry in the next round
                 renewed = set(renew())
-                # Read again: a task may have given one back meanwhile.
+                # Read again: a task may have released a lock meanwhile.
                 if names - renewed and (names & self.names) - renewed:
                     self.note_lost()
         if self.tmp.exists():
@@ -152,7 +152,7 @@ class RunLocks:
                 open(terminal, "w", opener=lambda name, _flags: os.open(name, TO_TERMINAL)) as out,
             ):
                 out.writelines(f"{INTERRUPTED.format(stack=one)}\r\n" for one in stacks)
-        # Ansible keeps the modules that it sends there.
+        # Recreate the folder, because Ansible builds the modules that it sends in it.
         self.tmp.mkdir(mode=0o700)
         try:
             for name in names:
@@ -166,8 +166,8 @@ class RunLocks:
 class OwnedAction(ActionBase):
     """An action whose module may wait for long: it renews the run's locks meanwhile.
 
-    Nothing is begun any more by a run whose lock is somebody else's. With `says_lines` the `lines`
-    of the module's result are printed.
+    The action fails at once if the run has lost a lock. With `says_lines` the `lines` of the
+    module's result are printed.
     """
 
     says_lines = False

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which stack a run is about, and what the stacks' own files say, read as plain YAML."""
+"""Select a run's stack, and read the stacks' own files."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class DefinitionError(AnsibleUndefinedVariable):
 
 
 def listed_stacks(variables: Mapping[str, Any], templar: Templar) -> list[Listed]:
-    """The inventory's list `stacks`. Raises AnsibleOptionsError for what is none."""
+    """Return the inventory's list `stacks`. Raises AnsibleOptionsError if it is invalid."""
     if LIST not in variables:
         return []
     try:
@@ -47,9 +47,9 @@ def listed_stacks(variables: Mapping[str, Any], templar: Templar) -> list[Listed
 
 
 def asked_stack(variables: Mapping[str, Any], default: str, templar: Templar) -> Listed:
-    """The stack that the variable `stack` names as it is, else the first of the list but the edge.
+    """Return the stack named by the unevaluated variable `stack`, else the default of the list.
 
-    Raises AnsibleOptionsError for what is no name.
+    without_edge gives that default. Raises AnsibleOptionsError for an invalid name.
     """
     listed = listed_stacks(variables, templar)
     if "stack" not in variables:
@@ -62,7 +62,7 @@ def asked_stack(variables: Mapping[str, Any], default: str, templar: Templar) ->
 
 
 def shared_networks(loader: DataLoader, variables: Mapping[str, Any], templar: Templar) -> set[str]:
-    """The `shared_networks` of all stacks in the inventory's list, whichever the run is about.
+    """Return the `shared_networks` of all listed stacks, not just of the run's stack.
 
     A definition.yml that cannot be read has none; a run about its stack reports it.
     """
@@ -82,12 +82,12 @@ def shared_networks(loader: DataLoader, variables: Mapping[str, Any], templar: T
 
 
 def content_of(loader: DataLoader, file: str) -> Any:
-    """What is in a file of YAML with templates, which the loader then keeps."""
+    """Load a YAML file with templates, which the loader then caches."""
     return loader.load_from_file(file, cache="all", unsafe=True, trusted_as_template=True)
 
 
 def has_definition(file: Path) -> bool:
-    """Whether a file has a definition's key, also where it is no YAML or no UTF-8."""
+    """Return whether a file has a definition's key, even if it is invalid YAML or UTF-8."""
     try:
         return f"\n{VARIABLE}:".encode() in b"\n" + file.read_bytes()
     except OSError:
@@ -95,7 +95,7 @@ def has_definition(file: Path) -> bool:
 
 
 def definition_text(folder: Path) -> str:
-    """The text of a stack's definition, whatever is wrong with it; empty if it cannot be read."""
+    """Return the text of a stack's definition, even if invalid; "" if it is unreadable."""
     for file in (folder / FILE, folder / FORMER_FILE):
         with contextlib.suppress(OSError):
             return bytes_of(file).decode("utf-8", errors="replace").replace("\0", "")
@@ -103,7 +103,7 @@ def definition_text(folder: Path) -> str:
 
 
 def bytes_of(file: Path) -> bytes:
-    """The content of a file that a stack names. Raises OSError, also for its size."""
+    """Read a file that a stack refers to. Raises OSError, also if the file is too large."""
     if "\0" in str(file):
         raise OSError(errno.EINVAL, "its name has a null character")
     with file.open("rb") as opened:
@@ -115,7 +115,7 @@ def bytes_of(file: Path) -> bytes:
 
 
 def text_of(file: Path) -> str:
-    """A file of YAML or variables. Raises OSError and UnicodeDecodeError."""
+    """Read a file of YAML or variables. Raises OSError and UnicodeDecodeError."""
     content = bytes_of(file)
     # Windows PowerShell writes UTF-16, and Docker's client reads YAML in it.
     wide = content[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
@@ -123,7 +123,7 @@ def text_of(file: Path) -> str:
 
 
 def nodes_of(file: Path) -> stack_yaml.Node | None:
-    """A definition.yml within the limits and without a key twice. Raises AnsibleOptionsError."""
+    """Parse a definition.yml. Raises AnsibleOptionsError, also for limits and duplicate keys."""
     try:
         return stack_yaml.parse(text_of(file))
     except stack_yaml.YamlError as problem:
@@ -139,7 +139,7 @@ def nodes_of(file: Path) -> stack_yaml.Node | None:
 def defined(
     loader: DataLoader, templar: Templar, file: str, keys: Collection[str]
 ) -> dict[str, Any]:
-    """What a definition.yml says under these of its keys, evaluated; nothing else of it is.
+    """Evaluate and return only these keys of a definition.yml.
 
     Raises DefinitionError for a variable that is not defined.
     """
@@ -155,7 +155,7 @@ def defined(
 
 
 def lines_with_undefined(template: Path, message: str) -> list[int]:
-    """The lines of a template that have the variable or key which Jinja's `message` misses."""
+    """Return the template's line numbers that use the undefined name in Jinja's `message`."""
     missed = re.search(r"'([^']+)' is undefined|has no attribute '([^']+)'", message)
     if not missed:
         return []
@@ -172,7 +172,7 @@ def lines_with_undefined(template: Path, message: str) -> list[int]:
 
 
 def read_all(folder: str) -> tuple[dict[str, str], list[str]]:
-    """({path: text} of the stacks' own files in a folder of stacks, paths that cannot be read)."""
+    """Return ({path: text} of the definitions in a folder of stacks, the unreadable paths)."""
     texts: dict[str, str] = {}
     unread: list[str] = []
     try:
@@ -192,9 +192,9 @@ def read_all(folder: str) -> tuple[dict[str, str], list[str]]:
 
 
 def stack_pins(files: Mapping[str, str]) -> tuple[list[str], list[str]]:
-    """(labels that the stacks pin, names of the files that cannot be read), of {name: text}.
+    """Return (the stacks' pin labels, the names of unparsable files) from {name: text}.
 
-    The values are templates of Ansible's and stay unread; the labels are no templates.
+    The pins' values may be templates and are not evaluated; the labels are never templates.
     """
     labels: list[str] = []
     unread: list[str] = []

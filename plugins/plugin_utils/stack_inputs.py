@@ -48,10 +48,10 @@ OVERRIDES = ("settings", "images", "build_args")
 
 @dataclass
 class Described:
-    """What a stack's own files say, as a definition.yml would, and what is wrong with them.
+    """A stack's definition as derived from its files, and their errors.
 
-    Of a plain stack file `tag_from` is variable_tag's, `files` and `passed_over` are names, and
-    `tagged` the services whose images have the tag that was typed by its variable.
+    For a plain stack, `tag_from` is the result of variable_tag, `files` and `passed_over` are file
+    names, and `tagged` are the services whose images get `-e tag` through a variable.
     """
 
     definition: dict[str, Any]
@@ -105,8 +105,8 @@ def take(
         if problem:
             taken[name]["file"] = str(NO_DEFINITION)
     shared = shared_networks(loader, variables, templar)
-    for one in taken.values():
-        one["shared_networks"] = sorted({*one["shared_networks"], *shared})
+    for inputs in taken.values():
+        inputs["shared_networks"] = sorted({*inputs["shared_networks"], *shared})
     for name, findings in check_pins({name: one["pins"] for name, one in taken.items()}).items():
         taken[name]["errors"] += as_data(findings)
     return taken
@@ -145,7 +145,7 @@ def _without_definition(
 ) -> dict[str, Any]:
     """Return a stack's inputs from the cluster's record alone."""
     before = (running.get("current") or {}).get("tag_from")
-    # As if the files said what they said last: the next site.yml must not undo a rollback.
+    # Assume the files' last recorded tag, so that the next site.yml does not undo a rollback.
     tag_from = variable_tag(name, asked, running, before["files"]) if before else {}
     inputs = stack_inputs(name, {}, {}, asked, running, tag_from)
     finding = error(f"stack {name}", " ".join(problem.split()), "Its hooks do not run.")
@@ -175,7 +175,7 @@ def describe(
         return Described(dict(definition))
     given, findings = of_inventory(templar, name, ("env",))
     if findings:
-        # All of its variables would count as missing.
+        # Stop here, or every variable of the stack file would be reported as missing.
         return Described(dict(definition), findings=findings)
     env = given.get("env", {})
     if name == EDGE:
@@ -188,8 +188,8 @@ def describe(
     findings += wrong
     tag_variable = str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)
     first = None if definition.get("tag") is None else str(definition["tag"])
-    said = plain_stacks.values_of(folder, definition, values).get(tag_variable, first)
-    tag_from = variable_tag(name, asked, running, said)
+    file_tag = plain_stacks.values_of(folder, definition, values).get(tag_variable, first)
+    tag_from = variable_tag(name, asked, running, file_tag)
     if tag_from["value"] is not None:
         values[tag_variable] = str(tag_from["value"])
     plain = plain_stacks.read(folder, definition, values)
@@ -229,8 +229,8 @@ def describe(
     if asked.tag is not None and not findings:
         other = plain_stacks.read(folder, definition, {**values, tag_variable: "other"}).read
         typed_now, otherwise = (
-            {name: body.get("image") for name, body in one.document.get("services", {}).items()}
-            for one in (plain.read, other)
+            {name: body.get("image") for name, body in variant.document.get("services", {}).items()}
+            for variant in (plain.read, other)
         )
         tagged = [name for name, image in typed_now.items() if image != otherwise.get(name)]
     return Described(
@@ -255,7 +255,7 @@ def _resolve_stack(
 ) -> dict[str, Any]:
     name = stack["name"]
     content = content_of(loader, stack["file"])[VARIABLE]
-    # An inventory's settings may begin with what the stack says.
+    # An inventory's settings may refer to the stack's definition.
     templar = templar.copy_with_new_env(
         available_variables={**templar.available_variables, VARIABLE: content}
     )
@@ -299,7 +299,7 @@ def _resolve_stack(
         findings += check_overrides(inventory_variable(name, part), given, known)
     variables = templar.available_variables
     if isinstance(env, Mapping):
-        # Those with a decimal point have their error already.
+        # given_values has already reported the floats.
         env = {key: value for key, value in env.items() if not isinstance(value, float)}
     for part, given in (("env", env), ("build_args", inventory.get("build_args"))):
         findings += as_typed.check_inventory(loader, variables, name, part, given)

@@ -48,20 +48,20 @@ class Variables(Mapping[str, Any]):
         return len(self.raw)
 
     def strictly(self, name: str) -> Any:
-        """Raises AnsibleUndefinedVariable for what it needs, and KeyError for the name itself."""
+        """Evaluate a variable. Raises KeyError if it is unset, and AnsibleUndefinedVariable."""
         value = self.raw[name]
         if name in PLAIN or (is_result(name) and not isinstance(value, str)):
             return value
         return self.templar.template(value)
 
     def beside(self, **more: Any) -> Variables:
-        """The same with further variables."""
+        """Return a copy with additional variables."""
         other = Variables(self.templar, {**self.raw, **more})
         other._hosts = self._hosts
         return other
 
     def of_host(self, name: str) -> Variables:
-        """The variables of a host of the inventory, without those of the play."""
+        """Return the variables of a host of the inventory, without those of the play."""
         if name not in self._hosts:
             hostvars = self.raw["hostvars"]
             own = _compat.host_variables(hostvars, name)

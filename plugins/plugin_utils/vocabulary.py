@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The names that the collection knows: words of the command line, playbooks, variables.
+"""List the names that the collection knows: extra variables, playbooks and role inputs.
 
-Its files are read as plain YAML, by the parser in C where there is one: Ansible's own notes where
-each value came from, which takes several times as long.
+The files are read as plain YAML, with the C parser if available. Ansible's loader tracks the origin
+of each value, which takes several times as long.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ..module_utils.checks.words import Word
 
 COLLECTION = Path(__file__).resolve().parents[2]
 WORDS = COLLECTION / "playbooks/vars/words.yml"
-# Roles whose inputs are the playbooks' own: in an inventory such a name is somebody else's.
+# Only playbooks set these roles' inputs, so such a name in an inventory is not meant for them.
 OPERATIONS = ("archive", "guard", "node_turn", "recovery", "release", "survey")
 # Inputs of the other roles by which playbooks say what is worked on, and what may be destroyed.
 TARGETS = (
@@ -36,29 +36,29 @@ TARGETS = (
 
 
 def vocabulary() -> tuple[dict[str, Word], dict[str, str]]:
-    """(the words of the command line, {file of a playbook: what it does})."""
+    """Return (the extra variables by name, {playbook file: its description})."""
     content = _read(WORDS)
     return {name: Word(**word) for name, word in content["words"].items()}, content["playbooks"]
 
 
 def of_all_stacks() -> list[str]:
-    """Files of the playbooks that are about no stack, or about all of the inventory's list."""
+    """Return the playbook files that work on no stack, or on all listed stacks."""
     return list(_read(WORDS)["of_all_stacks"])
 
 
 def role_variables(operations: bool = False) -> tuple[set[str], list[str]]:
-    """(inputs of the roles that an inventory speaks to, the names of these roles).
+    """Return (input names, role names) of the roles that an inventory configures.
 
-    With `operations` those of the other roles, which the playbooks speak to.
+    With `operations`, return those of the roles in OPERATIONS instead.
     """
     roles = _roles(operations)
     return {name for options in roles.values() for name in options}, list(roles)
 
 
 def typed_inputs() -> dict[str, dict[str, Any]]:
-    """{input of a role that an inventory speaks to: its specification}, if not every value will do.
+    """Return {input: specification} of the inventory's role inputs that restrict their values.
 
-    Secrets are none of them: whoever evaluates one may make it.
+    Secrets are left out, because evaluating one may create it.
     """
     return {
         name: option
@@ -69,12 +69,12 @@ def typed_inputs() -> dict[str, dict[str, Any]]:
 
 
 def known_variables(words: Iterable[str], inputs: Iterable[str], stacks: Iterable[str]) -> set[str]:
-    """Every name that an inventory or a command line may use, with those of these stacks."""
+    """Return every name that an inventory or -e may set, including these stacks' variables."""
     return {*words, *inputs, *INVENTORY_VARIABLES, *stack_variables(stacks)}
 
 
 def inputs_of(role: str) -> dict[str, dict[str, Any]]:
-    """{input of a role of this collection: its specification}. Raises OSError for another role."""
+    """Return {input: specification} of a role. Raises OSError if the collection lacks it."""
     specs = _read(COLLECTION / "roles" / role / "meta/argument_specs.yml")["argument_specs"]
     return {
         name: option
@@ -84,7 +84,7 @@ def inputs_of(role: str) -> dict[str, dict[str, Any]]:
 
 
 def _roles(operations: bool = False) -> dict[str, dict[str, dict[str, Any]]]:
-    """{role: {input: its specification}}, of the roles for the inventory or of the others."""
+    """Return {role: {input: specification}} for OPERATIONS, or for all other roles."""
     specs = COLLECTION.glob("roles/*/meta/argument_specs.yml")
     roles = sorted(one.parents[1].name for one in specs)
     return {role: inputs_of(role) for role in roles if (role in OPERATIONS) == operations}
@@ -92,5 +92,5 @@ def _roles(operations: bool = False) -> dict[str, dict[str, dict[str, Any]]]:
 
 @cache
 def _read(file: Path) -> Any:
-    # The fast one is a subclass of the safe one in all but name.
+    # CSafeLoader is as safe as SafeLoader, although it is not a subclass of it.
     return yaml.load(file.read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The inventory's settings for backups, before the cluster is locked for one."""
+"""Validate the inventory's backup settings before a backup locks the cluster."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ VARIABLES = ("backup_recipients", "backup_dir")
 
 
 def check_backup(given: Mapping[str, Any], writing: bool) -> list[Finding]:
-    """`given` has those of VARIABLES that are set; without `writing` archives are only read."""
+    """Validate the VARIABLES that are set in `given`; a run without `writing` only reads."""
     findings: list[Finding] = []
     keys = given.get("backup_recipients") or []
     keys = keys.split(",") if isinstance(keys, str) else keys

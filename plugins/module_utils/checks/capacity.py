@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether what is to run finds a place: labels, processors, memory."""
+"""Check that the nodes have the labels, processors and memory that the services need."""
 
 from __future__ import annotations
 
@@ -29,17 +29,17 @@ from ..model.placement import (
 
 ON_WORKERS = Constraint("node.role", False, "worker")
 LABEL = "node.labels."
-# For a node that does not answer.
+# The remedy for an unresponsive node.
 LEAVE = (
     "Do not move the labels: the data is on that node. While it is down, the tasks stay pending."
 )
 
 
-# Room for what the services reserve
+# Capacity for the services' reservations
 
 
 def demands(services: Iterable[Service], has_workers: bool) -> tuple[list[Demand], list[Finding]]:
-    """What the services ask of the scheduler; constraints that cannot be read are findings."""
+    """Return the services' scheduling demands, and findings about their constraints."""
     found: list[Demand] = []
     findings: list[Finding] = []
     for service in services:
@@ -72,7 +72,7 @@ def demands(services: Iterable[Service], has_workers: bool) -> tuple[list[Demand
 def place_pins(
     nodes: Sequence[Node], hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]
 ) -> list[Node]:
-    """The nodes with the labels that exactly one of them has or will get: the first that may."""
+    """Return the nodes with each unassigned pin added to its first candidate."""
     names = {host.name: (host.info or {}).get("hostname", host.name) for host in hosts}
     result = list(nodes)
     for label, candidates in pins.items():
@@ -87,9 +87,9 @@ def place_pins(
 
 
 def check_pins(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -> list[Finding]:
-    """node_labels that would put a pin on a second node, or take it from its own.
+    """Report node_labels that would put a pin on a second node, or remove it from its node.
 
-    Before any node has it, they may choose the first.
+    While no node has the pin, node_labels may choose one.
     """
     listed = {
         node["id"]: node
@@ -114,8 +114,8 @@ def check_pins(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]
 
 
 def free_nodes(hosts: Sequence[InventoryHost], stacks: Collection[str]) -> list[Node]:
-    """The nodes as they will be: labels of the inventory over the swarm's own, and what is free
-    when the tasks of these stacks are not counted."""
+    """Return the planned nodes: the inventory's labels override the swarm's, and the tasks of
+    `stacks` do not reduce the free capacity."""
     swarm_nodes: dict[str, Mapping[str, Any]] = {}
     reserved: Mapping[str, Any] = {}
     for host in hosts:
@@ -129,8 +129,8 @@ def free_nodes(hosts: Sequence[InventoryHost], stacks: Collection[str]) -> list[
         node_id = host.info["swarm"].get("node_id") or ""
         known = swarm_nodes.get(node_id, {})
         others = [use for name, use in reserved.get(node_id, {}).items() if name not in stacks]
-        # Whoever works on a node keeps in its label what it gets back: what needs the node waits
-        # for the lock of that work, instead of being refused.
+        # The maintenance label holds the availability that the node gets back. Using it lets a run
+        # that needs the node wait for the maintenance lock instead of being rejected.
         was = (known.get("labels") or {}).get(MAINTENANCE) or known.get("availability")
         availability = host.availability or was or "active"
         nodes.append(
@@ -141,7 +141,7 @@ def free_nodes(hosts: Sequence[InventoryHost], stacks: Collection[str]) -> list[
                 memory=int(host.info["memory_bytes"] - sum(use["memory_bytes"] for use in others)),
                 labels={**known.get("labels", {}), **host.labels},
                 node_id=node_id,
-                # What Swarm compares with node.ip; of a host that has not joined, what it will be.
+                # Swarm compares node.ip with this; a host that has not joined uses its future one.
                 ip=known.get("addr") or host.info["swarm"].get("node_addr") or host.address or "",
                 arch=host.info["os"]["arch"],
                 available=availability == "active",
@@ -153,8 +153,8 @@ def free_nodes(hosts: Sequence[InventoryHost], stacks: Collection[str]) -> list[
 def inventory_nodes(
     hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]
 ) -> list[Node]:
-    """The nodes as an inventory alone describes them: what only the hosts know is empty, and they
-    have room for everything."""
+    """Return the nodes as the inventory alone describes them, with empty host facts and unlimited
+    capacity."""
     nodes = [
         Node(
             name=host.name,
@@ -178,9 +178,8 @@ def check_capacity(
     stacks: Collection[str],
     pins: Mapping[str, Sequence[str]],
 ) -> list[Finding]:
-    """Whether the nodes have room for every service, and for one more task of it in an update.
-
-    `stacks` are those that the services belong to."""
+    """Check the capacity for every service, and for its extra tasks during an update. `stacks` are
+    the stacks that the services belong to."""
     away = label_holders(hosts)
     unheld = {label: names for label, names in pins.items() if label not in away}
     nodes = place_pins(free_nodes(hosts, stacks), hosts, unheld)
@@ -190,9 +189,9 @@ def check_capacity(
 
 
 def label_holders(hosts: Sequence[InventoryHost]) -> dict[str, list[str]]:
-    """{label: host names of the nodes that have it in the swarm and that this run did not hear}.
+    """Return {label: host names of the nodes that have it and did not respond to this run}.
 
-    A machine that was installed anew counts as the node of its name.
+    A reinstalled machine counts as the node with its host name.
     """
     infos = [host.info for host in hosts if host.info]
     heard = {info["swarm"].get("node_id") for info in infos} | {info["hostname"] for info in infos}
@@ -213,13 +212,13 @@ def check_room(
     away: Mapping[str, Sequence[str]] | None = None,
     silent: Sequence[str] = (),
 ) -> list[Finding]:
-    """The same for nodes whose free resources are known; `away` is as in `label_holders`, and
-    `silent` are the hosts that might have room, too, and did not answer."""
+    """Check the capacity of nodes whose free resources are known. `away` is the result of
+    `label_holders`, and `silent` are unresponsive hosts, which might have capacity too."""
     checked, findings = _demands_on(compose, nodes, has_workers, away)
     by_name = {demand.service: demand for demand in checked}
     shortages = fit(checked, nodes)
     for shortage in shortages:
-        findings.append(_lack(by_name[shortage.service], shortage, nodes, silent))
+        findings.append(_shortage_finding(by_name[shortage.service], shortage, nodes, silent))
     if shortages:
         return findings
     for service in compose.services.values():
@@ -241,7 +240,7 @@ def check_room(
 def room_lines(
     compose: Compose, nodes: Sequence[Node], has_workers: bool, names: Iterable[str]
 ) -> list[str]:
-    """For people: what updates of these services need for a while, and where that is free."""
+    """Describe the extra capacity that these services' updates need, and where it is free."""
     checked, _findings = _demands_on(compose, nodes, has_workers)
     lines: list[str] = []
     for name in names:
@@ -258,7 +257,7 @@ def room_lines(
 
 
 def _more_in_an_update(service: Service) -> int:
-    """How many tasks an update of a service starts before it stops old ones."""
+    """Return how many tasks an update of a service starts before it stops old ones."""
     if service.update.order != "start-first" or service.mode != "replicated":
         return 0
     return min(service.update.parallelism or service.replicas, service.replicas)
@@ -270,7 +269,7 @@ def _demands_on(
     has_workers: bool,
     away: Mapping[str, Sequence[str]] | None = None,
 ) -> tuple[list[Demand], list[Finding]]:
-    """The demands without labels that no node has yet; those are findings."""
+    """Return the demands without labels that no node has yet, and findings for such labels."""
     wanted, findings = demands(compose.services.values(), has_workers)
     labels = {label for node in nodes for label in node.labels}
     checked: list[Demand] = []
@@ -282,7 +281,7 @@ def _demands_on(
         }
         for label in sorted(unknown):
             if away and label in away:
-                # Another node with that label would begin without the data of this one.
+                # Another node with that label would start without this node's data.
                 rule, names = "place-away", ", ".join(away[label])
                 text = (
                     f"needs the node with the label {label}, {names}, which did not respond to "
@@ -302,7 +301,7 @@ def _demands_on(
     return checked, findings
 
 
-def _lack(
+def _shortage_finding(
     demand: Demand, shortage: Shortage, nodes: Sequence[Node], silent: Sequence[str]
 ) -> Finding:
     where = f"service {demand.service}"
@@ -314,7 +313,7 @@ def _lack(
     if not shortage.reasons:
         text = f"no node that takes tasks meets {rules}" if rules else "no node takes tasks"
         idle = eligible([replace(node, available=True) for node in nodes], demand.constraints)
-        # Another node with that label would begin without the data of these.
+        # Another node with that label would start without these nodes' data.
         if idle and all(node.down for node in idle):
             text = f"{text}; {', '.join(node.name for node in idle)} would and does not respond"
             return warning(where, text, LEAVE, "place-away")
@@ -327,8 +326,8 @@ def _lack(
                 "inventory and run site.yml."
             )
             return error(where, text, remedy, "place-none")
-        # Whoever gave another node that role or label would move work, or data, for a node that is
-        # only switched off.
+        # If a node is only switched off, do not advise giving its role or label to another node:
+        # that would move tasks or data needlessly.
         remedy = "Correct the constraint, or give a node that label or role."
         remedy = f"{bring}, or add a node." if silent else remedy
         return error(where, text + unheard, remedy, "place-none")

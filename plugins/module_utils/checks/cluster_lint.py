@@ -20,7 +20,7 @@ from .labels import MONITORING, middlewares_of
 
 
 def references_of(image: dict[str, Any]) -> list[str]:
-    """What a compose file may call an image that image_info was asked for."""
+    """Return the names by which a compose file may refer to an entry of image_info."""
     names = [f"{image.get('name')}:{image.get('tag')}", image.get("reference"), image.get("ref")]
     return [name for name in names if name]
 
@@ -30,7 +30,7 @@ def has_health_check(engine: Engine, image: str) -> bool | None:
     try:
         found = engine.get(f"/images/{image}/json")
     except EngineError as problem:
-        # Whatever it says of one image, it answers: that is no reason to refuse a release.
+        # The engine responded, so an error about one image is no reason to reject a release.
         if not problem.status:
             raise
         return None
@@ -52,7 +52,7 @@ def subnet_size(engine: Engine) -> int | None:
 
 
 def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -> lint.Swarm:
-    """The swarm as the lint wants it."""
+    """Gather the facts about the swarm that the lint rules need."""
     stack = params["stack"]
     services = engine.get("/services")
     tasks = engine.get("/tasks", filters={"desired-state": ["running"]})
@@ -83,8 +83,8 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
     ]
     images = {service.image for service in document.services.values()}
     running = {
-        ((one["Spec"].get("TaskTemplate") or {}).get("ContainerSpec") or {}).get("Image", "")
-        for one in services
+        ((entry["Spec"].get("TaskTemplate") or {}).get("ContainerSpec") or {}).get("Image", "")
+        for entry in services
     }
     read = are_read(images | running)
     routes = {
@@ -96,7 +96,7 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
     nodes: dict[str, set[str]] = {}
     for task in tasks:
         nodes.setdefault(task["ServiceID"], set()).add(task.get("NodeID", ""))
-    # A service that was renamed writes on until this release has converged.
+    # A service that was renamed keeps writing until this release has converged.
     leaving = [
         service
         for service in services
@@ -153,7 +153,7 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
 def release_of(
     engine: Engine, params: Mapping[str, Any], document: compose.Compose
 ) -> data.Release:
-    """The stack file with what runs and what the nodes hold."""
+    """Combine the stack file with the running services and the nodes' volume probes."""
     stack, touched = params["stack"], params["touched"]
     mine = stack_filter(stack)
     services, tasks = engine.get("/services", filters=mine), engine.get("/tasks", filters=mine)
@@ -178,7 +178,7 @@ def _check_names(engine: Engine, stack: str, given: Mapping[str, Any]) -> list[F
 
 
 def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
-    """What the module stack_lint returns for its options. Raises ComposeError and EngineError."""
+    """Return the result of the module stack_lint. Raises ComposeError and EngineError."""
     stack, given, said, hooked = (params[key] for key in ("stack", "compose", "volumes", "hooked"))
     # The rules are about what the user wrote.
     document = compose.parse(relay.without_relay(given))

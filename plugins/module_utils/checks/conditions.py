@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Variables of the inventory and the command line that make sense only together."""
+"""Validate variables of the inventory and the command line that make sense only together."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ FROM_FOLDER = (
 
 
 def check_credentials(values: Values, stack: str) -> Iterator[Finding]:
-    """Passwords and keys without a value, and halves of a pair. No value is ever shown."""
+    """Report empty passwords and keys, and incomplete pairs. No value is ever printed."""
     if values.get("registry_mode") == "external" and not values.get("registry_password"):
         text = "a registry that exists already (registry_mode=external) has a password that "
         remedy = "Give it, with registry_user, from a vault."
@@ -61,8 +61,8 @@ def check_credentials(values: Values, stack: str) -> Iterator[Finding]:
 
 
 def check_certificates(values: Values, now: datetime.datetime, deploys: bool) -> Iterator[Finding]:
-    """The registry's pair and the edge's CA. An expired registry certificate stops only a run that
-    `deploys` it, not a rollback or a backup."""
+    """Validate the registry's pair and the edge's CA. An expired registry certificate stops only a
+    run that `deploys` it, not a rollback or a backup."""
     if pair := _pair(values, "registry_key", "registry_certificate"):
         try:
             end = certificates.load(pair).not_valid_after_utc
@@ -81,7 +81,7 @@ def check_certificates(values: Values, now: datetime.datetime, deploys: bool) ->
 
 
 def expiry_remarks(values: Values, now: datetime.datetime) -> list[str]:
-    """What the inventory has to renew itself soon."""
+    """Return a reminder if the inventory's registry certificate expires soon."""
     pair = _pair(values, "registry_key", "registry_certificate")
     try:
         end = certificates.load(pair).not_valid_after_utc if pair else None
@@ -94,7 +94,7 @@ def expiry_remarks(values: Values, now: datetime.datetime) -> list[str]:
 
 
 def check_edge_names(values: Values) -> Iterator[Finding]:
-    """The form of edge_names."""
+    """Check that edge_names is a list of host names."""
     names = values.get("edge_names") or []
     if not isinstance(names, (list, tuple)) or not all(HOST_NAME.match(str(n)) for n in names):
         remedy = "Write, for example, edge_names: [grafana.example.com]; "
@@ -103,7 +103,7 @@ def check_edge_names(values: Values) -> Iterator[Finding]:
 
 
 def needs_route_names(values: Values, env: Mapping[str, Any], deploys: bool) -> bool:
-    """Whether check_route_names can find anything; its names take a reading of every stack."""
+    """Return whether check_route_names is needed; its input requires reading every stack."""
     return bool(deploys and values.get("edge_certificates")) or _by_http(env)
 
 
@@ -114,7 +114,7 @@ def check_route_names(
     now: datetime.datetime,
     deploys: bool,
 ) -> Iterator[Finding]:
-    """Whether each name gets a certificate. `env` is the edge's, `hosts` those of all routes."""
+    """Check that each name gets a certificate; `env` is the edge's, `hosts` the routes'."""
     given = values.get("edge_certificates")
     try:
         names = certificates.route_names(hosts, values.get("edge_names"), given, env, now)
@@ -133,7 +133,7 @@ def check_route_names(
 
 
 def check_archives(values: Values) -> Iterator[Finding]:
-    """The files that images are loaded from."""
+    """Check that the archives that images are loaded from exist."""
     archives = listed_in(values.get("images_archives"))
     if values.get("images_mode") == "load" and not archives:
         remedy = "Name files of the controller, made with `docker save`."
@@ -146,7 +146,7 @@ def check_archives(values: Values) -> Iterator[Finding]:
 
 
 def check_probing(values: Values, inputs: Mapping[str, Any], stacks: int) -> Iterator[Finding]:
-    """canary and fail_on_loss, which need the probe. `stacks` counts those of the run."""
+    """Check that canary and fail_on_loss have a probe; `stacks` counts the run's stacks."""
     probes, has_probe = flag(values, "probe", True), inputs["probe"] is not None
     none = f"{inputs['folder']}/{FILE} defines no `probe`, so nothing"
     if flag(values, "canary"):
@@ -172,7 +172,7 @@ def check_probing(values: Values, inputs: Mapping[str, Any], stacks: int) -> Ite
 def check_stack(
     values: Values, inputs: Mapping[str, Any], extra: Collection[str]
 ) -> Iterator[Finding]:
-    """The stack's name, and numbers of replicas among the `extra` variables."""
+    """Reject a reserved stack name, and replica counts passed with -e outside scale.yml."""
     name = inputs["name"]
     if name == REGISTRY:
         text = "registry is the cluster's own registry, which a release or a teardown of a stack "
@@ -187,7 +187,7 @@ def check_stack(
 
 
 def check_definition(inputs: Mapping[str, Any]) -> Iterator[Finding]:
-    """Hooks that are not there, and checks that have no address to go to."""
+    """Report missing hook files, and a probe or smoke test that has no port or route."""
     file = f"{inputs['folder']}/{FILE}"
     paths = [os.path.join(inputs["folder"], path) for path in inputs["hooks"].values()]
     if missing := [path for path in paths if path not in inputs["hook_files"].values()]:
@@ -204,7 +204,7 @@ def check_definition(inputs: Mapping[str, Any]) -> Iterator[Finding]:
 
 
 def _pair(values: Values, key: str, certificate: str) -> Pair | None:
-    """None also for what is no text, which check_texts reports."""
+    """Return the pair, or None if a half is unset or not a string (see check_texts)."""
     both = values.get(key), values.get(certificate)
     return Pair(*map(str, both)) if all(one and isinstance(one, str) for one in both) else None
 

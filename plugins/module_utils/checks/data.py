@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a release would part a service from its data, and which nodes get the pins.
+"""Check whether a release would separate a service from its data, and place the pins.
 
-Pure. `questions` says what to look at on the nodes, and `check` judges with their answers.
+The functions are pure: `questions` lists what to probe on nodes, and `check` reads the results.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from ..model.rules import RULES
 from ..release.volumes import Cluster
 from .capacity import demands
 
-# What volume_probe answered, by the nodes' host names.
+# The results of volume_probe, by the nodes' host names.
 Seen = Mapping[str, Mapping[str, Any]]
 
 ALWAYS_THERE = re.compile(r"/|/(?:dev|proc|run|sys|tmp|etc|var/run)|(?:/var)?/run/docker\.sock")
@@ -31,8 +31,8 @@ MEANT = "If that is meant, add -e force=true: the old data stays where it is."
 
 @dataclass
 class Outcome:
-    """What to do before the deploy: `labels` are pins with the ID of the node that gets each, and
-    `folders` are made on the shared storage. `nodes` are as they will be, `lines` for people."""
+    """The work before a deployment: `labels` maps pins to node IDs, and `folders` are created on
+    the shared storage. `nodes` already have those labels, and `lines` are printed."""
 
     nodes: Sequence[Node]
     findings: list[Finding] = field(default_factory=list)
@@ -43,7 +43,7 @@ class Outcome:
 
 @dataclass(frozen=True)
 class Release:
-    """A stack file, the names of its services that this release changes, and what runs."""
+    """A stack file, the names of its services that this release changes, and the cluster."""
 
     stack: str
     compose: Compose
@@ -59,7 +59,7 @@ class Release:
         return mounts.of_service(self.stack, self.compose, service)
 
     def is_reshaped(self, service: Service) -> bool:
-        """Whether its mounts change, or the nodes on which it may find them."""
+        """Return whether a service's mounts or its eligible nodes change."""
         before = self.cluster.running.get(service.name)
         return (
             before is None
@@ -80,7 +80,7 @@ class Release:
         return any(old.place == mount.place for one in running for old in one.mounts)
 
     def entry(self, node: Node, mount: Mount) -> Mapping[str, Any] | None:
-        """What a node has of a mount: empty for nothing, None where that is not known."""
+        """Return a node's probe result for a mount: empty if absent, None if unknown."""
         section, key = ("paths", mount.path) if mount.path else ("volumes", mount.name)
         found: Mapping[str, Any] | None = self.seen.get(node.name, {}).get(section, {}).get(key)
         return found
@@ -96,15 +96,15 @@ class Release:
         return bool(entry) and not entry["empty"] and not remote
 
     def homes(self, mount: Mount, service: Service) -> list[Node]:
-        """The nodes that have the data which a service is to find in a mount."""
+        """Return the nodes that have the data that a service expects in a mount."""
         running = self.cluster.running
         own = [running[service.name]] if service.name in running else []
         for users in (own, running.values()):
             found = [
                 node
-                for one in users
-                if mount.place in (old.place for old in one.mounts)
-                for node in self.cluster.homes(one)
+                for user in users
+                if mount.place in (old.place for old in user.mounts)
+                for node in self.cluster.homes(user)
             ]
             if found:
                 return list({node.node_id: node for node in found}.values())
@@ -120,7 +120,7 @@ def _bare(mount: Mount) -> Mount:
 
 
 def questions(release: Release) -> list[dict[str, Any]]:
-    """[{node, volumes, paths, writes}] for volume_probe; empty where no mount is at stake."""
+    """Return volume_probe's inputs, [{node, volumes, paths, writes}], for affected mounts."""
     looked: list[Mount] = []
     writes: dict[str, list[dict[str, Any]]] = {}
     for service in release.services:
@@ -131,7 +131,7 @@ def questions(release: Release) -> list[dict[str, Any]]:
         rules = [text for text in service.constraints if not mounts.pinned_volume(text)]
         for node in release.cluster.places(rules):
             tries = writes.setdefault(node.name, [])
-            wanted = filter(None, map(_write, own)) if node.available else ()
+            wanted = filter(None, map(_write_test, own)) if node.available else ()
             tries += [one for one in wanted if one not in tries]
     looked = [mount for mount in looked if "{{" not in mount.name]
     volumes = sorted({mount.name for mount in looked if mount.kind == "volume"})
@@ -145,8 +145,8 @@ def questions(release: Release) -> list[dict[str, Any]]:
     ]
 
 
-def _write(mount: Mount) -> dict[str, Any] | None:
-    """The test of a mount on shared storage or NFS. Other options may have a password."""
+def _write_test(mount: Mount) -> dict[str, Any] | None:
+    """Return a write test for shared storage or NFS only: other options may hold a password."""
     test = {"place": mount.place, "read_only": mount.read_only or "ro" in mount.flags}
     if "{{" in f"{mount.name}{mount.options}":
         return None
@@ -157,7 +157,7 @@ def _write(mount: Mount) -> dict[str, Any] | None:
 
 
 def check(release: Release, hooked: bool = False) -> Outcome:
-    """The findings, and what to prepare. The nodes of the cluster have their free resources.
+    """Return the findings and preparations. The cluster's nodes carry their free capacity.
 
     `hooked`: the stack has tasks that run before the deploy, and these may make host folders.
     """
@@ -169,24 +169,24 @@ def check(release: Release, hooked: bool = False) -> Outcome:
     for service in release.services:
         places = after.places(service.constraints)
         usable = [node for node in places if node.available]
-        outcome.findings += _replaced(release, service)
+        outcome.findings += _check_replaced(release, service)
         for mount in release.mounts_of(service):
             if _is_new_folder(release, mount):
                 outcome.folders += [mount.path] if mount.path not in outcome.folders else []
             elif not hooked:
-                outcome.findings += _missing(release, service, mount, usable)
-            outcome.findings += _left(release, service, mount, places)
+                outcome.findings += _check_missing(release, service, mount, usable)
+            outcome.findings += _check_left_behind(release, service, mount, places)
             outcome.findings += _other_options(release, service, mount, places)
             outcome.findings += _unwritable(release, service, mount, usable)
     return outcome
 
 
 def _is_new_folder(release: Release, mount: Mount) -> bool:
-    """One that a running service has is never made again: it would be empty."""
+    """Return whether a shared folder is new. Recreating one in use would leave it empty."""
     return mount.kind == "volume" and mount.is_shared and not release.is_mounted(mount)
 
 
-def _found(rule: str, service: Service, problem: str, remedy: str) -> Finding:
+def _finding(rule: str, service: Service, problem: str, remedy: str) -> Finding:
     return Finding(RULES[rule].level, f"service {service.name}", problem, remedy, rule)
 
 
@@ -198,7 +198,7 @@ def _names(nodes: Iterable[Node]) -> str:
 
 
 def _groups(release: Release) -> list[tuple[set[str], list[Service]]]:
-    """Pinned volumes that must be on one node, with the services that mount them."""
+    """Group pinned volumes that must be on one node, with the services that mount them."""
     groups: list[tuple[set[str], list[Service]]] = []
     for service in release.compose.services.values():
         if volumes := set(filter(None, map(mounts.pinned_volume, service.constraints))):
@@ -210,7 +210,7 @@ def _groups(release: Release) -> list[tuple[set[str], list[Service]]]:
 
 
 def _place(release: Release, volumes: set[str], services: list[Service], outcome: Outcome) -> None:
-    """Give a group's pins to the node with the data, or for new volumes to one with room."""
+    """Give a group's pins to the node with the data, or for new volumes to one with capacity."""
     cluster = replace(release.cluster, nodes=outcome.nodes)
     tied = [
         one
@@ -224,20 +224,20 @@ def _place(release: Release, volumes: set[str], services: list[Service], outcome
     preferred: list[Node] = []
     for volume in sorted(volumes):
         service, mount = next(
-            (one, mount)
-            for one in services
-            for mount in release.mounts_of(one)
+            (member, mount)
+            for member in services
+            for mount in release.mounts_of(member)
             if mount.name == volume
         )
         homes = [node for node in release.homes(mount, service) if node.node_id in ids]
-        outcome.findings += _in_doubt(release, service, mount, homes)
+        outcome.findings += _check_lost_pin(release, service, mount, homes)
         preferred += homes
     preferred.sort(key=lambda node: not _has_any(release, node, volumes))
     preferred += [node for one in tied for node in cluster.places(one.constraints)]
     running = [cluster.running[one.name] for one in services if one.name in cluster.running]
     preferred += [node for one in running for node in cluster.homes(one) if node.available]
     chosen = next((node for node in preferred if node.node_id in ids), None)
-    chosen = chosen or _roomiest(release, services, allowed)
+    chosen = chosen or _best_node(release, services, allowed)
     for volume in sorted(volumes) if chosen else ():
         label = mounts.PIN + volume
         if chosen and [node.node_id for node in cluster.holders(label)] != [chosen.node_id]:
@@ -256,14 +256,14 @@ def _labelled(node: Node, label: str, holder: Node) -> Node:
     return replace(node, labels={**labels, **mine})
 
 
-def _roomiest(release: Release, services: list[Service], allowed: Sequence[Node]) -> Node | None:
-    """The node for new volumes: one that runs the services, with the fewest pins."""
+def _best_node(release: Release, services: list[Service], allowed: Sequence[Node]) -> Node | None:
+    """Choose the node for new volumes: one that fits the services, with the fewest pins."""
     wanted = demands([replace(one, constraints=()) for one in services], has_workers=True)[0]
     ports = {port for one in services for port in one.ports if port.mode == "host"}
     rivals = [
-        one
-        for one in release.compose.services.values()
-        if one not in services and ports & set(one.ports)
+        other
+        for other in release.compose.services.values()
+        if other not in services and ports & set(other.ports)
     ]
     taken = [node.node_id for one in rivals for node in release.cluster.places(one.constraints)]
     paths = [mount for one in services for mount in release.mounts_of(one) if mount.path]
@@ -277,10 +277,10 @@ def _roomiest(release: Release, services: list[Service], allowed: Sequence[Node]
     return min(allowed, key=rank, default=None)
 
 
-def _in_doubt(
+def _check_lost_pin(
     release: Release, service: Service, mount: Mount, homes: Sequence[Node]
 ) -> Iterator[Finding]:
-    """A pin without a node, where nothing says which copy counts."""
+    """Report a pin that no node has, if it is unclear which copy of the data is current."""
     label, cluster = mounts.PIN + mount.name, release.cluster
     users = [one for one in cluster.running.values() if mount.name in (m.name for m in one.mounts)]
     known = cluster.holders(label) or any(cluster.homes(one) for one in users)
@@ -292,17 +292,17 @@ def _in_doubt(
     )
     if len(homes) > 1:
         text = f"{_names(homes)} each have data in its volume {mount.name}"
-        yield _found("data-left-behind", service, text, remedy)
+        yield _finding("data-left-behind", service, text, remedy)
     elif any(mounts.pin_constraint(mount.name) in one.constraints for one in users):
         text = f"no node has the pin of its volume {mount.name} any more"
-        yield _found("data-left-behind", service, text, remedy)
+        yield _finding("data-left-behind", service, text, remedy)
 
 
 # Mounts
 
 
 def _key(release: Release, mount: Mount) -> str:
-    """A volume's name in the stack file, or an empty text."""
+    """Return a volume's name in the stack file, or an empty text."""
     named = {
         mounts.volume_name(release.stack, key, body).removesuffix(mounts.SHARED): key
         for key, body in release.compose.volumes.items()
@@ -317,8 +317,8 @@ def _move(release: Release, mount: Mount, to: str) -> str:
     )
 
 
-def _replaced(release: Release, service: Service) -> Iterator[Finding]:
-    """Data that the running service has, and that the new one no longer mounts."""
+def _check_replaced(release: Release, service: Service) -> Iterator[Finding]:
+    """Report data that the running service has, and that the new one no longer mounts."""
     before = release.cluster.running.get(service.name)
     if before is None:
         return
@@ -345,13 +345,13 @@ def _replaced(release: Release, service: Service) -> Iterator[Finding]:
             remedy = _move(release, new, "shared")
         elif new and old.name == new.name + mounts.SHARED:
             remedy = f"Keep `shared: true`, or: {_move(release, new, 'NODE')}"
-        yield _found("data-left-behind", service, text, remedy)
+        yield _finding("data-left-behind", service, text, remedy)
 
 
-def _left(
+def _check_left_behind(
     release: Release, service: Service, mount: Mount, places: Sequence[Node]
 ) -> Iterator[Finding]:
-    """Data on some nodes' disks, where the service may run on other nodes."""
+    """Report a service that could run on nodes that lack its local data."""
     local = mount.is_data and not mount.is_remote
     if not local or not places or mount.name in mounts.movable(service.labels):
         return
@@ -363,11 +363,11 @@ def _left(
         if mount.external and {} in answers and not any(answers):
             text = f"no node has its external volume {mount.name}, so Docker makes an empty one"
             remedy = "Correct the name, or take `external` out."
-            yield _found("volume-external", service, text, remedy)
+            yield _finding("volume-external", service, text, remedy)
         return
     ids = {node.node_id for node in homes}
     others = [node for node in places if node.node_id not in ids]
-    if len(others) == len(places) or (others := _strangers(release, service, mount, others)):
+    if len(others) == len(places) or (others := _new_nodes(release, service, mount, others)):
         text = f"its data is in {mount.place} on {_names(homes)}, and it could run on "
         text += f"{_names(others)} without that data"
         remedy = f"Constrain it to {homes[0].name}."
@@ -375,13 +375,13 @@ def _left(
             remedy = f"{_move(release, mount, others[0].name)} Or keep it on {homes[0].name}."
         elif mount.is_plain and not mount.external:
             remedy = "Make the volume `shared` in definition.yml, or mark it there as a `cache`."
-        yield _found("data-left-behind", service, text, f"{remedy} {MEANT}")
+        yield _finding("data-left-behind", service, text, f"{remedy} {MEANT}")
 
 
-def _strangers(
+def _new_nodes(
     release: Release, service: Service, mount: Mount, others: Sequence[Node]
 ) -> list[Node]:
-    """Of the nodes without the data, those that this release opens to the service."""
+    """Return the nodes without the data that this release makes eligible for the service."""
     if service.mode.startswith("global") or service.max_replicas_per_node == 1 < service.replicas:
         return []  # each node has data of its own on purpose
     before = release.cluster.running.get(service.name)
@@ -391,13 +391,13 @@ def _strangers(
     return [node for node in others if node.node_id not in (one.node_id for one in known)]
 
 
-def _missing(
+def _check_missing(
     release: Release, service: Service, mount: Mount, usable: Sequence[Node]
 ) -> Iterator[Finding]:
     lacking = [node for node in usable if mount.path and release.entry(node, mount) == {}]
     before = release.cluster.running.get(service.name)
     if before and _bare(mount) in map(_bare, before.mounts) and len(lacking) < len(usable):
-        # Swarm has been finding a node for it so far: only further ones count.
+        # Swarm has found a node for this mount so far, so only newly eligible nodes count.
         known = {node.node_id for node in release.cluster.places(before.constraints)}
         lacking = [node for node in lacking if node.node_id not in known]
     if lacking:
@@ -405,7 +405,7 @@ def _missing(
         remedy = "Create it there, or constrain the service to the nodes that have it."
         if mount.is_shared and release.is_mounted(mount):
             remedy = f"Check what these nodes have mounted at {mounts.SHARED_ROOT}."
-        yield _found("bind-missing", service, text, remedy)
+        yield _finding("bind-missing", service, text, remedy)
 
 
 def _other_options(
@@ -427,7 +427,7 @@ def _other_options(
             f"ignore the file's ({_options(wanted)})"
         )
         remedy = "Give the volume a new `name` in the stack file. The old one stays as it is."
-        yield _found("volume-options", service, text, remedy)
+        yield _finding("volume-options", service, text, remedy)
 
 
 def _options(options: Mapping[str, str]) -> str:
@@ -446,4 +446,4 @@ def _unwritable(
         remedy = "Check the server, its exports and the firewall."
         if mount.is_shared:
             remedy = "Set shared_storage_type and run site.yml, or check the storage's servers."
-        yield _found("volume-unwritable", service, text, remedy)
+        yield _finding("volume-unwritable", service, text, remedy)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names in a definition.yml that nothing in the stack or the inventory has."""
+"""Find names in a definition.yml that nothing in the stack or the inventory has."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from ..model.text import did_you_mean
 def unknown_names(
     definition: Mapping[str, Any], secrets: Collection[str], hosts: Collection[str]
 ) -> Iterator[Finding]:
-    """Under `renewable` and `pins`. `hosts` are the inventory's."""
+    """Report unknown names under `renewable` and `pins`. `hosts` are the inventory's."""
     yield from _unknown("renewable", definition.get("renewable") or (), secrets, "the secret")
     for label, names in as_mapping(definition.get("pins")).items():
         yield from _unknown(f"pins.{label}", names, hosts, "the host")
 
 
 def unknown_settings(definition: Mapping[str, Any]) -> Iterator[Finding]:
-    """Of a plain stack, which has no template that could read others."""
+    """Report unknown settings of a plain stack, which has no template that could read them."""
     for name, value in as_mapping(definition.get("settings")).items():
         if isinstance(value, Mapping):
             yield from _unknown(f"settings.{name}", value, ["replicas"], "the setting")
@@ -35,14 +35,14 @@ def unknown_settings(definition: Mapping[str, Any]) -> Iterator[Finding]:
 def unknown_volumes(
     stack: str, document: Mapping[str, Any], backup: Iterable[Mapping[str, Any]]
 ) -> Iterator[Finding]:
-    """Under `backup`, whose names are Docker's here. Raises ComposeError."""
+    """Report `backup` volumes (Docker's names) that are not mounted. Raises ComposeError."""
     parsed = compose.parse(document)
     for entry in backup:
         if service := parsed.services.get(str(entry["service"]).removeprefix(f"{stack}_")):
             mounted = [
-                mounts.volume_name(stack, one.source, parsed.volumes.get(one.source, {}))
-                for one in service.volumes
-                if one.kind == "volume" and one.source
+                mounts.volume_name(stack, volume.source, parsed.volumes.get(volume.source, {}))
+                for volume in service.volumes
+                if volume.kind == "volume" and volume.source
             ]
             if str(entry["name"]).removesuffix(mounts.SHARED) not in mounted:
                 text = f"{entry['service']} mounts no volume {entry['name']}, so no backup has it"

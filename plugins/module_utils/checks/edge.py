@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What an inventory says of the stack `edge`: its nodes, and the address that moves among them."""
+"""Validate the inventory's settings for the stack `edge`: values, nodes and virtual IPs."""
 
 from __future__ import annotations
 
@@ -20,27 +20,27 @@ from .capacity import inventory_nodes
 
 ADDRESS = "virtual_address"
 TRUSTED, SUBNET = "TRUSTED_PROXIES", "FORWARDER_SUBNET"
-# Seconds: what is left of the proxies' stop_grace_period when they have turned visitors away.
+# The seconds left of the proxies' stop_grace_period once they stop accepting clients.
 MOST_DRAIN = 30
 
 
-# What a value may be, by the stack's own (`.env`): a proxy that starts with a wrong one reads none
-# of its rules, and every page is gone.
+# (pattern of the default in `.env`, pattern of allowed values, description). A proxy that starts
+# with an invalid value loads none of its rules, so every route fails.
 KINDS = (
     (r"\d+", r"\d+", "a whole number"),
     (r"\d+\.\d+", r"\d+(\.\d+)?", "a number"),
     (r"\d+(ms|s|m|h)", r"\d+|(\d+(ms|s|m|h))+", "a time, such as 10s"),
     (r"\d+[KMG]", r"\d+(\.\d+)?[kmgKMG]?[bB]?", "a size, such as 256M"),
     (r"true|false", r"true|false", "true or false"),
-    # Headers and such: nothing that ends a text in YAML.
+    # Values such as headers must have no character that ends a YAML string.
     (r"[\w-]+", r"[\w ./:;=,-]*", "a plain text without quotes"),
 )
 
 
 def check_edge_values(given: Mapping[str, Any], own: Mapping[str, str]) -> list[Finding]:
-    """Values of the inventory's edge_env that the edge does not know or cannot mean.
+    """Report unknown names and invalid values in the inventory's edge_env.
 
-    `own` are the stack's. Values of people are not in the findings: some are secret.
+    `own` has the stack's defaults. Findings omit the user's values, because some are secret.
     """
     findings: list[Finding] = []
     for name, value in given.items():
@@ -85,7 +85,7 @@ def _check_proxies(trusted: Any, subnet: Any) -> list[Finding]:
 def check_shared_address(
     addresses: Sequence[str], hosts: Sequence[InventoryHost], has_edge: bool
 ) -> list[Finding]:
-    """Whether the addresses (as 192.0.2.10/24) can be the edge's."""
+    """Validate the edge's virtual IPs, which are written as 192.0.2.10/24."""
     findings: list[Finding] = []
     if addresses and not has_edge:
         text = "without the stack edge nothing listens there, so no node would take it"
@@ -97,7 +97,7 @@ def check_shared_address(
     }
     kinds: set[int] = set()
     for number, text in enumerate(addresses):
-        if problem := _unfit(text, owners) or (text in addresses[:number] and f"{text} twice"):
+        if problem := _ip_error(text, owners) or (text in addresses[:number] and f"{text} twice"):
             findings.append(error(ADDRESS, problem, "Write a free address, as 192.0.2.10/24."))
         else:
             kinds.add(ipaddress.ip_interface(text).version)
@@ -109,8 +109,8 @@ def check_shared_address(
     return findings
 
 
-def _unfit(text: str, owners: Mapping[Any, str]) -> str:
-    """Why no node could have an address; keepalived would say it when much has changed already."""
+def _ip_error(text: str, owners: Mapping[Any, str]) -> str:
+    """Return why a virtual IP is invalid; keepalived would fail only late in the run."""
     address, _slash, length = text.partition("/")
     try:
         known = ipaddress.ip_interface(text)
@@ -129,7 +129,7 @@ def _unfit(text: str, owners: Mapping[Any, str]) -> str:
 def check_led(
     names: Sequence[str], stack: str, listed: Collection[str], hosts: Sequence[InventoryHost]
 ) -> list[Finding]:
-    """Whether an edge that runs forgets a stack, because the inventory lists it no more."""
+    """Warn if a running edge drops a stack's routes because `stacks` omits the edge."""
     runs = any(EDGE in ((host.info or {}).get("stacks") or {}) for host in hosts)
     if EDGE in {*listed, stack} or not runs:
         return []
@@ -144,23 +144,23 @@ def check_led(
 def check_edge_nodes(
     members: Collection[str], constraint: str, hosts: Sequence[InventoryHost]
 ) -> list[Finding]:
-    """Whether a proxy runs on each host of the group `edge`: those are asked, and get the address.
+    """Check that each host of the group `edge` runs a proxy, for requests and the virtual IP.
 
-    `constraint` is NODES of edge_env, empty for the stack's own.
+    `constraint` is NODES of edge_env, or empty for the default.
     """
-    say = error
+    level = error
     if not members:
-        # Without the group the managers are asked, and get the address. Somebody may have labelled
-        # the nodes himself, and keepalived leaves out those without a proxy.
+        # Without the group, the managers get the requests and the virtual IP. Only warn: the nodes
+        # may have been labelled manually, and keepalived skips those without a proxy.
         members = [host.name for host in hosts if host.group == "managers"] if constraint else []
-        say = warning
+        level = warning
     elif not constraint:
         text = "the group names the nodes of the edge, and edge_env has no NODES that fits them"
         remedy = "Write edge_env: {NODES: node.labels.edge == true}, and give them that label."
         return [error("edge", text, remedy)]
     read, _problems = read_constraints([constraint])
     if not read or not read[0].key.startswith(("node.role", "node.labels.")):
-        return []  # a mistake is the lint's, and of the rest the inventory knows nothing
+        return []  # the lint reports invalid constraints, and other keys need host facts
     nodes = eligible(inventory_nodes(hosts, {}), read)
     if left := [name for name in members if name not in {node.name for node in nodes}]:
         text = f"{', '.join(left)}: clients go there, and NODES ({constraint}) lets no proxy run"
@@ -168,5 +168,5 @@ def check_edge_nodes(
             "Name the nodes with a proxy in a group edge. A host's own node_labels replace those "
             "of a group: write all of them there."
         )
-        return [say("edge", text, remedy)]
+        return [level("edge", text, remedy)]
     return []

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the hosts tell of themselves that cannot work."""
+"""Validate the facts that were gathered from the hosts."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ PYTHON_MIN = (3, 9)  # for modules, on the hosts; tests/config.yml says the same
 def check_pool(
     hosts: Sequence[InventoryHost], wished: Sequence[str], subnet_size: int
 ) -> list[Finding]:
-    """Whether the networks that overlay networks are cut from leave the hosts' own alone.
+    """Check that the address pool of overlay networks overlaps no network of a host.
 
-    What the swarm was made with counts; before there is one, the wish of the inventory.
+    An existing swarm's pool is checked, otherwise the inventory's.
     """
     swarms = [(host.info or {}).get("swarm") or {} for host in hosts]
     made_with = next((swarm["address_pool"] for swarm in swarms if swarm.get("address_pool")), None)
@@ -80,7 +80,7 @@ def _own_networks(host: InventoryHost) -> list[tuple[ipaddress.IPv4Network, str]
     return [(network, name) for network, name in found.items() if not DOCKERS.fullmatch(name)]
 
 
-# With what the hosts say of themselves
+# Checks that need the hosts' facts
 
 
 def check_hosts(
@@ -90,7 +90,7 @@ def check_hosts(
     published: Sequence[int],
     memory_min: int,
 ) -> list[Finding]:
-    """System, memory, disk, clocks, names, settings of the engine and ports of each host."""
+    """Check each host's system, memory, disk, clock, name, engine settings and ports."""
     known = [host for host in hosts if host.info]
     findings = [
         notice(host.name, "could not be checked: no facts were gathered from it")
@@ -121,7 +121,7 @@ def check_hosts(
             remedy = f"Give it {mebibytes(memory_min)} or more."
             findings.append(error(host.name, text, remedy, "host-memory"))
         if info["disk_free_bytes"] < DISK_MIN:
-            # No error: nothing may have to be pulled, or the node is to be removed for that.
+            # Only warn: the run may pull nothing, or may be removing this full node.
             text = f"has {mebibytes(info['disk_free_bytes'])} left where Docker keeps its data"
             remedy = "No image can be pulled there. docker system df shows what uses the space."
             findings.append(warning(host.name, text, remedy, "node-disk"))
@@ -134,7 +134,7 @@ def check_hosts(
         if engine["daemon_json_error"]:
             text = f"/etc/docker/daemon.json cannot be read: {engine['daemon_json_error']}"
             remedy = "Correct the file; the engine's own settings are in it."
-            # An engine that cannot start because of it is left out, and holds nobody else up.
+            # An engine that this file keeps from starting is skipped, and blocks no other host.
             left_out = engine["state"] not in ("running", "absent")
             level = warning if left_out else error
             findings += named("engine-config", [level(host.name, text, remedy)])
@@ -173,13 +173,13 @@ def _check_swarm_settings(host: InventoryHost) -> list[Finding]:
 
 
 def _version(text: str) -> tuple[int, ...]:
-    """3.11.2 and 3.13.0rc1 as (3, 11) and (3, 13)."""
+    """Return (major, minor): (3, 11) for 3.11.2, and (3, 13) for 3.13.0rc1."""
     return tuple(int(part) for part in text.split(".")[:2] if part.isdigit())
 
 
 def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
-    """Whether it is clear by which literal address the other nodes reach a host: Swarm takes no
-    name, and says so only when it is made."""
+    """Check that a host has a known IP address for the other nodes. Swarm accepts no host name, but
+    reports that only when the swarm is created."""
     variables = {"ansible_host": host.address, "swarm_advertise_address": host.advertise}
     variable = "swarm_advertise_address" if host.advertise else "ansible_host"
     where = f"{host.name}/{variable}"
@@ -224,7 +224,7 @@ def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
 
 
 def _check_published_from(host: InventoryHost) -> list[Finding]:
-    """Whether the controller may ask for what the nodes publish, as it is about to do."""
+    """Warn if the firewall would block the controller's requests to published ports."""
     connection = ((host.info or {}).get("ssh") or {}).get("connection") or {}
     client = connection.get("client")
     if not host.asked_from_here or not host.published_from or not client or not is_ip(client):

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the inventory alone tells, before any host is looked at."""
+"""Validate the inventory before any facts are gathered from the hosts."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ LOCKED_OUT = "Publish another one: on this one the nodes would lock themselves o
 AVAILABILITIES = ("active", "pause", "drain")
 MOST_MANAGERS = 7
 NAME_LENGTH = 63
-# The first release has to be written down as a config, whose name ends with its number.
+# The first release is recorded as a config, whose name ends with its number.
 STACK_LENGTH = NAME_LIMIT - len("_release_1")
 ZONE = "zone"
 
@@ -36,7 +36,7 @@ ZONE = "zone"
 
 
 def check_groups(hosts: Sequence[InventoryHost]) -> list[Finding]:
-    """Number of managers, and hosts that are named twice."""
+    """Check the number of managers, and that no host is both a manager and a worker."""
     findings: list[Finding] = []
     managers = [host.name for host in hosts if host.group == "managers"]
     count = len(managers)
@@ -55,7 +55,7 @@ def check_groups(hosts: Sequence[InventoryHost]) -> list[Finding]:
 
 
 def check_nobody(groups: Mapping[str, Sequence[str]]) -> list[Finding]:
-    """An inventory without managers, where nothing works, and the group that was meant."""
+    """Report an inventory without managers, and any misspelled group name."""
     if groups.get("managers"):
         return []
     workers = [InventoryHost(name, "workers") for name in groups.get("workers") or ()]
@@ -65,9 +65,9 @@ def check_nobody(groups: Mapping[str, Sequence[str]]) -> list[Finding]:
 def check_names(
     hosts: Sequence[InventoryHost], groups: Mapping[str, Sequence[str]]
 ) -> list[Finding]:
-    """A host's name must not mean others too: whoever removes w1 must not leave out a group w1.
+    """Reject a host name that is also a group's: removing w1 must not skip a whole group w1.
 
-    Some inventory plugins make a group of each host, with that host alone: that is no other name.
+    A group with only that host is allowed, because some inventory plugins create one per host.
     """
     text = "a group with other hosts has this name too, so the name is ambiguous"
     return [
@@ -80,7 +80,7 @@ def check_names(
 def check_group_names(
     hosts: Sequence[InventoryHost], groups: Mapping[str, Sequence[str]]
 ) -> list[Finding]:
-    """Groups that are named nearly as those of the nodes, with hosts that are no nodes."""
+    """Report misspellings of the groups managers and workers whose hosts are not nodes."""
     nodes = {host.name for host in hosts}
     findings: list[Finding] = []
     for group, names in groups.items():
@@ -93,13 +93,13 @@ def check_group_names(
 
 
 def check_addresses(hosts: Sequence[InventoryHost]) -> list[Finding]:
-    """Every host has an address of its own that can be one."""
+    """Check that every host has a valid and unique address."""
     findings: list[Finding] = []
     owners: dict[str, str] = {}
     for host in {host.name: host for host in hosts}.values():
         where, address = f"{host.name}/ansible_host", host.address
         if not address:
-            # Ansible reaches it by its name; which address that leads to, a look at the host says.
+            # Ansible connects by name, and the host's facts will show the address.
             if not is_ip(host.name) and "." not in host.name:
                 text = "the host has no address"
                 remedy = "Set ansible_host to the address that the other nodes reach it by."
@@ -112,7 +112,7 @@ def check_addresses(hosts: Sequence[InventoryHost]) -> list[Finding]:
             text = f"{address} is a loopback or unspecified address"
             remedy = "Set it to the address that the other nodes reach it by."
             findings.append(error(where, text, remedy))
-        # 2001:db8::1 and 2001:DB8:0::1 are one.
+        # 2001:db8::1 and 2001:DB8:0::1 are the same address.
         same = str(ipaddress.ip_address(address)) if is_ip(address) else address.lower()
         if same in owners:
             text = f"{address} is the address of {owners[same]} too"
@@ -122,7 +122,7 @@ def check_addresses(hosts: Sequence[InventoryHost]) -> list[Finding]:
 
 
 def _leads_nowhere(address: str) -> bool:
-    """Whether a literal address is no address that others reach: 127.0.0.1, 0.0.0.0, ff02::1."""
+    """Return whether other hosts cannot reach an IP address: 127.0.0.1, 0.0.0.0, ff02::1."""
     if not is_ip(address):
         return False
     known = ipaddress.ip_address(address)
@@ -130,7 +130,7 @@ def _leads_nowhere(address: str) -> bool:
 
 
 def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Finding]:
-    """Variables of one host that are of another kind than what is read of them."""
+    """Report a host's variables that have the wrong type or range."""
     findings: list[Finding] = []
     port = variables.get("ansible_port")
     if port not in (None, "") and not (
@@ -166,7 +166,7 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
 
 
 def check_firewall(hosts: Sequence[InventoryHost]) -> list[Finding]:
-    """Networks of the firewall that are none: the rules would not load."""
+    """Report invalid networks for the firewall, whose rules would not load."""
     findings: list[Finding] = []
     for host in hosts:
         try:
@@ -179,7 +179,7 @@ def check_firewall(hosts: Sequence[InventoryHost]) -> list[Finding]:
 def check_placement_variables(
     hosts: Sequence[InventoryHost], spread_by_zone: bool
 ) -> list[Finding]:
-    """Zones and availability."""
+    """Validate the hosts' zones and availability."""
     findings: list[Finding] = []
     for host in hosts:
         if host.availability is not None and host.availability not in AVAILABILITIES:
@@ -204,11 +204,11 @@ def check_ports(
     ssh_ports: Collection[int],
     data_port: int = DATA_PORT,
 ) -> list[Finding]:
-    """Reserved ports, and ports that two services want.
+    """Report reserved ports, and ports that two services publish.
 
-    `ssh_ports` are those by which the inventory reaches its hosts; what sshd listens on, a look at
-    them says.
-    Two that take one port of their own nodes can be apart: the lint knows the nodes.
+    `ssh_ports` are the inventory's; only the hosts' facts show where sshd really listens. Two
+    services with the same port in mode host may run on different nodes, so they are left to the
+    lint, which knows the nodes.
     """
     findings: list[Finding] = []
     reserved = {**dict.fromkeys(ssh_ports, "SSH"), **RESERVED_PORTS}
@@ -239,9 +239,9 @@ def check_ports(
 
 
 def check_service_names(document: Compose, stack: str) -> list[Finding]:
-    """Names that Swarm refuses for a service or a network (swarmkit, manager/controlapi).
+    """Report service and network names that Swarm rejects (swarmkit, manager/controlapi).
 
-    Otherwise that is said when all images are built and the first services run.
+    Swarm itself would fail only after all images are built and the first services run.
     """
     text = f"Swarm takes letters, digits, - and _ in a service's name, and {NAME_LENGTH} of them"
     if len(stack) > STACK_LENGTH:
@@ -264,7 +264,7 @@ def check_service_names(document: Compose, stack: str) -> list[Finding]:
 
 
 def check_objects(document: Mapping[str, Any], stack: str) -> list[Finding]:
-    """Secrets and configs of a compose file that cannot get their names in Swarm."""
+    """Report secrets and configs of a compose file that cannot get their names in Swarm."""
     findings: list[Finding] = []
     for kind in ("secret", "config"):
         section = document.get(f"{kind}s")
@@ -284,7 +284,7 @@ def check_objects(document: Mapping[str, Any], stack: str) -> list[Finding]:
 
 
 def check_tags(tags: Mapping[str, Any]) -> list[Finding]:
-    """Tags as Docker takes them, and as people meant them."""
+    """Report image tags that Docker rejects, or that YAML has read as numbers."""
     findings: list[Finding] = []
     for name, value in tags.items():
         if isinstance(value, (bool, int, float)):

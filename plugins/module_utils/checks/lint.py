@@ -216,10 +216,10 @@ def judge(
     adjusted = list(findings)
     if wishes.get("strict"):
         adjusted = [
-            replace(one, level=Level.ERROR)
-            if one.level == Level.WARNING and one.rule not in GUESSES
-            else one
-            for one in adjusted
+            replace(finding, level=Level.ERROR)
+            if finding.level == Level.WARNING and finding.rule not in GUESSES
+            else finding
+            for finding in adjusted
         ]
     remedy = "Take the entry out, unless the stack needs it on another cluster."
     text = "nothing in the stack breaks this rule"

@@ -50,9 +50,9 @@ def running_members(services: Iterable[Api], networks: Iterable[Api]) -> list[Me
         if stack := labels.get(STACK_LABEL):
             attached = spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
             aliases = {
-                known[one["Target"]]: list(one.get("Aliases") or ())
-                for one in attached
-                if one["Target"] in known
+                known[network["Target"]]: list(network.get("Aliases") or ())
+                for network in attached
+                if network["Target"] in known
             }
             members.append(_member(stack, spec["Name"].removeprefix(f"{stack}_"), aliases, labels))
     return members

@@ -43,9 +43,9 @@ def check_node_ports(
     """Return a finding for each wanted port that SSH, a container or a program has on a host."""
     wanted = {(number, "tcp"): Wanted((number, "tcp")) for number in published}
     for service in compose.services.values() if compose else ():
-        for one in service.ports:
-            port = (one.published, one.protocol)
-            wanted[port] = Wanted(port, service.name, one.mode == "host")
+        for entry in service.ports:
+            port = (entry.published, entry.protocol)
+            wanted[port] = Wanted(port, service.name, entry.mode == "host")
     of_swarm = _service_ports(hosts)
     found = (_check(host, one, of_swarm) for host in hosts for one in wanted.values())
     return [finding for finding in found if finding]

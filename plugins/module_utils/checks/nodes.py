@@ -20,7 +20,7 @@ MEMORY_MIN = 400 * 2**20  # bytes: the engine and its system, without any servic
 
 @dataclass(frozen=True)
 class Wanted:
-    """What the inventory and a stack ask of the nodes. With the defaults, the facts alone count.
+    """The inventory's and a stack's requirements. The defaults validate only the hosts' facts.
 
     `node_ports` has the registry's port, if the cluster runs one. `proxy_variables` are by host.
     """
@@ -36,7 +36,7 @@ class Wanted:
 
 
 def check_nodes(hosts: Sequence[InventoryHost], wanted: Wanted) -> list[Finding]:
-    """Return all that the hosts' facts say against what is wanted."""
+    """Return all findings about the hosts' facts, given the requirements in `wanted`."""
     stack, document, ports = wanted.stack, wanted.compose, wanted.node_ports
     findings = check_hosts(hosts, document, stack, ports, wanted.memory_min)
     findings += servers.check_rules(hosts)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Engines that would send requests for the cluster's own registry to an HTTP proxy."""
+"""Find engines that would send requests for the cluster's own registry to an HTTP proxy."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ VARIABLES = ("docker_engine_config", "registry_host")
 def check_proxies(
     hosts: Sequence[InventoryHost], variables: Mapping[str, Mapping[str, Any]], port: int
 ) -> list[Finding]:
-    """`variables` are what the inventory sets of VARIABLES, by host; `port` is the registry's.
+    """Check the engines' proxies. `variables` has VARIABLES by host; `port` is the registry's.
 
     A node of a running cluster gets a warning, because its repair runs preflight too.
     """
@@ -45,7 +45,7 @@ def check_proxies(
 
 
 def _proxy(engine: Mapping[str, Any], config: Any) -> tuple[bool, str]:
-    """(whether HTTPS goes through a proxy, the exceptions) once the inventory is applied.
+    """Return (whether HTTPS is proxied, the exceptions) once the inventory is applied.
 
     Each key under `proxies` in daemon.json overrides the engine's environment variable.
     """
@@ -60,7 +60,7 @@ def _proxy(engine: Mapping[str, Any], config: Any) -> tuple[bool, str]:
 
 
 def _bypasses(address: str, exempt: str) -> bool:
-    """Go also reads `*.example.com`, and `*` within a list."""
+    """Return whether no-proxy exempts an address. Go also accepts `*.example.com` and `*`."""
     entries = [one.strip() for one in exempt.split(",")]
     plain = ",".join(one.removeprefix("*") for one in entries)
     return "*" in entries or bool(proxy_bypass_environment(address, {"no": plain}))

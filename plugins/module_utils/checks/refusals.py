@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a playbook refuses by its words and the inventory, before any host is asked."""
+"""Reject a playbook's invalid extra variables before any host is contacted."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ REPLICAS = re.compile("[1-9][0-9]{0,3}")
 
 @dataclass(frozen=True)
 class Stack:
-    """The stack that a run is about.
+    """The stack that a run works on.
 
-    `definition` is what the files in its `folder` say, `settings` what the inventory lays over the
-    settings there. `tagged` are services whose images have the typed tag by a variable. All are
-    empty for a playbook whose rule needs the name alone. `faulty`: its stack file has a mistake,
-    which the check of the inventory names.
+    `definition` comes from the files in `folder`, and `settings` are the inventory's overrides.
+    `tagged` are the services whose images get `-e tag` through a variable. All are empty if the
+    playbook's rule needs only the name. `faulty` means that the stack file has an error, which
+    preflight reports.
     """
 
     name: str
@@ -50,11 +50,11 @@ class Stack:
 
 @dataclass(frozen=True)
 class Asked:
-    """What was typed, and the inventory that it is about.
+    """A run's extra variables, and the inventory that they refer to.
 
-    `typed` are the words with their values, `unknown` the names among them that nothing reads.
-    `nodes` are the managers and workers, `groups` the names of all groups, `playbooks` the files of
-    the collection's playbooks.
+    `typed` are the extra variables, `unknown` the names among them that nothing reads. `nodes` are
+    the managers and workers, `groups` the names of all groups, `playbooks` the files of the
+    collection's playbooks.
     """
 
     typed: Mapping[str, Any]
@@ -67,7 +67,7 @@ class Asked:
     @property
     def named(self) -> list[str]:
         """The nodes of `-e node=w1,w2`."""
-        return _parted(self.typed.get("node"))
+        return _split(self.typed.get("node"))
 
     @property
     def dead(self) -> bool:
@@ -75,15 +75,15 @@ class Asked:
 
 
 def refusals(operation: str, asked: Asked) -> list[str]:
-    """Why a playbook (its name without .yml) cannot do what was asked; empty where it can."""
+    """Return the reasons why a playbook (its name without .yml) rejects the request."""
     rule = RULES.get(operation)
-    said = _services(asked) if tags_services(asked.typed) else []
-    return said or (rule(asked) if rule else []) or _of_names(asked)
+    errors = _services(asked) if tags_services(asked.typed) else []
+    return errors or (rule(asked) if rule else []) or _check_node_names(asked)
 
 
-def _of_names(asked: Asked) -> list[str]:
-    """Names that are none of nodes: whoever is dead is left out by its name, and a group's name
-    would leave out all that are in it."""
+def _check_node_names(asked: Asked) -> list[str]:
+    """Reject a group in `-e node=`, and `-e dead` without a node. Dead nodes are skipped by name,
+    so a group's name would skip all of its hosts."""
     groups = [name for name in asked.named if name in asked.groups and name not in asked.nodes]
     there = f"The inventory has {_listed(asked.nodes)}."
     if groups:
@@ -134,28 +134,28 @@ def _logs(asked: Asked) -> list[str]:
 def _maintenance(asked: Asked) -> list[str]:
     work = str(asked.typed.get("do", ""))
     is_file = bool(re.search("[.]ya?ml$", work))
-    said: list[str] = []
+    errors: list[str] = []
     if work not in WORKS and not is_file:
         text = f"do={work}: there is no such action. " if work else ""
         text += "Name the action for each node: -e do=reboot, -e do=restart (the engine), "
         text += "-e do=upgrade (the engine's packages), "
         text += "-e do=engine (settings of daemon.json from the inventory), "
-        said.append(f"{text}-e do=nothing, or a file of tasks, -e do=my-tasks.yml.")
+        errors.append(f"{text}-e do=nothing, or a file of tasks, -e do=my-tasks.yml.")
     path = Path.cwd().resolve() / Path(work).expanduser()
     if is_file and not path.is_file():
-        said.append(f"do={work}: there is no file {path}.")
+        errors.append(f"do={work}: there is no file {path}.")
     if missing := [name for name in asked.named if name not in asked.nodes]:
         text = f"node={asked.typed['node']}: the inventory has no {_listed(missing)}. "
-        said.append(f"{text}It has {_listed(asked.nodes)}.")
-    return said
+        errors.append(f"{text}It has {_listed(asked.nodes)}.")
+    return errors
 
 
 def _maintenance_page(asked: Asked) -> list[str]:
     if "state" in asked.typed:
         return [
-            f"allow: {one} is neither an address nor a network. Write, for example, 192.0.2.0/24."
-            for one in _parted(asked.typed.get("allow"))
-            if not is_network(one)
+            f"allow: {entry} is neither an address nor a network. Write, for example, 192.0.2.0/24."
+            for entry in _split(asked.typed.get("allow"))
+            if not is_network(entry)
         ]
     return ["Turn the maintenance page on or off: -e state=on or -e state=off."]
 
@@ -184,44 +184,44 @@ def _probe(asked: Asked) -> list[str]:
 
 
 def _rolling_update(asked: Asked) -> list[str]:
-    said: list[str] = []
-    # Without a tag the newest images of the present tags are released: that was not meant here.
+    errors: list[str] = []
+    # Without a tag, the current tags' newest images are released; a typo must not cause that.
     if "tag" not in asked.typed and asked.unknown:
         text = f"Name the release with -e tag: {_listed(asked.unknown)} is a variable of no"
         versions = [str(asked.typed.get(name)) for name in asked.unknown]
         meant = [f" Did you mean tag={one}?" for one in versions if re.match(r"v?\d", one)]
-        said.append(f"{text} playbook here.{(meant or [''])[0]}")
-    return said if "tag" in asked.typed else said + _services(asked)
+        errors.append(f"{text} playbook here.{(meant or [''])[0]}")
+    return errors if "tag" in asked.typed else errors + _services(asked)
 
 
 def tags_services(typed: Mapping[str, Any]) -> bool:
-    """Whether a tag is typed for some services alone: every playbook checks their names then."""
+    """Return whether `-e tag` is limited to `-e services`, which every playbook validates."""
     return "tag" in typed and "services" in typed
 
 
 def _services(asked: Asked) -> list[str]:
-    said: list[str] = []
+    errors: list[str] = []
     definition = asked.stack.definition
     more = asked.stack.tagged if "tag" in asked.typed else definition.get("images") or ()
     images = list(dict.fromkeys([*(definition.get("build") or ()), *more]))
-    services = _parted(asked.typed.get("services"))
+    services = _split(asked.typed.get("services"))
     others = [name for name in services if name not in images]
-    # What is built here can stay at its tag; a variable has one value for the whole file.
+    # A built image can keep its tag; a variable has one value for the whole file.
     named = {*services, *(definition.get("build") or ())}
     if services and not others and (too := [n for n in asked.stack.tagged if n not in named]):
-        said.append(
+        errors.append(
             f"services={','.join(services)}: {_listed(too)} would get the tag too, by the variable "
             "of the stack file. Leave services out, or give each image a variable of its own."
         )
     if others and not asked.stack.faulty:
         what = "a tag can be given to" if "tag" in asked.typed else "there are images of"
         text = f"services={','.join(services)}: {what} {_listed(images) or 'no service'}"
-        said.append(f"{text}, not {'to' if 'tag' in asked.typed else 'of'} {_listed(others)}.")
-    return said
+        errors.append(f"{text}, not {'to' if 'tag' in asked.typed else 'of'} {_listed(others)}.")
+    return errors
 
 
 def typed_replicas(typed: Mapping[str, Any]) -> dict[str, Any]:
-    """The typed words, with `service=web replicas=3` as `web=3`."""
+    """Return the extra variables, with `web=3` added for `service=web replicas=3`."""
     if {"service", "replicas"} <= set(typed):
         return {**typed, str(typed["service"]): typed["replicas"]}
     return dict(typed)
@@ -244,7 +244,7 @@ def _scale(asked: Asked) -> list[str]:
         f"Name a service and its number of replicas: {example}. The stack {asked.stack.name} can "
     )
     text += f"scale {_listed(scalable) or 'nothing'}"
-    others = [*asked.unknown, *_parted(asked.typed.get("service"))]
+    others = [*asked.unknown, *_split(asked.typed.get("service"))]
     return [text + (f", not {_listed(others)}." if others else ".")]
 
 
@@ -285,8 +285,8 @@ def _volume_restore(asked: Asked) -> list[str]:
     ]
 
 
-def _parted(value: Any) -> list[str]:
-    """`w1, w2` as a list."""
+def _split(value: Any) -> list[str]:
+    """Split a comma-separated value, such as `w1, w2`."""
     return [one.strip() for one in str(value or "").split(",") if one.strip()]
 
 
@@ -294,7 +294,7 @@ def _listed(names: Iterable[str]) -> str:
     return ", ".join(names)
 
 
-# By the playbook's name: what it needs said before it looks at any host.
+# The validation of each playbook's extra variables, which runs before any host is contacted.
 RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "adopt": _adopt,
     "exec": _exec,
@@ -313,5 +313,5 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "volume_backup": _volume_backup,
     "volume_restore": _volume_restore,
 }
-# Those whose rule reads the stack's own file.
+# The playbooks whose rule reads the stack's files.
 READING_THE_STACK = frozenset({"adopt", "probe", "rolling_update", "scale"})

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host's kernel, engine version and firewall rules cannot do for a Swarm."""
+"""Check that each host's kernel, engine version and firewall rules support a swarm."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ _KERNEL = (
 
 
 def encrypted_networks(compose: Compose | None) -> list[str]:
-    """The networks of a stack file that it makes with encryption."""
+    """Return the networks that a stack file creates with encryption."""
     return [
         name for name, body in (compose.networks if compose else {}).items() if is_encrypted(body)
     ]
 
 
 def needs_ipvs(compose: Compose, registry: bool) -> str:
-    """What of a release needs IPVS, in words; empty if nothing does."""
+    """Describe the part of a release that needs IPVS, or return "" if none does."""
     for service in compose.services.values():
         if any(port.mode == "ingress" for port in service.ports):
             return f"the published port of the service {service.name}"
@@ -39,7 +39,7 @@ def needs_ipvs(compose: Compose, registry: bool) -> str:
 def check_release(
     hosts: Sequence[InventoryHost], compose: Compose, stack: str, registry: bool
 ) -> list[Finding]:
-    """Kernels and engines against what a stack needs; `registry`: the cluster runs its own."""
+    """Check kernels and engines for a stack; `registry` means that the cluster runs one."""
     encrypted = encrypted_networks(compose)
     esp = f"the encrypted network {encrypted[0]}" if encrypted else ""
     running = any(stack in ((host.info or {}).get("stacks") or {}) for host in hosts)
@@ -50,7 +50,7 @@ def check_release(
 def check_kernels(
     hosts: Sequence[InventoryHost], ipvs: str, esp: str, running: bool = False
 ) -> list[Finding]:
-    """Kernels without IPVS or ESP. `ipvs` and `esp` name what needs each, or are empty.
+    """Report kernels without IPVS or ESP. `ipvs` and `esp` name what needs each, or are empty.
 
     A stack that is `running` already can still be released and rolled back.
     """
@@ -71,7 +71,7 @@ def check_kernels(
 
 
 def check_engines(hosts: Sequence[InventoryHost], encrypted: bool) -> list[Finding]:
-    """Engines with known bugs. One that would break the cluster may not join it."""
+    """Report engines with known bugs. One that would break the cluster may not join it."""
     findings = []
     for host in hosts:
         version = engine_version(host)
@@ -87,7 +87,7 @@ def check_engines(hosts: Sequence[InventoryHost], encrypted: bool) -> list[Findi
 
 
 def check_rules(hosts: Sequence[InventoryHost]) -> list[Finding]:
-    """Engines that have lost their firewall rules. Warnings: the repair runs preflight too."""
+    """Report lost firewall rules, as warnings because the repair runs preflight too."""
     lost = [host for host in hosts if (host.info or {}).get("docker_rules_lost")]
     text = (
         "Docker's firewall rules are gone, as after a firewall reload, so published ports and "

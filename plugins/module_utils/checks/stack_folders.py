@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which files of a folder are stack files."""
+"""Find the stack files in a folder."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 from ..model.stack_file import ENDINGS
 from ..model.stack_yaml import MAX_BYTES
 
-# By the text alone: a file with a mistake in it is a stack file too, and gets its own error.
+# Match text, not YAML, so that an invalid stack file is found too and gets its own error.
 _SERVICES = re.compile(rb'(?m)^(?:\xef\xbb\xbf)?(?:services|include|[ {]*"services") *:')
 
 
@@ -28,6 +28,6 @@ def has_services(file: Path) -> bool:
 
 
 def stack_files_in(folder: Path) -> list[str]:
-    """The sorted names of a folder's visible stack files, whatever they are called."""
+    """Return the sorted names of a folder's visible stack files, whatever they are called."""
     files = (one for one in folder.glob("[!.]*") if one.suffix in ENDINGS and one.is_file())
     return sorted(one.name for one in files if has_services(one))

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Several stacks of one inventory: the list `stacks`, and whether they go together."""
+"""Parse the inventory's list `stacks`, and find conflicts between its stacks."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from .words import NAME_PATTERN
 
 LIST = "stacks"
 KEYS = ("name", "from", "env")
-# What is said of one stack.
+# The extra variables that apply to a single stack.
 OF_ONE = ("tag", "services")
 
 
 @dataclass(frozen=True)
 class Listed:
-    """A stack of the list. `folder` is the name of the folder that has its files, its own name but
-    for a further instance of another stack; `env` are values of the stack file's variables."""
+    """An entry of `stacks`. `folder` names the folder with its files, and differs from `name` only
+    for a further instance of another stack. `env` has the stack file's variables."""
 
     name: str
     folder: str
@@ -35,7 +35,7 @@ class Listed:
 
 
 def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
-    """(the stacks in their order, what is wrong with the list).
+    """Return (the stacks in order, the errors in the list).
 
     An entry is a name, or a dictionary with `name` and, if need be, `from` and `env`.
     """
@@ -60,7 +60,7 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
 
 
 def without_edge(stacks: Sequence[str]) -> list[str]:
-    """Those that a run without a name can be about: the edge only leads to them.
+    """Return the candidates for a run without `-e stack`: the edge only routes to them.
 
     The stacks that observe the others do not count either, unless there is nothing else.
     """
@@ -77,9 +77,9 @@ def check_asked(
     inherited: bool = False,
     limited: bool = False,
 ) -> list[Finding]:
-    """Whether it is clear which of several stacks a run is about.
+    """Report a run that does not say which of several stacks it works on.
 
-    `typed` are the words, `run` the files of the playbooks, `of_all` those that need no stack
+    `typed` are the extra variables, `run` the playbook files, `of_all` those that need no stack
     named. `inherited`: the inventory has the variable `stack` too. `limited`: there is a --limit.
     """
     if inherited and stacks:
@@ -125,7 +125,7 @@ def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
 
 
 def check_pins(pins: Mapping[str, Mapping[str, Sequence[str]]]) -> dict[str, list[Finding]]:
-    """What is wrong with {stack: {label: hosts}}, by stack: one node has a label for all."""
+    """Report pins ({stack: {label: hosts}}) with conflicting hosts: stacks share each label."""
     findings: dict[str, list[Finding]] = {}
     first: dict[str, str] = {}
     for stack, labels in pins.items():
@@ -167,7 +167,7 @@ def check_together(
     hosts: Sequence[InventoryHost],
     pins: Mapping[str, Sequence[str]],
 ) -> list[Finding]:
-    """Ports that two stacks publish, and whether the nodes have room for all of them.
+    """Report ports that two stacks publish, and a lack of capacity for all stacks together.
 
     Each of `stacks`, {name: its services}, fits alone. A port of the nodes themselves (mode host)
     may be taken twice where there are enough nodes for both.

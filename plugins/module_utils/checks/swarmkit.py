@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Swarm rejects half-way through a deployment, or accepts and never starts.
+"""Find what Swarm rejects half-way through a deployment, or accepts and never starts.
 
 The limits are those of swarmkit (manager/controlapi, its allocator and its scheduler's filters), of
 the engine when it creates a container, and of runc. Each was tried with Docker 26.1. What only some
-engines reject is left out, and so are values with a variable or a template. A newer engine
-may know more names and have other limits, so those findings are warnings there.
+engines reject is left out, and so are values with a variable or a template. A newer engine may know
+more names and have other limits, so those findings are warnings there.
 """
 
 from __future__ import annotations
@@ -78,7 +78,7 @@ class _Stack:
         return len(self.places(service)) if service.mode.startswith("global") else service.replicas
 
     def full(self, key: str, body: Body) -> str:
-        """The name that a network or volume has in Swarm."""
+        """Return the name that a network or volume has in Swarm."""
         external = body.get("external")
         inner = external.get("name") if isinstance(external, Mapping) else None
         return str(inner or body.get("name") or (key if external else f"{self.name}_{key}"))
@@ -92,7 +92,7 @@ def check(
     hooked: bool = False,
     subnet_size: int | None = None,
 ) -> list[Finding]:
-    """The findings of a stack file. Raises ComposeError.
+    """Return the findings of a stack file. Raises ComposeError.
 
     `networks` are the engine's entries by name. `hooked` says that tasks of the stack's own run
     first, which may install plugins. `subnet_size` is the prefix length of new networks.
@@ -109,7 +109,7 @@ def check(
             internal += _found("task-rejected", where, _engine_limits(stack, service, body))
             found += _cpus(stack, service)
             if not hooked:
-                found += _found("place-missing", where, _offers(stack, service, body))
+                found += _found("place-missing", where, _missing_plugins(stack, service, body))
         found += [by_internals(one, nodes) for one in internal]
     return found + list(_networks(stack, networks or {}, subnet_size))
 
@@ -126,17 +126,17 @@ def _found(rule: str, where: str, problems: Problems) -> list[Finding]:
 
 
 def _texts(value: Any) -> list[str]:
-    """The items of a list, the keys of a mapping or one value, if they are known already."""
+    """Return a list's items, a mapping's keys or a scalar, without variables or templates."""
     items = value if isinstance(value, (list, tuple, Mapping)) else [value] if value else []
     return [text for text in map(str, items) if "$" not in text and "{{" not in text]
 
 
-def _twice(items: Sequence[str]) -> list[str]:
+def _duplicates(items: Sequence[str]) -> list[str]:
     return [item for item, count in Counter(items).items() if count > 1]
 
 
 def _spec(service: Service, body: Body) -> Problems:
-    """What the managers or Docker's client reject, however many tasks there are."""
+    """Yield what the managers or Docker's client reject, however many tasks there are."""
     if service.mode.endswith("-job"):
         if (body.get("deploy") or {}).get("update_config") is not None:
             yield "is a job, and a job cannot have an update_config", "Take it out."
@@ -150,21 +150,21 @@ def _spec(service: Service, body: Body) -> Problems:
     ports = [
         f"{p.published}/{p.protocol}" for p in service.ports if p.published and p.mode == "host"
     ]
-    for port in _twice(ports):
+    for port in _duplicates(ports):
         yield f"publishes port {port} twice", "Take one out."
-    for target in _twice([posixpath.normpath(one.target) for one in service.volumes]):
+    for target in _duplicates([posixpath.normpath(one.target) for one in service.volumes]):
         yield f"has two mounts at {target}", "Take one out, or give it another target."
-    for one in service.volumes:
-        if one.kind == "tmpfs" and one.source:
-            yield f"its tmpfs at {one.target} has a source", "Take the source out."
-        elif one.kind == "bind" and not one.source:
-            yield f"its bind mount at {one.target} has no source", "Name the folder."
+    for mount in service.volumes:
+        if mount.kind == "tmpfs" and mount.source:
+            yield f"its tmpfs at {mount.target} has a source", "Take the source out."
+        elif mount.kind == "bind" and not mount.source:
+            yield f"its bind mount at {mount.target} has no source", "Name the folder."
     for kind in ("secrets", "configs"):
         targets = [
-            str(one.get("target") or one["source"]) if isinstance(one, Mapping) else str(one)
-            for one in body.get(kind) or ()
+            str(ref.get("target") or ref["source"]) if isinstance(ref, Mapping) else str(ref)
+            for ref in body.get(kind) or ()
         ]
-        for target in _twice(targets):
+        for target in _duplicates(targets):
             yield f"has two {kind} with the target {target}", "Give each a target of its own."
 
 
@@ -174,13 +174,13 @@ def _spec_limits(service: Service) -> Problems:
         yield "has less than 4 MiB under resources", "Write a unit, such as 256M."
     if any(0 < one < 0.001 for one in (service.cpus, service.cpu_limit)):
         yield "has less than 0.001 CPUs under resources", "Write 0.01 or more."
-    for one in service.volumes:
-        if one.kind not in ("volume", "bind", "tmpfs", "npipe", "cluster", "image"):
-            yield f"its mount at {one.target} has the type {one.kind}", "Use volume, bind or tmpfs."
+    for vol in service.volumes:
+        if vol.kind not in ("volume", "bind", "tmpfs", "npipe", "cluster", "image"):
+            yield f"its mount at {vol.target} has the type {vol.kind}", "Use volume, bind or tmpfs."
 
 
 def _container(body: Body) -> Problems:
-    """What the engine of a node rejects when it creates or starts the container."""
+    """Yield what the engine of a node rejects when it creates or starts the container."""
     if any(not path.startswith("/") for path in _texts(body.get("working_dir"))):
         yield "its working_dir is a relative path", "Begin it with /."
     if any(len(name) > 64 for name in _texts(body.get("hostname"))):
@@ -257,11 +257,11 @@ def _mounts(stack: _Stack, service: Service, body: Body) -> Problems:
             remedy = "Use two or more letters, digits, '_', '.' and '-'."
             yield f"Docker does not accept the name of its volume {key}", remedy
     for kind in ("secrets", "configs"):
-        for one in body.get(kind) or ():
-            owners = [one.get("uid") or 0, one.get("gid") or 0] if isinstance(one, Mapping) else []
+        for ref in body.get(kind) or ():
+            owners = [ref.get("uid") or 0, ref.get("gid") or 0] if isinstance(ref, Mapping) else []
             if not all(text.isdecimal() for text in _texts(owners)):
                 yield (
-                    f"uid or gid of {one['source']} under {kind} is not a number",
+                    f"uid or gid of {ref['source']} under {kind} is not a number",
                     "Write the number.",
                 )
 
@@ -272,7 +272,7 @@ def _volumes(stack: _Stack, service: Service) -> dict[str, Body]:
 
 
 def _cpus(stack: _Stack, service: Service) -> Iterator[Finding]:
-    """The scheduler does not look at limits, and the engine rejects one above its CPUs."""
+    """Report a CPU limit above a node's CPUs: the scheduler ignores it, the engine fails."""
     places = stack.places(service)
     if small := [node for node in places if 0 < node.cpus_total < service.cpu_limit]:
         rule = "task-rejected" if len(small) == len(places) else "place-cpus"
@@ -282,8 +282,8 @@ def _cpus(stack: _Stack, service: Service) -> Iterator[Finding]:
         yield Finding(RULES[rule].level, f"service {service.name}", text, remedy, rule)
 
 
-def _offers(stack: _Stack, service: Service, body: Body) -> Problems:
-    """Plugins and generic resources, without which its tasks stay pending."""
+def _missing_plugins(stack: _Stack, service: Service, body: Body) -> Problems:
+    """Yield missing plugins and generic resources, without which the tasks stay pending."""
     places = stack.places(service)
     if not places or any(node.offers is None for node in places):
         return
@@ -291,13 +291,13 @@ def _offers(stack: _Stack, service: Service, body: Body) -> Problems:
     needs = [
         ("log driver", (body.get("logging") or {}).get("driver")),
         *(
-            ("volume driver", one.get("driver"))
-            for one in _volumes(stack, service).values()
-            if not one.get("external")
+            ("volume driver", volume.get("driver"))
+            for volume in _volumes(stack, service).values()
+            if not volume.get("external")
         ),
         *(
-            ("generic resource", (one.get("discrete_resource_spec") or {}).get("kind"))
-            for one in reserved.get("generic_resources") or ()
+            ("generic resource", (resource.get("discrete_resource_spec") or {}).get("kind"))
+            for resource in reserved.get("generic_resources") or ()
         ),
     ]
     offered = {one for node in places for one in node.offers or ()}
@@ -332,13 +332,13 @@ def _networks(stack: _Stack, there: Mapping[str, Body], size: int | None) -> Ite
             yield from _found("network-rejected", where, _subnets(texts, taken if overlay else {}))
             taken[full] = _parsed(texts) if overlay else []
             chosen = [Subnet((0, size))] if overlay and size and not configs else []
-        yield from _room(stack, where, services, taken.get(full) or chosen)
+        yield from _check_size(stack, where, services, taken.get(full) or chosen)
     published = [
-        one
-        for one in stack.parsed.services.values()
-        if any(port.mode != "host" for port in one.ports)
+        service
+        for service in stack.parsed.services.values()
+        if any(port.mode != "host" for port in service.ports)
     ]
-    yield from _room(stack, f"network {INGRESS}", published, taken.get(INGRESS, []))
+    yield from _check_size(stack, f"network {INGRESS}", published, taken.get(INGRESS, []))
 
 
 def _name(stack: _Stack, full: str, body: Body, there: Body | None) -> Problems:
@@ -361,7 +361,7 @@ def _held(network: Body) -> list[Subnet]:
 
 
 def _parsed(texts: Sequence[str]) -> list[Subnet]:
-    """The IPv4 subnets among these. Newer engines choose the address of 0.0.0.0/N themselves."""
+    """Parse IPv4 subnets. Skip 0.0.0.0/N, whose address newer engines choose themselves."""
     found = []
     for text in texts:
         if "/" in text and not text.startswith("0.0.0.0/"):
@@ -387,10 +387,10 @@ def _subnets(texts: Sequence[str], taken: Mapping[str, Sequence[Subnet]]) -> Pro
                     yield problem, "Choose another subnet, or leave `ipam` out."
 
 
-def _room(
+def _check_size(
     stack: _Stack, where: str, services: Sequence[Service], subnets: Sequence[Subnet]
 ) -> Iterator[Finding]:
-    """Each task, each virtual IP and each node with a task takes an address."""
+    """Check a network's size: each task, virtual IP and node with a task takes an address."""
     running = [one for one in services if not one.mode.endswith("-job")]
     if not subnets or not running:
         return

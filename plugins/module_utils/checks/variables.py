@@ -58,10 +58,10 @@ RESULTS = (
     "survey_work",
 )
 
-# How other tools are asked for a dry run.
+# Variable names that request a dry run in other tools.
 DRY_RUN = ("check", "check_mode", "dry", "dry-run", "dry_run", "dryrun", "noop")
 
-# Settings whose 0 means something else than people expect, and what.
+# Settings in which 0 has a surprising meaning, each with that meaning.
 NOT_ZERO = {
     "parallelism": "all tasks at once, so a bad release would reach all of them",
     "retries": "no number of tries",
@@ -69,9 +69,8 @@ NOT_ZERO = {
 
 
 def stack_names(folders: Iterable[str], pattern: str = "*") -> set[str]:
-    """The stacks that lie in these folders: each is a folder with a stack file or a definition.yml.
-
-    `pattern` is a glob for their names."""
+    """Return the stacks in these folders whose names match the glob `pattern`. A stack is a folder
+    with a stack file or a definition.yml."""
     return {
         path.name
         for folder in folders
@@ -184,7 +183,7 @@ def check_variables(
         where = variable if len(names) == everyone else f"{', '.join(names)}/{variable}"
         hint = f"Did you mean {close}?" if close else ""
         others = "If it belongs to another playbook, name it in other_variables."
-        # Without its recipients a backup is made all the same, and they cannot open it.
+        # With this typo a backup would succeed, but its recipients could not open it.
         if near and (ours or near == "backup_recipients"):
             text = "nothing here has such a variable"
             findings.append(error(where, text, f"{hint} {others}"))

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Files in the format of https://age-encryption.org/v1, written and read as streams.
+"""Read and write files in the format of https://age-encryption.org/v1 as streams.
 
-pyrage takes a file to read from and one to write to, and returns when all is done. Whoever packs or
-unpacks an archive on the way needs a file of its own, so pyrage works in a thread, behind a pipe.
+pyrage copies one file to another and blocks until it is done. A caller that packs or unpacks an
+archive on the fly needs a file object, so pyrage runs in a thread, behind a pipe.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ class SealedError(Exception):
 
 
 def make_identity() -> Any:
-    """A new secret key; `str` gives its text, `to_public` the recipient that belongs to it."""
+    """Return a new secret key; `str` gives its text, and `to_public` its recipient."""
     return pyrage.x25519.Identity.generate()
 
 
 def identities(text: str) -> list[Any]:
-    """The secret keys of an identity file as age takes it, or the one of an SSH private key.
+    """Return the secret keys in an age identity file or in an SSH private key.
 
     Raises ValueError for anything else, with a text that begins in the middle of a sentence.
     """
@@ -53,18 +53,18 @@ def identities(text: str) -> list[Any]:
 
 
 def recipients(texts: Iterable[str]) -> list[Any]:
-    """Public keys: `age1…`, or `ssh-ed25519 …` as it stands in a file `.pub`.
+    """Parse public keys: `age1…`, or `ssh-ed25519 …` as in a `.pub` file.
 
-    A text may have several, one a line, and comments, as a recipients file of age has.
-    Raises ValueError for anything else, with a text that begins in the middle of a sentence.
+    A text may have one key per line and comments, like a recipients file of age. Raises ValueError
+    for anything else, with a text that begins in the middle of a sentence.
     """
     found = []
     for number, text in enumerate(texts, 1):
         try:
-            # An entry without a key is refused like a wrong one: somebody was meant by it.
+            # Reject an entry without a key too, because it was meant to name a recipient.
             found += [_recipient(line) for line in _key_lines(text) or [""]]
         except pyrage.RecipientError:
-            # Its text is not shown: it may be the secret key, taken for the public one.
+            # Do not print the entry: it may be a secret key that was given by mistake.
             raise ValueError(
                 f"entry {number} is not a public key age1… or ssh-ed25519 …, or several, one a line"
             ) from None
@@ -84,7 +84,7 @@ def _key_lines(text: str) -> list[str]:
     return [line for line in lines if line and not line.startswith("#")]
 
 
-def _beside(work: Callable[[], None], pipe: io.FileIO) -> Future[None]:
+def _in_thread(work: Callable[[], None], pipe: io.FileIO) -> Future[None]:
     """Start the work in a thread, which closes its end of the pipe when it is over."""
 
     def run() -> None:
@@ -104,7 +104,7 @@ class Writer(io.RawIOBase):
         super().__init__()
         read, write = os.pipe()
         source, self._pipe = io.FileIO(read), io.FileIO(write, "w")
-        self._done = _beside(lambda: pyrage.encrypt_io(source, target, to), source)
+        self._done = _in_thread(lambda: pyrage.encrypt_io(source, target, to), source)
 
     def writable(self) -> bool:
         return True
@@ -114,12 +114,12 @@ class Writer(io.RawIOBase):
         try:
             while left:
                 left = left[self._pipe.write(left) :]
-        except BrokenPipeError:  # the thread has ended, and knows why
-            self._judge()
+        except BrokenPipeError:  # the thread has ended, so raise its error
+            self._raise_thread_error()
             raise
         return len(data)
 
-    def _judge(self) -> None:
+    def _raise_thread_error(self) -> None:
         try:
             self._done.result()
         except pyrage.EncryptError as error:
@@ -129,14 +129,14 @@ class Writer(io.RawIOBase):
         if not self.closed:
             super().close()
             self._pipe.close()
-            self._judge()
+            self._raise_thread_error()
 
 
 class Reader(io.RawIOBase):
-    """What was encrypted to one of the identities; to be closed before its source.
+    """Decrypts a stream with one of the identities. Close the reader before its source.
 
-    Raises SealedError for what is not whole, also at the very end. `hint` ends its text where the
-    identities may be the wrong ones.
+    Raises SealedError for damaged or truncated data, even at the very end. `hint` is appended to
+    the error if the identities may be the wrong ones.
     """
 
     def __init__(self, source: IO[bytes], using: Sequence[Any], hint: str = "") -> None:
@@ -145,7 +145,7 @@ class Reader(io.RawIOBase):
         read, write = os.pipe()
         self._pipe, target = io.FileIO(read), io.FileIO(write, "w")
         self._count = 0
-        self._done = _beside(lambda: pyrage.decrypt_io(source, target, using), target)
+        self._done = _in_thread(lambda: pyrage.decrypt_io(source, target, using), target)
 
     def readable(self) -> bool:
         return True
@@ -154,17 +154,17 @@ class Reader(io.RawIOBase):
         count = self._pipe.readinto(buffer) or 0
         self._count += count
         if not count and len(buffer):
-            self._judge()
+            self._raise_thread_error()
         return count
 
-    def _judge(self) -> None:
+    def _raise_thread_error(self) -> None:
         try:
             self._done.result()
         except pyrage.DecryptError:
             why = "the identity is another one, or the file was changed"
             raise SealedError(why + self._hint) from None
         except OSError as error:
-            if error.errno:  # of the disk, not of what it holds
+            if error.errno:  # an I/O error, not damaged content
                 raise
             why = f"it was changed or cut off after {self._count >> 20} MiB"
             raise SealedError(why) from None
@@ -173,5 +173,5 @@ class Reader(io.RawIOBase):
         if not self.closed:
             super().close()
             self._pipe.close()
-            # Whoever stops early gets no verdict, but the source is free afterwards.
+            # Wait until the thread frees the source. A caller that stops early gets no error.
             self._done.exception()

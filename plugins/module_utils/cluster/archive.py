@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The encrypted files of a backup on the controller: made, opened, and removed when they are old.
+"""Create, open and prune the encrypted backup files on the controller.
 
-A file is a gzipped tar in the format of age. The first member says what the file is, and the bytes
-and SHA-256 of all others.
+A file is a gzipped tar, encrypted with age. Its first member holds the manifest, and the size and
+SHA-256 of every other member.
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ from .credentials import CLUSTER_FILE, HOSTS_FILE
 
 MANIFEST = "manifest.json"
 BUFFER = 1 << 20
-# What gives the content of an encrypted file.
+# A function that returns the decrypted stream of an encrypted file.
 Opener = Callable[[IO[bytes]], io.RawIOBase]
 
-# The option `keys` of those who make and open archives; documented in doc_fragments/backup_keys.py.
+# The option `keys` of the plugins that use archives, documented in doc_fragments/backup_keys.py.
 KEYS: dict[str, Any] = {
     "type": "dict",
     "no_log": False,
@@ -61,11 +61,11 @@ SPEC: dict[str, Any] = {
 
 
 class ArchiveError(Exception):
-    """Something that the user has to know; the text is a sentence without its full stop."""
+    """An error for the user; the text is a sentence without its full stop."""
 
 
 def lacking(what: str, library: str) -> str:
-    """What is said where the Python that runs ansible-playbook lacks a library."""
+    """Return the error for a library that is missing in ansible-playbook's Python."""
     return (
         f"{what} need the Python library {library}, and {sys.executable} has none: run "
         f"'{sys.executable} -m pip install {library}'"
@@ -73,26 +73,26 @@ def lacking(what: str, library: str) -> str:
 
 
 class Keys:
-    """To whom archives are encrypted, and what opens them: the option KEYS.
+    """The recipients and identities of archives, from the option KEYS.
 
-    A file is read when it is needed.
+    A key file is read only when it is needed.
     """
 
     def __init__(self, given: Mapping[str, Any]) -> None:
         if not age.HAS_PYRAGE:
             raise ArchiveError(lacking("Backups", "pyrage"))
         self._given = given
-        # They do not go into what they open.
+        # These key files are left out of the archives that they decrypt.
         self.files = [Path(given["identity_file"]), Path(given["key_file"])]
 
     @property
     def of_others(self) -> bool:
-        """Whether only the owners of the inventory's public keys can open what is made."""
+        """Whether only the owners of the inventory's public keys can open new archives."""
         return bool(self._given["recipients"])
 
     @property
     def opened_with(self) -> str:
-        """What opens the archives that are made, in words."""
+        """A description, for messages, of the key that opens new archives."""
         if self.of_others:
             return "a secret key of backup_recipients"
         return self._identity_place
@@ -104,7 +104,7 @@ class Keys:
         return str(self._given["identity_file"])
 
     def recipients(self, make: bool) -> tuple[list[Any], bool]:
-        """(whom to encrypt to, whether an identity was made for it); with `make` it is written.
+        """Return (recipients, whether a new identity was generated); `make` saves it.
 
         Raises ArchiveError for keys that nothing can be encrypted to.
         """
@@ -133,7 +133,7 @@ class Keys:
         return [identity.to_public() for identity in found], False
 
     def open(self, raw: IO[bytes]) -> io.RawIOBase:
-        """What is in an archive, of this version or an earlier one."""
+        """Return the decrypted stream of an archive in the current or the earlier format."""
         head = raw.read(max(len(age.MAGIC), len(sealed.MAGIC)))
         raw.seek(0)
         if head.startswith(age.MAGIC):
@@ -157,7 +157,7 @@ class Keys:
 
 
 def secret_of(path: Path, what: str) -> str:
-    """The text of the file with the `identity`, or with the `key` of earlier versions."""
+    """Return the text of the file with the `identity`, or with the `key` of earlier versions."""
     if not path.is_file():
         raise ArchiveError(
             f"the {what} is not in {path}: without it no archive can be opened. If it is kept "
@@ -173,20 +173,20 @@ def secret_of(path: Path, what: str) -> str:
 
 
 def write_identity(path: Path, identity: Any) -> None:
-    """As age-keygen writes it."""
+    """Write an identity file in the format of age-keygen."""
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     with open(path, "x", encoding="utf-8", opener=private) as file:
         file.write(f"# public key: {identity.to_public()}\n{identity}\n")
 
 
 def names_in(folder: Path, leave_out: Collection[str] = ()) -> list[str]:
-    """Paths of the files below a folder, but for those that are called like one of `leave_out`."""
+    """Return the relative paths of the files below a folder, except names in `leave_out`."""
     found = [path for path in folder.rglob("*") if path.is_file() and path.name not in leave_out]
     return sorted(str(path.relative_to(folder)) for path in found)
 
 
 def passed_over(folder: Path) -> list[str]:
-    """What is below a folder and no file: links that lead to none, sockets."""
+    """Return the paths that cannot be archived, such as sockets and links to no file."""
     found = [path for path in folder.rglob("*") if not path.is_file()]
     return sorted(
         str(path.relative_to(folder)) for path in found if path.is_symlink() or not path.is_dir()
@@ -194,7 +194,7 @@ def passed_over(folder: Path) -> list[str]:
 
 
 def _digests(folder: Path, names: Iterable[str]) -> dict[str, dict[str, Any]]:
-    """Bytes and SHA-256 of files, by path in the folder."""
+    """Return each file's size and SHA-256, by its path in the folder."""
     found = {}
     for name in names:
         digest = hashlib.sha256()
@@ -208,11 +208,11 @@ def _digests(folder: Path, names: Iterable[str]) -> dict[str, dict[str, Any]]:
 def seal(
     path: Path, folder: Path, names: Iterable[str], to: Sequence[Any], manifest: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """Encrypt files of a folder: written under another name, read back, and only then named `path`.
+    """Encrypt a folder's files into a temporary file, verify it, and rename it to `path`.
 
-    Returns what `read` does. Raises SealedError where what was written is not whole.
+    Returns the result of `read`. Raises SealedError if the written file is damaged.
     """
-    # Who can open it may be elsewhere. This one is written nowhere, and is gone with this call.
+    # The recipients' secret keys may be elsewhere, so verify with a key that is never saved.
     throw_away = age.make_identity()
     return write(
         path,
@@ -232,7 +232,7 @@ def write(
     encrypt: Callable[[IO[bytes]], io.RawIOBase],
     opener: Opener,
 ) -> dict[str, Any]:
-    """`seal` in any format: `encrypt` writes what `opener` reads."""
+    """Do the work of `seal` in any format: `encrypt` writes what `opener` reads."""
     files = _digests(folder, names)
     head = json.dumps({"manifest": manifest, "files": files}).encode()
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -240,7 +240,7 @@ def write(
     with open(part, "wb", opener=private) as raw:
         with (
             encrypt(raw) as writer,
-            # A link goes in as what it leads to: elsewhere it would lead nowhere.
+            # Store a link's target, because the link would be broken on another machine.
             tarfile.open(fileobj=writer, mode="w|gz", dereference=True) as tar,
         ):
             info = tarfile.TarInfo(MANIFEST)
@@ -284,7 +284,7 @@ def read(
                 if digest != known["sha256"]:
                     raise ArchiveError(f"{member.name} in {path} does not match its checksum")
                 seen.add(member.name)
-        reader.read()  # what comes after the last member is part of the seal too
+        reader.read()  # authenticate the bytes after the last member too
     missing = set(head.get("files", {})) - seen
     if not head or missing:
         raise ArchiveError(f"{path} lacks {', '.join(sorted(missing)) or MANIFEST}")
@@ -294,9 +294,9 @@ def read(
 def unseal(
     path: Path, opener: Opener, folder: Path | None, only: Collection[str] | None = None
 ) -> dict[str, Any]:
-    """The same, but everything is read and compared before the first file is written.
+    """Call `read`, but verify the whole archive before the first file is written.
 
-    Raises ArchiveError, with the path, for what does not open.
+    Raises ArchiveError, with the path, if the archive cannot be opened.
     """
     try:
         result = read(path, opener, None)
@@ -316,7 +316,7 @@ def safe(name: str) -> bool:
 
 
 def copy(source: Any, target: Path | None) -> str:
-    """SHA-256 of a stream, written to a file that only its owner reads."""
+    """Copy a stream to a private file, if `target` is set, and return its SHA-256."""
     digest = hashlib.sha256()
     if target:
         target.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -328,14 +328,14 @@ def copy(source: Any, target: Path | None) -> str:
 
 
 def write_note(path: Path, manifest: Mapping[str, Any]) -> None:
-    """Say beside an archive, which cannot be opened here again, whose it is."""
+    """Record the stack and cluster beside an archive that this controller cannot decrypt."""
     note = {key: manifest.get(key) for key in ("stack", "cluster_id")}
     with open(path.with_suffix(".json"), "w", encoding="utf-8", opener=private) as file:
         json.dump({"manifest": note, "bytes": path.stat().st_size}, file)
 
 
 def head_of(path: Path, opener: Opener) -> dict[str, Any] | None:
-    """An archive's manifest, from its beginning or the note beside it; None for what is unknown."""
+    """Return the manifest from an archive or the note beside it; None if it is unreadable."""
     note = path.with_suffix(".json")
     try:
         if note.is_file():
@@ -358,7 +358,7 @@ def head_of(path: Path, opener: Opener) -> dict[str, Any] | None:
 
 
 def old_ones(path: Path, keep: int, opener: Opener) -> list[Path]:
-    """Archives of the same cluster's stack beyond the newest ones; all others stay."""
+    """Return the archives of the same cluster and stack beyond the newest `keep`."""
     heads = {one.name: head_of(one, opener) for one in path.parent.glob("*.cluster")}
     manifests = {name: head for name, head in heads.items() if head is not None}
     others = [one.name for one in path.parent.iterdir()]
@@ -366,19 +366,19 @@ def old_ones(path: Path, keep: int, opener: Opener) -> list[Path]:
 
 
 def there(folder: Path) -> list[Path]:
-    """The files that stand in a folder itself; none where there is no folder."""
+    """Return the non-hidden files directly in a folder; none if the folder is missing."""
     return sorted(one for one in folder.glob("*") if one.is_file() and not one.name.startswith("."))
 
 
 @dataclass(frozen=True)
 class Kept:
-    """A pair of files that was made: `path` and, with `credentials`, the one beside it."""
+    """A new archive at `path`; `credentials` says whether a second one lies beside it."""
 
     path: Path
     bytes: int
     credentials: bool
-    key_made: bool  # the identity that opens it
-    passed_over: list[str]  # of the credentials: what leads to no file
+    key_made: bool  # a new identity was generated
+    passed_over: list[str]  # entries of the credentials folder that are not files
     removed: list[str]  # names of older files
 
 
@@ -393,23 +393,23 @@ def keep_pair(
 ) -> Kept:
     """Encrypt files of a folder, and the credentials into a file of their own beside `path`.
 
-    Apart, because whoever has the first one alone cannot unlock a manager with it. Then archives of
-    the same cluster's stack beyond the newest `count` go (0: none). None goes if the manifest
-    `lacks` a volume: an older archive may have its last copy.
+    They are separate so that the first file alone cannot unlock a manager. Then archives of the
+    same cluster's stack beyond the newest `count` are removed (0: none). None is removed if the
+    manifest `lacks` a volume: an older archive may have its last copy.
     """
     to, made = keys.recipients(make=True)
     size = seal(path, folder, names, to, manifest)["bytes"]
     if keys.of_others:
         write_note(path, manifest)
     own = [file.name for file in keys.files]
-    # An inventory that gives every value needs none; two files say whose the folder is.
+    # If the inventory gives every value, the folder has only backup keys and two marker files.
     kept = any(one.name not in (*own, CLUSTER_FILE, HOSTS_FILE) for one in there(credentials))
     if kept:
         seal(path.with_suffix(".credentials"), credentials, names_in(credentials, own), to, {})
-    # Not before both files of the new pair are whole.
+    # Prune only after both new files are complete.
     old = old_ones(path, 0 if manifest.get("lacks") else count, keys.open)
-    for one in old:
-        one.unlink()
+    for old_file in old:
+        old_file.unlink()
     return Kept(
         path=path,
         bytes=size,

@@ -16,7 +16,7 @@ from .plan_types import Host
 
 FORMAT = 1
 
-# In place of a stack's name, for an archive of several. No stack has this name.
+# This replaces the stack's name in an archive of several stacks. No stack has this name.
 ALL_STACKS = "all.stacks"
 
 # The names of the two files that backup.yml writes; the time is in UTC.

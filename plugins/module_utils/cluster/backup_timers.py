@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a node needs for scheduled backups: its configuration, timers, and whether it has them."""
+"""Plan a node's scheduled backups: its configuration, its timers, and what is outdated."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..model.text import sha256
 
 FOLDER = "/etc/swarm-backup"
 CONFIG = f"{FOLDER}/config.json"
-# Written last, with a hash of all inputs: an interrupted run is repeated.
+# This file is written last, with a hash of all inputs, so an interrupted run is repeated.
 DONE = f"{FOLDER}/installed"
 SCHEDULES = ("schedule", "drill_schedule", "prune_schedule")
 NUMBERS = ("max_age_hours", "connect_timeout", "hook_timeout", "timeout")
@@ -53,7 +53,7 @@ class Wanted:
 
 
 def problems(wanted: Wanted) -> list[str]:
-    """What is wrong with the inputs. No text has a value, which may be secret."""
+    """Return the errors in the inputs. They quote no value, because it may be secret."""
     found = {}
     if not wanted.password:
         found["password"] = (
@@ -78,7 +78,7 @@ def problems(wanted: Wanted) -> list[str]:
             "To keep all, set volume_backup_prune_schedule to ''."
         )
     for name in ("include", "exclude"):
-        if problem := _misnamed(getattr(wanted, name), name == "include"):
+        if problem := _pattern_error(getattr(wanted, name), name == "include"):
             found[name] = problem
     for name in SCHEDULES:
         if not isinstance(getattr(wanted, name), str):
@@ -90,14 +90,14 @@ def problems(wanted: Wanted) -> list[str]:
 
 
 def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
-    """The role's work on a node; `there` are the SHA-256 sums of its files by path.
+    """Return the role's work on a node; `there` has the SHA-256 of its files by path.
 
     The result's `config` holds the repository's password.
     """
     if refusals := problems(wanted):
         return {"work": False, "refusals": refusals}
     place = [*wanted.nodes, host].index(host)
-    config = _text(
+    config = _as_json(
         {
             "repository": wanted.repository,
             "password": str(wanted.password),
@@ -111,7 +111,7 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
             "max_age": int(float(wanted.max_age_hours) * 3600),
             "connect_timeout": int(float(wanted.connect_timeout)),
             "hook_timeout": int(float(wanted.hook_timeout)),
-            # Seconds before this node takes a shared volume that no other has taken.
+            # Seconds before this node backs up a shared volume that no other node has backed up.
             "delay": 20 + 10 * place,
             # Seconds by which the nodes' runs may differ.
             "skew": 15,
@@ -123,10 +123,10 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
         "drill": wanted.drill_schedule,
         "prune": "" if place else wanted.prune_schedule,
     }
-    digest = sha256(_text([config, timers, wanted.timeout, sorted(wanted.sources)]))
+    digest = sha256(_as_json([config, timers, wanted.timeout, sorted(wanted.sources)]))
     outdated = there.get(DONE) != sha256(digest) or there.get(CONFIG) != sha256(config)
     # A file for each stack, because a run may be about one stack alone. No file means no commands.
-    texts = {name: _text(entries) for name, entries in wanted.stacks.items()}
+    texts = {name: _as_json(entries) for name, entries in wanted.stacks.items()}
     stacks = {
         name: text
         for name, text in texts.items()
@@ -144,12 +144,12 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
 
 
 def _patterns(given: Any) -> Any:
-    """A single text, as from the command line, stands for a list of one."""
+    """Return the patterns as a list; a single string, as passed with -e, is one pattern."""
     return [given] if given and isinstance(given, str) else given or []
 
 
-def _misnamed(given: Any, included: bool) -> str:
-    """What is wrong with a list of volumes and host paths, or an empty text."""
+def _pattern_error(given: Any, included: bool) -> str:
+    """Return the error in a list of volumes and host paths, or an empty string."""
     patterns = _patterns(given)
     if not isinstance(patterns, (list, tuple)) or not all(isinstance(p, str) for p in patterns):
         return "write a list of texts, such as [shop_cache, /srv/uploads]."
@@ -184,5 +184,5 @@ def _is_positive(value: Any) -> bool:
     return bool(re.fullmatch(r"\d+(\.\d+)?", str(value))) and float(value) > 0
 
 
-def _text(value: Any) -> str:
+def _as_json(value: Any) -> str:
     return json.dumps(value, sort_keys=True, default=str)

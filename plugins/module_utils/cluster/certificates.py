@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Certificates for the names that clients use: a private CA's, or those that somebody brings."""
+"""Issue the edge's certificates from a private CA, and validate user-supplied ones."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ try:
     from cryptography.hazmat.primitives.kdf.hkdf import HKDF
     from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-    # Their signatures bring a hash of their own.
+    # These key types have a built-in hash algorithm.
     EDWARDS = (ed25519.Ed25519PrivateKey, ed448.Ed448PrivateKey)
     HAS_CRYPTOGRAPHY = True
 except ImportError:
@@ -36,7 +36,7 @@ except ImportError:
 # first and the last second included.
 LIFE = datetime.timedelta(days=824)
 CA_LIFE = datetime.timedelta(days=3650)
-# Clocks differ: a visitor's may be a little behind.
+# Certificates are backdated, because a client's clock may be a little behind.
 BEHIND = datetime.timedelta(hours=1)
 # Top-level domains that no public CA issues for: reserved ones (IANA's special-use domain names,
 # ICANN's .internal) and those that private networks commonly use.
@@ -44,19 +44,19 @@ PRIVATE_DOMAINS = (
     *("alt", "arpa", "example", "internal", "invalid", "local", "localhost", "onion", "test"),
     *("corp", "home", "intranet", "lan", "localdomain", "private"),
 )
-# What clients that name no host get a certificate for. Nobody types such a name (RFC 6761).
+# The certificate name for clients that send no host name. No real host has it (RFC 6761).
 NO_NAME = "edge.invalid"
 _BORDER = re.compile(r"^-----(?:BEGIN|END) [^-]+-----$", re.MULTILINE)
 _BLOCK = re.compile(r"-----BEGIN ([^-]+)-----(.*?)-----END \1-----", re.DOTALL)
 
 
 class CertificateError(ValueError):
-    """A certificate or key that cannot be used; says why."""
+    """A certificate or key cannot be used; the message says why."""
 
 
 @dataclass(frozen=True)
 class Pair:
-    """A private key and its certificate, with what signed it behind it; both PEM."""
+    """A private key and its certificate, followed by the issuers' chain; both are PEM."""
 
     key: str
     certificate: str
@@ -64,7 +64,7 @@ class Pair:
 
 @dataclass(frozen=True)
 class RouteNames:
-    """The names that clients type. The lookup route_names explains the three."""
+    """The host names that clients request. The lookup route_names documents the fields."""
 
     all: list[str]
     ordered: list[str]
@@ -72,7 +72,7 @@ class RouteNames:
 
 
 def make_ca(name: str, now: datetime.datetime) -> Pair:
-    """A private CA that can sign servers' certificates and no further CA."""
+    """Create a private CA that can sign servers' certificates and no further CA."""
     key = ec.generate_private_key(ec.SECP256R1())
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
     usage = {"key_cert_sign": True, "crl_sign": True}
@@ -87,11 +87,11 @@ def make_ca(name: str, now: datetime.datetime) -> Pair:
 
 
 def issue(ca: Pair, names: Sequence[str], now: datetime.datetime) -> Pair:
-    """A server's certificate for these names and addresses.
+    """Issue a server certificate for these names and addresses.
 
-    Every controller that has the CA gets the same one, with the same key, until a third of its life
-    is left: one that starts with an empty folder has no other copy. Raises CertificateError for a
-    CA that cannot sign.
+    Every controller with the CA derives the same certificate and key until a third of the lifetime
+    is left, because a controller that starts with an empty folder has no copy. Raises
+    CertificateError for a CA that cannot sign.
     """
     authority = read(ca, now)
     if not _may_sign(authority):
@@ -102,8 +102,8 @@ def issue(ca: Pair, names: Sequence[str], now: datetime.datetime) -> Pair:
     begin = authority.not_valid_before_utc
     begin += (now - begin) // (LIFE * 2 / 3) * (LIFE * 2 / 3)
     life = (begin, min(begin + LIFE, authority.not_valid_after_utc))
-    key, serial = _derived(signer, f"{begin} {' '.join(names)}")
-    # A common name has 64 characters at most; browsers look at the others alone.
+    key, serial = _derive_key(signer, f"{begin} {' '.join(names)}")
+    # A common name has 64 characters at most; browsers read only the alternative names.
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, names[0][:64])])
     unsigned = (
         _certificate(subject, authority.subject, key.public_key(), life, serial)
@@ -115,34 +115,34 @@ def issue(ca: Pair, names: Sequence[str], now: datetime.datetime) -> Pair:
             x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key()), critical=False
         )
     )
-    # As they were read: an inventory may have other blanks and line ends than a file.
+    # Re-encode the chain: an inventory may have other spaces and line ends than a file.
     chain = x509.load_pem_x509_certificates(ca.certificate.encode())
-    return Pair(_key_text(key), "".join(map(_text, [_sealed(unsigned, signer), *chain])))
+    return Pair(_key_text(key), "".join(map(_text, [_sign(unsigned, signer), *chain])))
 
 
-def _derived(signer: Any, purpose: str) -> tuple[Any, int]:
-    """A private key and a serial number that only who has the CA's key can know."""
+def _derive_key(signer: Any, purpose: str) -> tuple[Any, int]:
+    """Derive a private key and a serial number that only the CA key's owner can compute."""
     encoding, form = serialization.Encoding.DER, serialization.PrivateFormat.PKCS8
     source = signer.private_bytes(encoding, form, serialization.NoEncryption())
     bits = HKDF(hashes.SHA256(), 52, None, purpose.encode()).derive(source)
-    # One bit less than the curve's order has, and than a serial number may have (RFC 5280).
+    # Drop one bit to stay below the curve's order and the serial number limit (RFC 5280).
     number, serial = (int.from_bytes(part, "big") >> 1 for part in (bits[:32], bits[32:]))
     return ec.derive_private_key(number, ec.SECP256R1()), serial
 
 
-def _sealed(unsigned: Any, signer: Any) -> Any:
-    """Signed with nothing drawn by lot (RFC 6979), so that the text is the same each time."""
+def _sign(unsigned: Any, signer: Any) -> Any:
+    """Sign deterministically (RFC 6979), so that the certificate is the same each time."""
     if isinstance(signer, ec.EllipticCurvePrivateKey):
-        # Not before cryptography 45 and OpenSSL 3.2: there the copy in the folder is the only one.
+        # This needs cryptography 45 and OpenSSL 3.2; otherwise the folder has the only copy.
         with contextlib.suppress(TypeError, UnsupportedAlgorithm):
             return unsigned.sign(signer, hashes.SHA256(), ecdsa_deterministic=True)
     return unsigned.sign(signer, None if isinstance(signer, EDWARDS) else hashes.SHA256())
 
 
 def load(pair: Pair) -> Any:
-    """The first certificate of a pair, as a x509.Certificate.
+    """Return the first certificate of a pair, as a x509.Certificate.
 
-    Raises CertificateError for what is no PEM, and for a key of another certificate.
+    Raises CertificateError for invalid PEM, and for a key of another certificate.
     """
     try:
         certificate = x509.load_pem_x509_certificates(pair.certificate.encode())[0]
@@ -158,7 +158,7 @@ def load(pair: Pair) -> Any:
 
 
 def read(pair: Pair, now: datetime.datetime) -> Any:
-    """As load, and raises CertificateError for a certificate that is not valid now."""
+    """Call `load`, and raise CertificateError if the certificate is not valid now."""
     certificate = load(pair)
     if now > certificate.not_valid_after_utc:
         raise CertificateError(
@@ -173,23 +173,23 @@ def read(pair: Pair, now: datetime.datetime) -> Any:
 
 
 def given(certificate: str, key: str) -> Pair:
-    """A pair as somebody wrote it, in the lines that Traefik wants: YAML folds and indents texts.
+    """Return a user's pair with the line breaks that Traefik needs, which YAML may have folded.
 
-    What is right already stays as it is. Raises CertificateError for a chain in which nobody has
-    signed the first certificate.
+    Well-formed PEM stays unchanged. Raises CertificateError if no other certificate of a chain has
+    signed the first one.
     """
-    pair = Pair(_lines(key), _lines(certificate))
+    pair = Pair(_rewrap_pem(key), _rewrap_pem(certificate))
     try:
         first, *others = x509.load_pem_x509_certificates(pair.certificate.encode())
     except ValueError as problem:
         raise CertificateError("the certificate is not PEM text") from problem
-    if others and not any(_signed(first, one) for one in others):
+    if others and not any(_is_signed_by(first, one) for one in others):
         raise CertificateError("none of the certificates after the first one has signed it")
     return pair
 
 
 def read_given(entries: Any, now: datetime.datetime) -> tuple[list[Pair], list[str]]:
-    """(the pairs of a list of {certificate, key}, the names that they are for).
+    """Return (pairs, the names that they cover) for a list of {certificate, key}.
 
     Raises CertificateError.
     """
@@ -208,7 +208,7 @@ def read_given(entries: Any, now: datetime.datetime) -> tuple[list[Pair], list[s
 
 
 def check_covered(names: Sequence[str], hosts: Sequence[str]) -> None:
-    """Raises CertificateError for a host that none of the certificates' names is right for."""
+    """Raise CertificateError for a host that none of the certificates' names covers."""
     if bare := [one for one in hosts if not (one.endswith(".invalid") or covers(names, one))]:
         text = f"none is for {', '.join(bare)}, which a route names"
         raise CertificateError(f"{text}: they are for {', '.join(names)}")
@@ -217,8 +217,8 @@ def check_covered(names: Sequence[str], hosts: Sequence[str]) -> None:
 def route_names(
     hosts: Sequence[str], more: Any, entries: Any, env: Mapping[str, Any], now: datetime.datetime
 ) -> RouteNames:
-    """Which certificate each name gets. `hosts` are the routes', `more` is edge_names, `entries`
-    edge_certificates, and `env` has the edge's variables. Raises CertificateError.
+    """Decide which certificate each name gets. `hosts` are the routes', `more` is edge_names,
+    `entries` edge_certificates, and `env` has the edge's variables. Raises CertificateError.
 
     The edge's secrets are made of these lists: another order would restart it.
     """
@@ -236,8 +236,8 @@ def route_names(
     return RouteNames(names, ordered, [NO_NAME, *rest])
 
 
-def _lines(text: str) -> str:
-    """Each block of a PEM text with its border lines and 64 characters in a line."""
+def _rewrap_pem(text: str) -> str:
+    """Rewrap each PEM block: BEGIN and END on their own lines, and 64 characters per line."""
     if len(_BORDER.findall(text)) == text.count("-----") // 2:
         return text
     return "".join(
@@ -253,7 +253,7 @@ def _lines(text: str) -> str:
     )
 
 
-def _signed(certificate: Any, by: Any) -> bool:
+def _is_signed_by(certificate: Any, by: Any) -> bool:
     try:
         certificate.verify_directly_issued_by(by)
     except (ValueError, TypeError, InvalidSignature):
@@ -270,7 +270,7 @@ def _may_sign(certificate: Any) -> bool:
 
 
 def names_of(certificate: Any) -> list[str]:
-    """The names and addresses that a x509.Certificate is for."""
+    """Return the names and addresses that a x509.Certificate is for."""
     try:
         found = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName)
     except x509.ExtensionNotFound:
@@ -281,7 +281,7 @@ def names_of(certificate: Any) -> list[str]:
 
 
 def is_due(certificate: Any, names: Sequence[str], now: datetime.datetime) -> bool:
-    """Whether a new one is needed: other names, or less than a third of its life left."""
+    """Return whether a certificate has other names, or under a third of its lifetime left."""
     begin, end = certificate.not_valid_before_utc, certificate.not_valid_after_utc
     return set(names_of(certificate)) != set(names) or end - now < (end - begin) / 3
 
@@ -295,7 +295,7 @@ def covers(names: Sequence[str], host: str) -> bool:
 
 
 def acme_names(names: Sequence[str], private_ca: bool = False) -> list[str]:
-    """Those that can be ordered by ACME: no IP address, and from a public CA no private name."""
+    """Return the names for ACME: no IP address, and private names only with a private CA."""
 
     def is_public(name: str) -> bool:
         rest, _dot, top = name.lower().rstrip(".").rpartition(".")
@@ -306,9 +306,9 @@ def acme_names(names: Sequence[str], private_ca: bool = False) -> list[str]:
 
 
 def for_traefik(pairs: Sequence[Pair]) -> str:
-    """A file for Traefik's file provider, the first pair for visitors who name no other host.
+    """Return a configuration for Traefik's file provider; the first pair is the default.
 
-    Where Traefik expects a path it takes the text itself too.
+    Traefik accepts PEM text in place of a path.
     """
     certificates = [{"certFile": pair.certificate, "keyFile": pair.key} for pair in pairs]
     stores = {"default": {"defaultCertificate": certificates[0]}}
@@ -316,7 +316,7 @@ def for_traefik(pairs: Sequence[Pair]) -> str:
 
 
 def _name(text: str) -> Any:
-    """As browsers look for it: they compare an address with addresses alone."""
+    """Return a subject alternative name; browsers match an IP address only to IP entries."""
     with contextlib.suppress(ValueError):
         return x509.IPAddress(ipaddress.ip_address(text))
     return x509.DNSName(text)

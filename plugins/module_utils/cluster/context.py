@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What plays need of the hosts' facts: the cluster as a whole, and the way to a stack."""
+"""Derive from the hosts' facts what plays read about the cluster and a stack's endpoint."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ class Hosts:
     plan: Mapping[str, Any]
 
     def facts(self, name: str | None) -> Mapping[str, Any]:
-        """What host_info said of a host; empty where it did not respond or was not asked."""
+        """Return a host's result of host_info; empty if it is unreachable or was skipped."""
         return self.variables.get(name or "", {}).get(HOST_INFO) or {}
 
     def present(self, nodes: Sequence[str]) -> list[str]:
-        """Without the nodes that do not respond or are in no swarm."""
+        """Return `nodes` without those that do not respond or are in no swarm."""
         absent = {*self.plan.get("silent", ()), *self.plan.get("outside", ())}
         return [name for name in nodes if name not in absent]
 
@@ -48,7 +48,7 @@ class Hosts:
 
     @property
     def edge(self) -> Sequence[str]:
-        """The nodes that take clients."""
+        """The nodes that receive client traffic."""
         return self.groups.get(EDGE, self.groups.get("managers", ()))
 
 
@@ -107,7 +107,7 @@ class Endpoint:
 def cluster_context(
     run: RunContext, values: Values, hosts: Hosts, stacks: Mapping[str, Mapping[str, Any]]
 ) -> ClusterContext:
-    """`stacks` are the inputs of the run's stacks, by name."""
+    """Build the ClusterContext; `stacks` has the inputs of the run's stacks, by name."""
     variables, present = hosts.variables, hosts.present(run.nodes)
     pins = {str(values.get("registry_node_label", "monsterstack.registry")): run.managers}
     for inputs in stacks.values():
@@ -148,11 +148,11 @@ def cluster_context(
 def endpoint(
     run: RunContext, values: Values, hosts: Hosts, inputs: Mapping[str, Any], ca: str
 ) -> Endpoint:
-    """`ca` is what clients of the edge trust; without one, certificates are not verified."""
+    """Build a stack's Endpoint. Without the edge's `ca`, certificates are not verified."""
     name, port, present = inputs["name"], inputs["port"], hosts.present(run.nodes)
     running = hosts.facts(hosts.primary).get("stacks") or {}
     addresses = node_addresses(hosts.variables, present, run.asked_by)
-    # The labels of this service lead the stack's clients to the edge's own page.
+    # This service's labels route the stack's clients to the edge's maintenance page.
     closed = f"{name}-maintenance" in running.get("", {}).get("services", {})
     way = None
     if inputs["routes"] and inputs["open_host"] and not closed:
@@ -205,7 +205,7 @@ def endpoint(
 
 
 def to_wake(run: RunContext, values: Values, hosts: Hosts) -> list[str]:
-    """All nodes that respond, if the run has to start an engine or unlock a manager first."""
+    """Return all responding nodes if the run must first start an engine or unlock a manager."""
     seen = {name: hosts.facts(name) for name in run.nodes if "engine" in hosts.facts(name)}
     engines = [facts["engine"] for facts in seen.values()]
     stopped = any(one.get("installed") and not one.get("running") for one in engines)
@@ -215,10 +215,10 @@ def to_wake(run: RunContext, values: Values, hosts: Hosts) -> list[str]:
 
 
 def work_groups(values: Values, hosts: Hosts, work: Mapping[str, Any]) -> dict[str, list[str]]:
-    """{host: groups} for the roles with a play of their own; `work` is work_plan's result."""
+    """Return {host: groups} for the roles in OWN_PLAYS; `work` is work_plan's result."""
     members = {role: list(work.get("work", {}).get(role, ())) for role in OWN_PLAYS}
     if members["shared_storage"]:
-        # Nothing is known of servers that are no nodes.
+        # Servers that are not nodes have no gathered facts, so they are always included.
         servers = listed_in(values.get("shared_storage_servers"))
         members["shared_storage"] += [name for name in servers if name in hosts.groups["all"]]
     groups: dict[str, list[str]] = {}
@@ -231,13 +231,13 @@ def work_groups(values: Values, hosts: Hosts, work: Mapping[str, Any]) -> dict[s
 def primary_groups(
     values: Values, hosts: Hosts, cluster: ClusterContext, work: Mapping[str, Any]
 ) -> list[str]:
-    """The groups of the primary manager, by which later plays know what the run has to do."""
+    """Return the primary manager's groups, which tell later plays what the run has to do."""
     lock, exists = values.get("survey_lock"), hosts.plan.get("exists")
     if lock != "changes":
         return ["swarm_primary", "needs_lock"] if lock and exists else ["swarm_primary"]
     if exists and (work.get("lock") or _changes_cluster(values, hosts, cluster)):
         return ["swarm_primary", "has_work", "needs_lock"]
-    # The first cluster needs no lock, nor does fetching the key of locked managers.
+    # Creating the cluster needs no lock, nor does fetching the key of locked managers.
     if not exists or flag(values, "swarm_autolock") or set(work.get("work", ())) - set(OWN_PLAYS):
         return ["swarm_primary", "has_work"]
     return ["swarm_primary"]

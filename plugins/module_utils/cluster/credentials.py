@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether this controller has what the running cluster was made with; if not, nothing is touched.
+"""Check that this controller has the running cluster's credentials before anything changes.
 
-A controller is replaceable: a fresh one brings the credentials folder, gets every value from its
-inventory, or makes new ones when it is told to. It never makes new ones in silence.
+A new controller gets a copy of the credentials folder, reads every value from its inventory, or
+generates new credentials on request. It never generates them silently.
 """
 
 from __future__ import annotations
@@ -18,16 +18,16 @@ from ..model.definition import inventory_variable
 from ..model.routes import EDGE
 
 REGISTRY = "registry"
-# Beside the credentials: the id of the cluster that was made with them.
+# This file in the credentials folder holds the id of the cluster that uses them.
 CLUSTER_FILE = "cluster_id"
-# And the addresses of its hosts, one a line: a machine that is installed anew keeps its address.
+# This file lists the hosts' addresses, one per line. A reinstalled host keeps its address.
 HOSTS_FILE = "cluster_hosts"
 # Files of the folder and the inventory's variables that can replace them.
 KEY = "secret_key"
 PASSWORD = "registry_password"
-# What stands behind the name of a file with the earlier value, while its successor is handed out.
+# The suffix of the file that keeps the old value during a rotation.
 PREVIOUS = ".previous"
-# What the lookup `credential` gives for a value that is not here.
+# The lookup `credential` returns this for a value that the controller does not have.
 ABSENT = "not on this controller"
 # The registry's secret that is made of the password.
 LOGIN = "htpasswd"
@@ -41,7 +41,7 @@ VARIABLES = {
     "edge_ca.key": "edge_ca_key",
     "edge_ca.pem": "edge_ca_certificate",
 }
-# Certificates of others, which need no CA here.
+# The variable with user-supplied certificates, which need no CA on the controller.
 OTHERS = "edge_certificates"
 
 # {stack: {short name of a secret: the full names that services use}}
@@ -50,11 +50,11 @@ InUse = Mapping[str, Mapping[str, Sequence[str]]]
 
 @dataclass(frozen=True)
 class Here:
-    """What this controller has: names of files in the folder, variables that the inventory gives.
+    """This controller's credentials: file names in the folder, and variables in the inventory.
 
-    `recorded` is the cluster's id as it stands beside the credentials, and `hosts` are the
-    addresses of its hosts, empty where no run has noted them yet. `files` has the secrets of
-    `stack` by their short names; whether it is a further `instance` counts as in file_of.
+    `recorded` is the cluster id stored in the folder, and `hosts` are that cluster's addresses,
+    empty until a run records them. `files` has the secrets of `stack` by their short names.
+    `instance` has the same meaning as in file_of.
     """
 
     folder: str
@@ -66,22 +66,22 @@ class Here:
     instance: bool = False
 
     def path(self, name: str) -> str:
-        """Where a credential lies."""
+        """Return the path of a credential's file."""
         return f"{self.folder}/{self.file(name)}"
 
     def file(self, name: str) -> str:
-        """The name of its file."""
+        """Return the name of a credential's file."""
         return file_of(self.folder, name, self.stack, self.instance)
 
 
 @dataclass(frozen=True)
 class Wanted:
-    """What a stack is made of. Secrets that are not renewable must stay what they are for ever."""
+    """The secrets that a stack needs. Those that are not renewable must never change."""
 
     stack: str
     secrets: tuple[str, ...] = ()
     renewable: tuple[str, ...] = ()
-    managed: bool = True  # the cluster's own registry, or one that exists already
+    managed: bool = True  # False for an external registry
     new: bool = False  # -e new_credentials=true
 
     @property
@@ -91,9 +91,9 @@ class Wanted:
 
 @dataclass
 class Plan:
-    """`missing`: what the cluster has and this controller does not, as files. `given`: what nobody
-    needs to make because the inventory has it. `kept`: secrets that stay under the name they have.
-    """
+    """`missing` names the credential files that the cluster uses and this controller lacks. `given`
+    names the credentials in the inventory, which need not be generated. `kept` has the secrets that
+    keep their current name in Swarm."""
 
     missing: list[str] = field(default_factory=list)
     given: list[str] = field(default_factory=list)
@@ -103,10 +103,10 @@ class Plan:
 
 
 def file_of(folder: str, name: str, stack: str, instance: bool = False) -> str:
-    """The name of a credential's file in the folder: `STACK.NAME` for a secret of a stack.
+    """Return the name of a credential's file in the folder: `STACK.NAME` for a secret of a stack.
 
-    Earlier versions left the stack's name out, except for a further instance of another stack. A
-    file of theirs counts until there is one with the name: nobody's password changes by itself.
+    Earlier versions left the stack's name out, except for a further instance of another stack. Such
+    a file is used until one with the new name exists, so that no password changes.
     """
     whole, outgoing = name.removesuffix(PREVIOUS), name.endswith(PREVIOUS)
     own = f"{stack}.{whole}" if stack and whole not in VARIABLES else whole
@@ -116,7 +116,7 @@ def file_of(folder: str, name: str, stack: str, instance: bool = False) -> str:
 
 
 def short_names(files: Collection[str], stack: str, instance: bool = False) -> set[str]:
-    """What of these files is the cluster's or the stack's, by the names that file_of takes."""
+    """Return the names, as file_of takes them, of the cluster's and the stack's files."""
     own = {name.removeprefix(f"{stack}.") for name in files if name.startswith(f"{stack}.")}
     if instance:
         return own | (set(files) & set(VARIABLES))
@@ -124,7 +124,7 @@ def short_names(files: Collection[str], stack: str, instance: bool = False) -> s
 
 
 def in_use(stacks: Mapping[str, Any]) -> dict[str, dict[str, list[str]]]:
-    """The secrets of ours that services use, from host_info's `stacks`."""
+    """Return the collection's secrets that services use, from host_info's `stacks`."""
     found: dict[str, dict[str, list[str]]] = {}
     for stack, body in stacks.items():
         for service in body["services"].values():
@@ -137,7 +137,7 @@ def in_use(stacks: Mapping[str, Any]) -> dict[str, dict[str, list[str]]]:
 
 
 def in_swarm(use: InUse, stack: str, secrets: Iterable[str]) -> dict[str, dict[str, list[str]]]:
-    """`use`, with those secrets of a stack that are in Swarm and that no service uses."""
+    """Return `use` plus the stack's secrets that exist in Swarm but that no service uses."""
     found = {name: {s: list(f) for s, f in shorts.items()} for name, shorts in use.items()}
     for full in secrets:
         if short := objects.short_name(stack, full):
@@ -147,7 +147,7 @@ def in_swarm(use: InUse, stack: str, secrets: Iterable[str]) -> dict[str, dict[s
 
 
 def variable_of(name: str, stack: str) -> str:
-    """The inventory's variable for a credential."""
+    """Return the inventory's variable for a credential."""
     return VARIABLES.get(name, f"{inventory_variable(stack, 'secrets')}.{name}")
 
 
@@ -159,15 +159,15 @@ def make_plan(
     hosts: Collection[str] = (),
     secrets: Collection[str] = (),
 ) -> Plan:
-    """What is missing, kept and refused; `cluster_id` is None where there is no cluster yet.
+    """Plan which credentials are missing or kept; `cluster_id` is None without a cluster.
 
-    `hosts` are the addresses of the inventory's hosts, `secrets` the full names of all in Swarm.
+    `hosts` are the inventory's addresses, and `secrets` the full names of Swarm's secrets.
     """
     plan = Plan()
     known = [*VARIABLES, *wanted.secrets]
     plan.given = [n for n in known if variable_of(n, wanted.stack) in here.given]
     if cluster_id is None:
-        # The same hosts may be in no cluster because they were installed anew.
+        # The same hosts may be in no cluster because they were reinstalled.
         if here.recorded and here.hosts and not here.hosts & set(hosts):
             plan.errors.append(
                 f"{here.folder}: these are the credentials of the cluster {here.recorded} on "
@@ -188,13 +188,13 @@ def make_plan(
         return plan
     there = set(here.files) | set(plan.given)
     lost = [name for name in _needed(use, wanted, plan.given) if name not in there]
-    # Only who releases the edge needs its CA; who has to bring something else hears of all at once.
+    # Only a release of the edge needs its CA, but an error should list all missing files at once.
     if wanted.stack == EDGE or (lost and not wanted.new):
         lost += [name for name in _edge_ca(use, here) if name not in there]
     ours = use.get(wanted.stack) or {}
     kept = {name: ours[name][-1] for name in wanted.lasting if name in ours and name not in there}
-    # What no service of a running stack uses is not asked for. Another value would be a change for
-    # nothing.
+    # A secret that no service of a running stack uses is not required. It keeps its value, because
+    # a new one would be a needless change.
     stored = in_swarm({}, wanted.stack, secrets).get(wanted.stack, {}) if ours else {}
     idle = {
         name: stored[name][-1]
@@ -203,7 +203,7 @@ def make_plan(
     }
     if lost and not wanted.new:
         plan.missing = [*lost, *kept]
-        plan.errors.append(_refusal(cluster_id, plan.missing, here, wanted))
+        plan.errors.append(_missing_error(cluster_id, plan.missing, here, wanted))
         return plan
     plan.kept = {**kept, **idle}
     if lost:
@@ -215,11 +215,11 @@ def make_plan(
 
 
 def _needed(use: InUse, wanted: Wanted, given: Sequence[str]) -> list[str]:
-    """What the running cluster was made with and what can be made anew."""
+    """Return the credentials that the running cluster uses and that can be regenerated."""
     names = [KEY] if any(use.values()) else []
     if wanted.managed and REGISTRY in use:
         names += [name for name in VARIABLES if name.startswith(REGISTRY)]
-        # Who signs nothing needs no key to sign with.
+        # With a user-supplied certificate nothing is signed, so the CA's key is not needed.
         if {"registry.key", "registry.pem"} <= set(given):
             names.remove("registry_ca.key")
     ours = use.get(wanted.stack) or {}
@@ -227,12 +227,12 @@ def _needed(use: InUse, wanted: Wanted, given: Sequence[str]) -> list[str]:
 
 
 def _edge_ca(use: InUse, here: Here) -> list[str]:
-    """The CA that browsers trust where the edge runs, unless others sign for it."""
+    """Return the files of the running edge's CA; none with user-supplied certificates."""
     signs = "certificates" in (use.get(EDGE) or {}) and OTHERS not in here.given
     return [name for name in VARIABLES if name.startswith(EDGE)] if signs else []
 
 
-def _refusal(cluster_id: str, missing: Sequence[str], here: Here, wanted: Wanted) -> str:
+def _missing_error(cluster_id: str, missing: Sequence[str], here: Here, wanted: Wanted) -> str:
     lasting = [name for name in wanted.lasting if name in missing]
     stays = f" {', '.join(lasting)} stays what it is." if lasting else ""
     files = [here.file(name) for name in missing]
@@ -251,7 +251,7 @@ def _refusal(cluster_id: str, missing: Sequence[str], here: Here, wanted: Wanted
 
 
 def refuse_file(here: Here, name: str, why: str, stack: str) -> str:
-    """What is said of a credential's file that holds no value."""
+    """Return the error for a credential file whose value cannot be read."""
     given = "." if name.endswith(PREVIOUS) else ", or give the value in the inventory"
     given += "" if name.endswith(PREVIOUS) else f" ({variable_of(name, stack)})."
     return (
@@ -262,9 +262,9 @@ def refuse_file(here: Here, name: str, why: str, stack: str) -> str:
 
 
 def compare(plan: Plan, names: InUse, use: InUse, here: Here, wanted: Wanted) -> None:
-    """What is here beside what runs, by the names that it gives: {stack: {short: [full name]}}.
+    """Compare local secret `names`, {stack: {short: [full name]}}, with those in use.
 
-    The hash in a name is keyed, so a value is the cluster's when its name is. Adds to the plan.
+    A name has a keyed hash, so equal names mean equal values. The results are added to `plan`.
     """
     pairs = [
         (stack, short, full[0], use[stack][short])
@@ -287,7 +287,7 @@ def compare(plan: Plan, names: InUse, use: InUse, here: Here, wanted: Wanted) ->
             continue
         if stack == REGISTRY and short == LOGIN:
             if wanted.managed and not wanted.new and PASSWORD not in plan.given:
-                plan.errors.append(_refuse_login(here))
+                plan.errors.append(_login_error(here))
             continue
         if stack != wanted.stack:
             continue
@@ -297,7 +297,7 @@ def compare(plan: Plan, names: InUse, use: InUse, here: Here, wanted: Wanted) ->
                 f"{short}: what is here gives another name than the one that the services of "
                 f"{stack} use. They keep theirs ({used[-1]}), because it must never change."
             )
-        elif _stale(short, plan, here, wanted):
+        elif _is_stale(short, plan, here, wanted):
             plan.errors.append(
                 f"{here.path(short)} is not what the services of {stack} use: it was renewed from "
                 "another controller, the file was edited, or the cluster was restored from an "
@@ -308,7 +308,7 @@ def compare(plan: Plan, names: InUse, use: InUse, here: Here, wanted: Wanted) ->
             )
 
 
-def _refuse_login(here: Here) -> str:
+def _login_error(here: Here) -> str:
     return (
         f"{here.folder}/{PASSWORD} is not what the cluster's registry expects: it was changed "
         "from another controller, or edited here (registry_user and registry_host count, too). "
@@ -318,7 +318,7 @@ def _refuse_login(here: Here) -> str:
     )
 
 
-def _stale(short: str, plan: Plan, here: Here, wanted: Wanted) -> bool:
+def _is_stale(short: str, plan: Plan, here: Here, wanted: Wanted) -> bool:
     # A value that the inventory gives may be changed there. A file is changed by
     # rotate_secrets.yml alone, which leaves NAME.previous until the services have the new one.
     return (
@@ -332,10 +332,10 @@ def _stale(short: str, plan: Plan, here: Here, wanted: Wanted) -> bool:
 def last_copies(
     cluster_id: str, names: InUse, use: InUse, here: Here, given: Collection[str], wanted: Wanted
 ) -> list[str]:
-    """Secrets of the stack that must never change and whose value only the cluster has.
+    """Return the stack's secrets that must never change and whose value only the cluster has.
 
-    Where the key of the names is here too, a value is the cluster's when its name is; else it is
-    enough that one is here.
+    If the controller has the key that names secrets, its value must give the name that is in use.
+    Otherwise any local value counts as a copy.
     """
     own = not here.recorded or here.recorded == cluster_id
     there = {*given, *(here.files if own else ())}
@@ -349,7 +349,7 @@ def last_copies(
 
 
 def refuse_ending(last: Sequence[str], here: Here, stack: str) -> str:
-    """What is said where the only copy of a secret would go with its stack."""
+    """Return the error for a teardown that would remove the only copy of a secret."""
     names, variables = ", ".join(last), ", ".join(variable_of(name, stack) for name in last)
     return (
         f"credentials: {names} of the stack {stack} must never change, and its value is in the "
@@ -377,13 +377,13 @@ def matches(values: Mapping[str, Mapping[str, str]], key: str, use: InUse) -> bo
     return False
 
 
-def needing(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
-    """Names of derived secrets that are not the same with other values of the kept ones."""
-    return [name for name, value in one.items() if other.get(name) != value]
+def needing(first: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
+    """Return the derived secrets that change when the kept secrets have other values."""
+    return [name for name, value in first.items() if other.get(name) != value]
 
 
 def refuse_derived(plan: Plan, derived: Iterable[str], stack: str) -> None:
-    """Adds the refusal of derived secrets whose source is only known to the cluster."""
+    """Add an error for derived secrets whose source value only the cluster has."""
     if names := list(derived):
         plan.errors.append(
             f"{', '.join(names)} of the stack {stack} is made from {', '.join(plan.kept)}, whose "

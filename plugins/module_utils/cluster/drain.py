@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How the work of one node gets to others, and where a service's tasks could be spread better.
+"""Plan how a node's tasks move to other nodes, and find unevenly spread services.
 
 Draining a node stops its tasks first and starts others afterwards (moby#34139). That loses nothing
 as long as enough of the service runs elsewhere. A service that would be left with less than half is
@@ -36,7 +36,7 @@ SPREAD = "node.labels."
 
 @dataclass(frozen=True)
 class Move:
-    """What becomes of one service when a node goes.
+    """The effect of a node's drain on one service.
 
     `how`: roll (to other nodes, start-first, before the drain), drain (stopped here, then started
     elsewhere), stays (no other node may have it: it is down as long as this one), ends (one task
@@ -48,7 +48,7 @@ class Move:
     how: str
     here: int
     elsewhere: int
-    forgotten: int = 0  # more of them run elsewhere, but nobody is led there
+    forgotten: int = 0  # further tasks that run elsewhere but get no traffic
 
     def __str__(self) -> str:
         tasks = f"{self.here} task{'' if self.here == 1 else 's'}"
@@ -64,12 +64,12 @@ class Move:
 
 
 def constraints_of(service: Api) -> list[Constraint]:
-    """A service's constraints, as far as they can be read; `unread` says which cannot."""
+    """Return a service's valid constraints; `unread` reports the invalid ones."""
     return read_constraints(_constraints(service))[0]
 
 
 def unread(service: Api) -> list[str]:
-    """What is wrong with the constraints that cannot be read: nobody knows the service's nodes."""
+    """Return an error for each invalid constraint, which makes the placement unknown."""
     problems = read_constraints(_constraints(service))[1]
     return [f"{name_of(service)}: the constraint {one.rstrip('.')}" for one in problems]
 
@@ -80,12 +80,12 @@ def _constraints(service: Api) -> Sequence[str]:
 
 
 def mode_of(service: Api) -> str:
-    """Replicated, Global, ReplicatedJob or GlobalJob."""
+    """Return a service's mode: Replicated, Global, ReplicatedJob or GlobalJob."""
     return str(next(iter(service["Spec"].get("Mode") or {"Replicated": {}})))
 
 
 def replicas_of(service: Api) -> int:
-    """How many tasks a replicated service wants."""
+    """Return the desired number of tasks of a replicated service."""
     body = (service["Spec"].get("Mode") or {}).get("Replicated") or {}
     count = body.get("Replicas")
     return 1 if count is None else int(count)
@@ -107,8 +107,8 @@ def is_there(task: Api) -> bool:
 
 
 def still_there(tasks: Sequence[Api], nodes: Sequence[Api], services: Collection[str]) -> list[Api]:
-    """Tasks of these services, by ID, that have a container on a node which answers: nobody can
-    wait for those of a lost one."""
+    """Return the tasks of these services (IDs) that have a container on a ready node. Waiting for
+    the tasks of a lost node would never end."""
     ready = {one["ID"] for one in nodes if one["Status"]["State"] == "ready"}
     return [
         task
@@ -125,7 +125,7 @@ def stays_on(task: Api, node_id: str) -> bool:
 
 
 def places(service: Api, nodes: Sequence[Api]) -> list[Node]:
-    """The nodes that may have a service's tasks."""
+    """Return the nodes that may run a service's tasks."""
     return eligible(map(node_from_api, nodes), constraints_of(service))
 
 
@@ -140,10 +140,10 @@ def only_here(service: Api, node: Api, nodes: Sequence[Api]) -> bool:
 def away(
     service: Api, node: Api, nodes: Sequence[Api], resting: Collection[str] = ()
 ) -> list[Node]:
-    """The other nodes that may have a service and take nothing now: down, worked on, or drained or
-    paused by hand.
+    """Return the other nodes that could run a service, but are down, in maintenance, or manually
+    drained or paused.
 
-    A node that the inventory keeps without work (`resting`, IDs or host names) is no such place.
+    Nodes that the inventory drains or pauses (`resting`: IDs or host names) do not count as manual.
     """
     back = [
         replace(node_from_api(other), available=True)
@@ -159,7 +159,7 @@ def away(
 
 
 def by_hand(node: Api, resting: Collection[str]) -> bool:
-    """Whether somebody took a node's work away, and neither a run nor the inventory did."""
+    """Return whether a node was drained or paused manually, not by a run or the inventory."""
     spec = node["Spec"]
     return (
         spec.get("Availability") in ("drain", "pause")
@@ -171,7 +171,7 @@ def by_hand(node: Api, resting: Collection[str]) -> bool:
 def without_place(
     moves: Sequence[Move], snapshot: Snapshot, node: Api, resting: Collection[str] = ()
 ) -> list[str]:
-    """What would be down as long as this node, only because others are away."""
+    """Describe the services that the drain stops only because other nodes are unavailable."""
     found: list[str] = []
     stay = {move.service_id for move in moves if move.how == "stays"}
     hands = {one["ID"] for one in snapshot.nodes if by_hand(one, resting)}
@@ -193,7 +193,7 @@ def without_place(
 
 
 def without_data(moves: Sequence[Move], snapshot: Snapshot) -> list[str]:
-    """The services that would leave their only copy of some data on the node."""
+    """Describe the services that would leave their only copy of some data on the node."""
     leaving = {
         one.service_id for one in moves if one.how in ("roll", "drain") and not one.elsewhere
     }
@@ -214,10 +214,10 @@ def without_data(moves: Sequence[Move], snapshot: Snapshot) -> list[str]:
 
 
 def forgotten(tasks: Sequence[Api], networks: Sequence[Api]) -> set[str]:
-    """IDs of the tasks that one of their networks does not list, so that it leads nobody there.
+    """Return the IDs of tasks that get no traffic, because one of their networks omits them.
 
-    `networks` are as `docker network inspect --verbose` gives them. One without any service says
-    nothing: a node knows only those of the networks in which it has a task, and of `ingress`.
+    `networks` are from `docker network inspect --verbose`. A network without services is skipped: a
+    node knows only the services of `ingress` and of networks in which it has a task.
     """
     listed = {
         network["Id"]: {
@@ -235,10 +235,10 @@ def forgotten(tasks: Sequence[Api], networks: Sequence[Api]) -> set[str]:
 
 
 def plan_moves(snapshot: Snapshot, node: Api, unreached: Collection[str] = ()) -> list[Move]:
-    """What becomes of each service that has something on this node, by name.
+    """Return the Move of each service that this node's drain affects, sorted by name.
 
     Tasks with the IDs `unreached` do not count as running elsewhere. Seen after a partition: two of
-    three healthy tasks got no request, and the drain of the third closed the page for 38 s.
+    three healthy tasks got no request, and the drain of the third caused an outage of 38 s.
     """
     moves: list[Move] = []
     for service in snapshot.services:
@@ -253,13 +253,13 @@ def plan_moves(snapshot: Snapshot, node: Api, unreached: Collection[str] = ()) -
         ]
         lost = sum(task in unreached for task in others)
         elsewhere = len(others) - lost
-        how = _how(service, node, snapshot.nodes, here, elsewhere)
+        how = _kind(service, node, snapshot.nodes, here, elsewhere)
         if how:
             moves.append(Move(name_of(service), service["ID"], how, here, elsewhere, lost))
     return sorted(moves, key=lambda move: move.service)
 
 
-def _how(service: Api, node: Api, nodes: Sequence[Api], here: int, elsewhere: int) -> str | None:
+def _kind(service: Api, node: Api, nodes: Sequence[Api], here: int, elsewhere: int) -> str | None:
     mode = mode_of(service)
     if mode.endswith("Job"):
         return "job" if here else None
@@ -273,7 +273,7 @@ def _how(service: Api, node: Api, nodes: Sequence[Api], here: int, elsewhere: in
 
 
 def without_room(services: Sequence[Api], nodes: Sequence[Api], node: Api) -> list[str]:
-    """What finds no room when this node takes no tasks, though it does while it takes some."""
+    """Describe the services that have enough capacity with this node, but not without it."""
     wanted = [
         _demand(service)
         for service in services
@@ -283,7 +283,7 @@ def without_room(services: Sequence[Api], nodes: Sequence[Api], node: Api) -> li
     before = {short.service: short.placed for short in fit(wanted, free)}
     found: list[str] = []
     for short in fit(wanted, [one for one in free if one.node_id != node["ID"]]):
-        # One task per node: it simply has one node less.
+        # A global service just has one node less.
         if short.placed < before.get(short.service, short.wanted):
             why = "; ".join(short.reasons) or "no other node may have them"
             found.append(
@@ -307,12 +307,12 @@ def _demand(service: Api) -> Demand:
 
 
 def left_on(node_id: str, tasks: Sequence[Api]) -> list[Api]:
-    """Tasks that still have a container on a node, or may get one."""
+    """Return the tasks that still have a container on a node, or may get one."""
     return [task for task in tasks if task.get("NodeID") == node_id and is_there(task)]
 
 
 def not_whole(names: Sequence[str], snapshot: Snapshot, settle: float = 3.0) -> list[str]:
-    """Which of these services do not have all of their tasks running and healthy, each with why.
+    """Return the named services whose tasks are not all healthy, each with the reason.
 
     Tasks of any spec count, so an update need not be complete.
     """
@@ -332,7 +332,7 @@ def not_whole(names: Sequence[str], snapshot: Snapshot, settle: float = 3.0) -> 
 def is_uneven(service: Api, snapshot: Snapshot) -> bool:
     """Whether a replicated service's tasks could be spread better over the nodes that may have it.
 
-    As Swarm's scheduler does: first over the values of its spread label, then over the nodes.
+    Like Swarm's scheduler, compare first the values of its spread label, then the nodes.
     """
     nodes = places(service, snapshot.nodes)
     if mode_of(service) != "Replicated" or len(nodes) < 2:
@@ -344,7 +344,7 @@ def is_uneven(service: Api, snapshot: Snapshot) -> bool:
         and task.get("DesiredState") == "running"
         and is_there(task)
     )
-    # What is on a node that takes no tasks is none of the spread.
+    # Tasks on unavailable nodes do not count towards the spread.
     groups: dict[str, list[int]] = {}
     for node in nodes:
         groups.setdefault(_spread_value(service, node), []).append(counts[node.node_id])
@@ -366,7 +366,7 @@ def _spread_value(service: Api, node: Node) -> str:
 
 
 def places_line(service: Api, snapshot: Snapshot) -> str:
-    """`w1 x2, w3`: where a service's tasks are."""
+    """Return the nodes of a service's running tasks, as in `w1 x2, w3`."""
     names = {node["ID"]: node_name(node) for node in snapshot.nodes}
     counts = Counter(
         names.get(task.get("NodeID", ""), "?")

@@ -206,7 +206,7 @@ def is_alone_in_mesh(module: AnsibleModule, swarm: dict[str, Any]) -> bool:
             client.get(f"/networks/{network['Id']}") for network in listed if network.get("Ingress")
         ]
     except EngineError:
-        return False  # the next task names an engine that has gone silent
+        return False  # the next task reports an unresponsive engine
     # A worker lists the network only once it has set it up, which the caller's smoke test awaits.
     return any(len(mesh.get("Peers") or []) < 2 for mesh in meshes)
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The credentials directory as the inventory variables that replace its files."""
+"""Convert the credentials folder to the inventory variables that replace its files."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..model.definition import inventory_variable
 from .credentials import CLUSTER_FILE, HOSTS_FILE, PREVIOUS, VARIABLES
 
 EXPORTED = {**VARIABLES, **{n: n for n in ("swarm_unlock_key", "backup_identity", "backup_key")}}
-# Every controller makes these again.
+# Every controller regenerates these files.
 DERIVED = (CLUSTER_FILE, HOSTS_FILE, "edge.key", "edge.pem")
 # {stack: {secret: the name of its file}}
 Secrets = Mapping[str, Mapping[str, str]]
@@ -24,7 +24,7 @@ def exported(
     given: Mapping[str, Any],
     literal: Callable[[str], str] = str,
 ) -> tuple[dict[str, Any], list[str]]:
-    """(the vault file's new content, the names that it gains), from {name of a file: text}.
+    """Return (the vault file's new content, the added names) from {file name: text}.
 
     `vault` is its present content, and `given` are the inventory's variables, of which only names
     and keys are read. A file never replaces either: the cluster runs with the inventory's value.
@@ -44,7 +44,7 @@ def exported(
         new = {
             n: literal(_value(files, f)) for n, f in names.items() if f in files and n not in there
         }
-        # With other keys than the vault file has, it comes from another file, which hides that one.
+        # If its keys differ, the variable comes from another file, which overrides the vault file.
         keys = set(given.get(variable) or ())
         if variable in given and keys != stored and (hidden := sorted({*stored, *new} - keys)):
             raise ValueError(
@@ -59,7 +59,7 @@ def exported(
 
 
 def left_out(files: Collection[str], secrets: Secrets) -> list[str]:
-    """The files that no variable replaces, such as those of stacks that are not listed."""
+    """Return the files that no variable replaces, such as those of stacks that are not listed."""
     known = {*EXPORTED, *DERIVED, *(file for names in secrets.values() for file in names.values())}
     return sorted(set(files) - known)
 

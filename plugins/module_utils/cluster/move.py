@@ -19,7 +19,7 @@ TO_SHARED = "shared"
 
 
 class MoveError(Exception):
-    """Why a volume cannot be moved, and what to do."""
+    """A volume cannot be moved; the message gives the reason and the remedy."""
 
 
 @dataclass(frozen=True)
@@ -38,11 +38,11 @@ class Request:
 
 @dataclass
 class Move:
-    """`copies` are {source, target}, each a volume's name or a path; none if the data is there.
+    """A planned move. `copies` are {source, target}, volumes or paths; none if already done.
 
-    `sender` and `receiver` are host names, the same where one side is the shared storage. After
-    the copy, nodes get `labels` by ID, and `services` start as they are in `document`. The
-    labels `unpinned` go after that.
+    `sender` and `receiver` are host names, the same where one side is the shared storage. After the
+    copy, nodes get `labels` by ID, and `services` start as they are in `document`. The labels
+    `unpinned` go after that.
     """
 
     services: list[str]
@@ -58,8 +58,8 @@ class Move:
 def plan(
     request: Request, document: Mapping[str, Any], cluster: Cluster, others: Mapping[str, Running]
 ) -> Move:
-    """`document` is the stack file of the current release, and the nodes of `cluster` have the
-    resources that other stacks leave. `others` are the services of those, by name.
+    """Plan a move. `document` is the current release's stack file, and the nodes of `cluster` have
+    the resources that other stacks leave. `others` are those stacks' services, by name.
 
     Raises MoveError and ComposeError.
     """
@@ -78,8 +78,8 @@ def plan(
     local = name.removesuffix(mounts.SHARED) if volumes.is_shared(body) else name
     found = [
         mount
-        for one in cluster.running.values()
-        for mount in one.mounts
+        for service in cluster.running.values()
+        for mount in service.mounts
         if mount.name in (local, local + mounts.SHARED)
     ]
     if not found:
@@ -89,16 +89,16 @@ def plan(
             f"{request.volume} has a driver or options of its own, so its data is not in Docker's "
             "folder. Copy it with the tools of that storage."
         )
-    # An interrupted start leaves both kinds; the copy was complete before the first one changed.
+    # An interrupted start leaves local and shared mounts; the copy was complete before that.
     was_shared = volumes.is_shared(body) and all(one.is_shared for one in found)
     is_there = any(one.is_shared for one in found)
     move = Move(_users({local, local + mounts.SHARED}, cluster), copy.deepcopy(dict(document)))
     if request.to == TO_SHARED:
-        _refuse_others(request, {local}, (), others)
+        _check_other_stacks(request, {local}, (), others)
         _to_shared(request, move, cluster, "" if is_there else local)
         move.unpinned = [mounts.PIN + local] if cluster.holders(mounts.PIN + local) else []
     elif volumes.is_shared(body):
-        _refuse_others(request, {name}, (), others)
+        _check_other_stacks(request, {name}, (), others)
         _from_shared(request, move, cluster, local, was_shared)
     else:
         _to_node(request, move, cluster, others, local)
@@ -110,35 +110,35 @@ def _users(names: Collection[str], cluster: Cluster) -> list[str]:
     return sorted(key for key, one in running if any(m.name in names for m in one.mounts))
 
 
-def _labels(one: Running, pins: Collection[str]) -> set[str]:
-    """The pins that a service is constrained to."""
+def _pins_of(service: Running, pins: Collection[str]) -> set[str]:
+    """Return the pins that a service is constrained to."""
     named = {
         rule.key.removeprefix(volumes.LABEL)
-        for rule in read_constraints(one.constraints)[0]
+        for rule in read_constraints(service.constraints)[0]
         if not rule.negated and rule.value.lower() == "true"
     }
     return {label for label in named if label in pins or label.startswith(mounts.PIN)}
 
 
-def _local(one: Running) -> list[Mount]:
-    """The mounts that a service must not leave behind."""
-    return [m for m in one.mounts if m.is_data and not m.is_remote and m.name not in one.movable]
+def _local(user: Running) -> list[Mount]:
+    """Return the mounts that a service must not leave behind."""
+    return [m for m in user.mounts if m.is_data and not m.is_remote and m.name not in user.movable]
 
 
-def _refuse_others(
+def _check_other_stacks(
     request: Request, names: Collection[str], labels: Collection[str], others: Mapping[str, Running]
 ) -> None:
-    for service, one in others.items():
-        bound = _labels(one, labels) & set(labels) and _local(one)
-        if bound or any(mount.name in names for mount in one.mounts):
+    for service, other in others.items():
+        bound = _pins_of(other, labels) & set(labels) and _local(other)
+        if bound or any(mount.name in names for mount in other.mounts):
             raise MoveError(
                 f"{service}, which is not in the stack {request.stack}, has data in the same "
                 "volume or under the same pin. Remove that service for the move."
             )
 
 
-def _home(move: Move, cluster: Cluster) -> Node:
-    """The one node that has the data of the services."""
+def _data_node(move: Move, cluster: Cluster) -> Node:
+    """Return the one node that has the data of the services."""
     running = [cluster.running[name] for name in move.services]
     homes = {node.node_id: node for one in running for node in cluster.homes(one)}
     if len(homes) != 1:
@@ -173,7 +173,7 @@ def _to_shared(request: Request, move: Move, cluster: Cluster, source: str) -> N
     defined[request.volume] = body
     move.document = volumes.pinned(request.stack, move.document, cluster, new=False)
     if source:
-        move.sender = move.receiver = _home(move, cluster).name
+        move.sender = move.receiver = _data_node(move, cluster).name
         move.copies = [{"source": source, "target": body["driver_opts"]["device"]}]
         move.lines = [f"{source}: from {move.sender} to {body['driver_opts']['device']}"]
 
@@ -181,15 +181,15 @@ def _to_shared(request: Request, move: Move, cluster: Cluster, source: str) -> N
 def _from_shared(request: Request, move: Move, cluster: Cluster, local: str, copies: bool) -> None:
     target, body = _target(request, cluster), move.document["volumes"][request.volume]
     for name in move.services:
-        one = cluster.running[name]
-        elsewhere = [node.name for node in cluster.homes(one) if node.node_id != target.node_id]
-        if elsewhere and _local(one):
+        service = cluster.running[name]
+        elsewhere = [node.name for node in cluster.homes(service) if node.node_id != target.node_id]
+        if elsewhere and _local(service):
             raise MoveError(f"{name} has local data on {elsewhere[0]}. Use to={elsewhere[0]}.")
     path = body.pop("driver_opts")["device"]
     body["name"] = local
     if local == f"{request.stack}_{request.volume}":
         del body["name"]
-    _tie(request, move, cluster, target, {local}, set())
+    _pin_to_target(request, move, cluster, target, {local}, set())
     if copies:
         move.sender = move.receiver = target.name
         move.copies = [{"source": path, "target": local}]
@@ -199,37 +199,37 @@ def _from_shared(request: Request, move: Move, cluster: Cluster, local: str, cop
 def _to_node(
     request: Request, move: Move, cluster: Cluster, others: Mapping[str, Running], local: str
 ) -> None:
-    """With all that must stay beside the volume: other volumes of its services, and of its pin."""
+    """Plan a move to a node, with the other volumes of the same services and the same pin."""
     names, labels, size = {local}, set[str](), 0
     while size != len(move.services):
         size = len(move.services)
         running = [cluster.running[name] for name in move.services]
         names.update(mount.name for one in running for mount in _local(one))
-        labels.update(label for one in running for label in _labels(one, request.pins))
-        bound = [k for k, v in cluster.running.items() if _labels(v, request.pins) & labels]
+        labels.update(label for one in running for label in _pins_of(one, request.pins))
+        bound = [k for k, v in cluster.running.items() if _pins_of(v, request.pins) & labels]
         storing = [name for name in bound if _local(cluster.running[name])]
         move.services = sorted({*_users(names, cluster), *storing})
-    _refuse_others(request, names, labels, others)
+    _check_other_stacks(request, names, labels, others)
     target = _target(request, cluster)
-    # After an interrupted start some are on the target already, with all of the data.
+    # After an interrupted start some services are on the target already, with all of the data.
     behind = [one for one in running if cluster.homes(one) != [target]]
     arrived = len(behind) < len(running) and all(one.is_stopped for one in behind)
-    home = target if arrived else _home(move, cluster)
-    for name, one in zip(move.services, running):
-        if not arrived and (odd := [mount for mount in _local(one) if not mount.is_plain]):
+    home = target if arrived else _data_node(move, cluster)
+    for name, service in zip(move.services, running):
+        if not arrived and (odd := [mount for mount in _local(service) if not mount.is_plain]):
             raise MoveError(
                 f"{name} also has data in {odd[0].place} on {home.name}, which is not a plain "
                 "volume. Put that into a volume or on shared storage first."
             )
     if home != target:
-        _refuse_full(move, target)
+        _check_capacity(move, target)
         move.sender, move.receiver = home.name, target.name
         move.copies = [{"source": name, "target": name} for name in sorted(names)]
         move.lines = [f"{', '.join(sorted(names))}: from {home.name} to {target.name}"]
     recorded = compose.parse(move.document).services
     rules = [text for name in move.services for text in _constraints(recorded, name)]
     if home != target or target not in cluster.places(rules):
-        _tie(request, move, cluster, target, names, labels)
+        _pin_to_target(request, move, cluster, target, names, labels)
 
 
 def _constraints(services: Mapping[str, compose.Service], name: str) -> Sequence[str]:
@@ -238,7 +238,7 @@ def _constraints(services: Mapping[str, compose.Service], name: str) -> Sequence
     return services[name].constraints
 
 
-def _refuse_full(move: Move, target: Node) -> None:
+def _check_capacity(move: Move, target: Node) -> None:
     services = compose.parse(move.document).services
     moving = [services[name] for name in move.services if name in services]
     memory = sum(one.memory * one.replicas for one in moving)
@@ -250,7 +250,7 @@ def _refuse_full(move: Move, target: Node) -> None:
         )
 
 
-def _tie(
+def _pin_to_target(
     request: Request, move: Move, cluster: Cluster, target: Node, names: set[str], labels: set[str]
 ) -> None:
     """Constrain the services to the target, by their pins or by new ones."""

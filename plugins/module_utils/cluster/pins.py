@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Pins: labels of which one node has each, because what a service stores lies on that node's disk.
+"""Check pins: labels that mark the one node whose disk has a service's data.
 
-A stack's definition.yml names its own. Those of a stack whose folder is not here show in its
-services, which are bound to a label and write to a volume of the node.
+A stack's definition.yml names its pins. If its folder is not on the controller, they are inferred
+from services that are constrained to a label and write to a local volume.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ Bound = Mapping[str, Mapping[str, Sequence[str]]]
 
 @dataclass(frozen=True)
 class Machine:
-    """A machine that may have a pin's data: of the inventory, or a node that Swarm knows or knew.
+    """A machine that may have a pin's data: an inventory host, or a current or former node.
 
-    `node_id` is its node ("" for none). `volumes` are the names of those on its disk, None where
-    nobody looked; `why` says why not, and `lost` that the operator has given the machine up.
-    `answers`: it is reached, so it cannot be given up. `unlisted`: only its earlier node is known,
-    and the machine may have another one now. `chosen`: the labels that the inventory gives it.
+    `node_id` is "" without a node. `volumes` are those on its disk, or None if it was not
+    inspected, for the reason `why`. `lost` means that the operator declared it dead, which is
+    impossible if it `answers`. `unlisted` means that only its former node is known, and it may have
+    a new one. `chosen` are the labels that the inventory gives it.
     """
 
     name: str
@@ -42,8 +42,8 @@ class Machine:
 class LostPin:
     """A pin that no node carries any more, and why it cannot just go to another node.
 
-    `proven`: whoever may have had the data was looked at, or given up, and nobody has them.
-    `remembered`: the operator has given them up in an earlier run, and nobody has them.
+    `proven`: every candidate machine was inspected or declared dead, and none has the data.
+    `remembered`: the operator gave the data up in an earlier run, and no machine has it.
     """
 
     label: str
@@ -53,7 +53,7 @@ class LostPin:
 
 
 def given_up(nodes: Iterable[Mapping[str, Any]]) -> set[str]:
-    """The pins whose data an earlier run was told to lose, and that no node has got since."""
+    """Return the pins whose data an earlier run gave up, and that no node has got since."""
     names = {name for node in nodes for name in node.get("labels") or {}}
     return {name.removeprefix(GIVEN_UP) for name in names if name.startswith(GIVEN_UP)}
 
@@ -61,21 +61,21 @@ def given_up(nodes: Iterable[Mapping[str, Any]]) -> set[str]:
 def older_copies(
     bound: Bound, nodes: Sequence[Mapping[str, Any]], machines: Sequence[Machine]
 ) -> list[str]:
-    """What is said of machines that have a pin's volume while another node has the pin."""
+    """Return notices about machines that have a pin's volume while another node has the pin."""
     found: list[str] = []
     for label, entry in sorted(bound.items()):
         having = holders(label, nodes)
-        # A node that is down may be the very machine, which has another node by now. So may one
-        # that has just left: the managers list it as ready for a quarter of a minute.
+        # A node that is down may be this same machine, which has rejoined. So may a node that has
+        # just left, because the managers list it as ready for 15 seconds.
         if len(having) != 1 or having[0]["status"] != "ready":
             continue
         for volume in entry["volumes"]:
             names = [
-                one.name
-                for one in machines
-                if volume in (one.volumes or ())
-                and one.node_id not in ("", having[0]["id"])
-                and one.address != having[0].get("addr")
+                machine.name
+                for machine in machines
+                if volume in (machine.volumes or ())
+                and machine.node_id not in ("", having[0]["id"])
+                and machine.address != having[0].get("addr")
             ]
             if names:
                 found.append(
@@ -92,7 +92,7 @@ def doubled_pins(
     nodes: Sequence[Mapping[str, Any]],
     machines: Sequence[Machine],
 ) -> list[str]:
-    """What is said of the pins that several machines carry: the next task may begin empty."""
+    """Describe the pins that several machines carry: the next task may start without data."""
     found: list[str] = []
     for label in sorted(set(named) & set(bound)):
         # A machine that has joined again is listed twice, both ready for a quarter of a minute.
@@ -101,7 +101,7 @@ def doubled_pins(
             continue
         entry, names = bound[label], {node["id"]: node["hostname"] for node in ready}
         seen = [one for one in machines if one.node_id in names and one.volumes is not None]
-        have = _having(entry, seen)
+        have = _with_data(entry, seen)
         take = f"docker node update --label-rm {label}"
         if len(have) == 1 and len(seen) == len(ready):
             others = "; ".join(f"{take} {one}" for one in names if one != have[0].node_id)
@@ -119,8 +119,8 @@ def doubled_pins(
 
 
 def guessed(stack: str, bound: Bound, text: str) -> list[str]:
-    """The pins of a stack whose definition cannot be used: labels that its services are bound to,
-    and that the definition's `text` mentions. Without a text all of them count."""
+    """Guess the pins of a stack whose definition cannot be used: labels that its services are bound
+    to, and that the definition's `text` mentions. Without a text all of them count."""
     return [
         label
         for label, entry in bound.items()
@@ -130,16 +130,16 @@ def guessed(stack: str, bound: Bound, text: str) -> list[str]:
 
 
 def holders(label: str, nodes: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """The nodes, as host_info lists them, that carry a pin's label, up or down."""
+    """Return the nodes, as host_info lists them, that carry a pin's label, up or down."""
     return [node for node in nodes if (node.get("labels") or {}).get(label) == "true"]
 
 
 def data_labels(
     named: Iterable[str], bound: Collection[str], nodes: Sequence[Mapping[str, Any]]
 ) -> list[str]:
-    """The pins of all stacks: those that are named, and bound labels of which one node has each.
+    """Return the pins of all stacks: named labels, and bound labels that exactly one node has.
 
-    A label that several nodes have (`ssd: true`) is a choice of nodes, and no place of data.
+    A label on several nodes (`ssd: true`) only selects nodes, and does not locate data.
     """
     return sorted({*named, *(label for label in bound if len(holders(label, nodes)) == 1)})
 
@@ -150,32 +150,32 @@ def lost_pins(
     nodes: Sequence[Mapping[str, Any]],
     machines: Sequence[Machine],
 ) -> list[LostPin]:
-    """The pins that no node carries any more.
+    """Return the pins that no node carries any more.
 
-    A label that nobody is bound to is new: it may go anywhere. One that the inventory gives to the
-    machine that has the data is on its way there.
+    A label that no service is constrained to is new and may go anywhere. Nor is a label lost if the
+    inventory gives it to the machine that has the data.
     """
     listed, words = {node["id"] for node in nodes}, given_up(nodes)
     return [
         replace(
             _lost_pin(label, bound[label], _with_nodes(machines, nodes, bound[label]), listed),
-            remembered=label in words and not _having(bound[label], machines),
+            remembered=label in words and not _with_data(bound[label], machines),
         )
         for label in sorted(set(named) & set(bound))
         if not holders(label, nodes) and not _returns(label, bound[label], machines)
     ]
 
 
-def _having(entry: Mapping[str, Sequence[str]], machines: Iterable[Machine]) -> list[Machine]:
+def _with_data(entry: Mapping[str, Sequence[str]], machines: Iterable[Machine]) -> list[Machine]:
     return [one for one in machines if set(one.volumes or ()) & set(entry["volumes"])]
 
 
 def _returns(label: str, entry: Mapping[str, Sequence[str]], machines: Sequence[Machine]) -> bool:
-    """Whether the inventory gives the label to a machine that has what it stands for."""
+    """Whether the inventory gives the label to a machine that has the pinned data."""
     return any(
-        label in one.chosen
-        and (not entry["volumes"] or set(one.volumes or ()) & set(entry["volumes"]))
-        for one in machines
+        label in machine.chosen
+        and (not entry["volumes"] or set(machine.volumes or ()) & set(entry["volumes"]))
+        for machine in machines
     )
 
 
@@ -184,7 +184,7 @@ def _with_nodes(
     nodes: Sequence[Mapping[str, Any]],
     entry: Mapping[str, Sequence[str]],
 ) -> list[Machine]:
-    """The machines, and those that only Swarm knows: its nodes, and where the services ran."""
+    """Return `machines` plus Swarm's other nodes, and the nodes where the services ran."""
     found = list(machines)
     listed = {node["id"]: node for node in nodes}
     for node_id in [*listed, *entry.get("nodes", ())]:
@@ -192,11 +192,11 @@ def _with_nodes(
             continue
         name = listed[node_id]["hostname"] if node_id in listed else node_id
         address = listed[node_id].get("addr") if node_id in listed else None
-        # Of a machine that is off, or was installed anew, only the names can tell.
-        for at, one in enumerate(found):
-            same = one.name == name or (address and one.address == address)
-            if same and not one.node_id:
-                found[at] = replace(one, node_id=node_id)
+        # A machine that is off or was reinstalled can be matched only by name or address.
+        for at, machine in enumerate(found):
+            same = machine.name == name or (address and machine.address == address)
+            if same and not machine.node_id:
+                found[at] = replace(machine, node_id=node_id)
                 break
         else:
             why = "it is not in the inventory" if node_id in listed else "Swarm no longer lists it"
@@ -218,9 +218,9 @@ def _lost_pin(
     return LostPin(label, f"{text}, where the data are. {why}", proven)
 
 
-def _give_back(label: str, machine: Machine | None, listed: Collection[str]) -> str:
-    """How a machine, or the one that the reader chooses, gets a label back: Swarm can give it to
-    its own nodes alone."""
+def _relabel_advice(label: str, machine: Machine | None, listed: Collection[str]) -> str:
+    """Return the advice for restoring a label on `machine`, or on a node of the user's choice.
+    Swarm can label only the nodes that it lists."""
     if machine and machine.node_id not in listed:
         return (
             f"the entry node_labels: {{{label}: 'true'}} for {machine.name} in the inventory, and "
@@ -237,12 +237,11 @@ def _why_lost(
     machines: list[Machine],
     listed: Collection[str],
 ) -> tuple[str, bool]:
-    """(what is known of the data and what to do, whether they are proven to be gone).
+    """Return (the facts about the data with a remedy, whether the data is proven to be gone).
 
-    A volume of an earlier time may be on every node that the service ever ran on, so that the last
-    one counts.
+    Every node that ever ran the service may have an outdated volume, so the last node counts.
     """
-    back = _give_back(label, None, listed)
+    back = _relabel_advice(label, None, listed)
     by_id = {one.node_id: one for one in machines if one.node_id}
     last = by_id[entry["nodes"][0]] if entry.get("nodes") else None
     ran = f"It ran last on {last.name}. " if last else ""
@@ -251,25 +250,25 @@ def _why_lost(
             f"{ran}The data is in a folder of the node, which this run does not inspect. Give the "
             f"label back to the node that has it with {back}."
         ), False
-    have = _having(entry, machines)
+    have = _with_data(entry, machines)
     names = ", ".join(sorted(one.name for one in have))
     unseen = [one for one in machines if one.volumes is None and not one.lost]
     if last in have or (len(have) == 1 and not last and not unseen):
-        one = last if last in have and last else have[0]
-        back = _give_back(label, one, listed)
-        return f"{one.name} has {stored}: give the label back with {back}.", False
+        holder = last if last in have and last else have[0]
+        back = _relabel_advice(label, holder, listed)
+        return f"{holder.name} has {stored}: give the label back with {back}.", False
     if unseen and (last in unseen or not have):
         why = "; ".join(f"{one.name}: {one.why}" for one in unseen)
         older = f"{names} may have older data. " if have else ""
         if have and last and last.unlisted:
-            again = _give_back(label, have[0], listed) if len(have) == 1 else back
+            again = _relabel_advice(label, have[0], listed) if len(have) == 1 else back
             older = (
                 f"{stored} is on {names}: a machine that joined again has a new id, so if that "
                 f"is where the service ran last, give the label back with {again}. If not: "
             )
         return (
             f"{ran}Not all machines could be searched for {stored} ({why}). "
-            f"{older}{_look_or_give_up(unseen, machines)}"
+            f"{older}{_uninspected_remedy(unseen, machines)}"
         ), False
     if have:
         return (
@@ -283,7 +282,7 @@ def _why_lost(
             "it was. Put the machine that has it into the inventory, or choose the node where the "
             f"service begins, empty if its disk has no such volume: {back}."
         ), False
-    # What was given up counts for that command alone: any other one would ask for it again.
+    # dead=true applies to this command only, so any other command would ask for it again.
     say = (
         "Run the same command again with -e data=lost added"
         if any(one.lost for one in machines)
@@ -295,9 +294,9 @@ def _why_lost(
     ), True
 
 
-def _look_or_give_up(unseen: Sequence[Machine], machines: Sequence[Machine]) -> str:
-    """What to do where nobody could look. One command gives up all machines that may be: each one
-    that were left out of it would be asked for again."""
+def _uninspected_remedy(unseen: Sequence[Machine], machines: Sequence[Machine]) -> str:
+    """Return the remedy for machines that could not be inspected. Its command names all machines
+    that may be dead, because the next run would ask again about any that it left out."""
     look = "Start them or put them into the inventory, and run this again."
     if all(one.answers for one in unseen):
         return "Fix that, and run this again."

@@ -99,7 +99,7 @@ class Wishes:
     lose_data: bool = False  # the operator gives up the data on a removed or replaced disk
     unlocks: bool = False  # a dry run, whose real run would unlock locked managers
     joins: bool = True  # this run lets hosts join that are in no swarm
-    needs_cluster: bool = False  # this run works on a cluster that is there
+    needs_cluster: bool = False  # this run needs an existing cluster
     # The nodes that this run drains, one at a time; empty means all reachable nodes.
     works_on: Sequence[str] | None = None
 
@@ -124,7 +124,7 @@ class Plan:
     # Nodes to be removed: {name, id, role, alive (whether there is something to drain)}.
     remove: list[dict[str, Any]] = field(default_factory=list)
     silent: list[str] = field(default_factory=list)
-    outside: list[str] = field(default_factory=list)  # in no swarm, and this run changes nothing
+    outside: list[str] = field(default_factory=list)  # hosts in no swarm that this run skips
     autolock: bool | None = None
     zeros: list[str] = field(default_factory=list)  # settings of the swarm that must not be 0
     heartbeat: int = 0  # the swarm's period in seconds; 0 where it is not known

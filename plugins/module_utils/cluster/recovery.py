@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""After the loss of the majority: what one surviving manager may do, and who must join anew."""
+"""Plan the recovery of a lost quorum from one surviving manager, and which hosts rejoin."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from .plan_types import Host
 
 @dataclass
 class Recovery:
-    """What to do; nothing may be done while `errors` is not empty. Hosts by inventory name.
+    """A recovery plan, by inventory name. No change is allowed while there are `errors`.
 
-    `force` says that the survivor still has to become a cluster of its own; without it that was
-    done before, and only those in `rejoin` are left. They leave first and then join as they did.
+    `force` means that the survivor must still become a cluster of its own. Otherwise an earlier run
+    did that, and only the hosts in `rejoin` must leave and join again in their roles.
     """
 
     survivor: str
@@ -31,17 +31,17 @@ class Recovery:
 
 
 def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
-    """The recovery of the swarm that `survivor` belongs to, through it alone.
+    """Plan the recovery of a swarm from the manager `survivor` alone.
 
-    `docker swarm init --force-new-cluster` makes a quorum of one out of a manager's copy of the
-    Raft log, unless that is locked: seen, the engine then refuses it and forgets that it was in a
-    swarm until it starts again. The other managers keep their own copies: two of three that come
-    back would elect a leader beside it, so each of them that answers has to leave.
+    `docker swarm init --force-new-cluster` makes a quorum of one from a manager's Raft log. With a
+    locked log, the engine was seen to reject that and to forget its swarm until a restart. The
+    other managers keep their own logs, and two of three that return would elect a second leader. So
+    every other manager that responds has to leave.
     """
     plan = Recovery(survivor, answering=[host.name for host in hosts if host.answers])
     managers = [host for host in hosts if host.group == "managers"]
     chosen = next((host for host in managers if host.name == survivor), None)
-    problem = _unfit(chosen, survivor, managers)
+    problem = _survivor_error(chosen, survivor, managers)
     if chosen is None or problem:
         plan.errors.append(problem)
         return plan
@@ -52,7 +52,7 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         if host.member and host.cluster_id == chosen.cluster_id and host.name != survivor
     ]
     if _leader(chosen) is None:
-        # Whoever only stands still has its copy of the Raft log, and perhaps the newer one.
+        # A manager whose engine is only stopped or hung still has a Raft log, perhaps a newer one.
         plan.errors += [
             f"{host.name} is not lost: by its certificate it is a manager of the swarm "
             f"{plan.cluster_id}, and {host.engine.get('problem')}. {host.engine.get('remedy')} A "
@@ -66,7 +66,7 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         if plan.errors:
             return plan
         plan.force = True
-        # The certificate is the only witness of a role where no manager answers for it.
+        # Without a quorum, only a node's certificate shows its role.
         stale = [host for host in mine if host.swarm.get("role") == "manager"]
         for other in mine:
             if _leader(other) is not None:
@@ -76,7 +76,7 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
                     f"run 'docker swarm leave --force' on {survivor} and then site.yml."
                 )
                 return plan
-        # One that is in the quorum may only be slow.
+        # A manager that does not report a missing leader may be in the quorum, and merely slow.
         unheard = [h for h in stale if h.swarm.get("control_available") and not h.leaderless]
         if unheard:
             name, said = unheard[0].name, unheard[0].swarm.get("error") or "it lists no nodes"
@@ -117,7 +117,7 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
             for host in mine
             if host.swarm.get("role") == "manager" and host.swarm.get("node_id") not in raft
         ]
-        # Whoever joined again before the run was interrupted has left its old entry behind.
+        # A host that rejoined before the run was interrupted has left a stale node behind.
         if not twins and not (alone and (stale or len(others) > 1)):
             strays = [host.name for host in mine if second_leader(chosen, host)]
             if strays:
@@ -139,8 +139,8 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
                 f"leave --force' on {', '.join(host.name for host in stale)} and then site.yml."
             )
             return plan
-        # After one has left, the survivor becomes a cluster of one again. Seen: a manager that was
-        # in its Raft and had not left was in the state "error" afterwards.
+        # After a manager leaves, the survivor becomes a cluster of one again. A manager that stayed
+        # in its Raft group was seen in the state "error" afterwards, so all of them leave.
         if stale:
             stale = [host for host in mine if host.swarm.get("role") == "manager"]
     plan.rejoin = [host.name for host in stale]
@@ -172,8 +172,8 @@ def _nodes(host: Host) -> Sequence[Mapping[str, Any]]:
     return host.swarm.get("nodes") or []
 
 
-def _unfit(chosen: Host | None, survivor: str, managers: Sequence[Host]) -> str:
-    """Why this host cannot be the survivor; "" when it can."""
+def _survivor_error(chosen: Host | None, survivor: str, managers: Sequence[Host]) -> str:
+    """Return why this host cannot be the survivor, or "" if it can."""
     able = [h.name for h in managers if h.member and h.swarm.get("role") == "manager"]
     others = [name for name in able if name != survivor]
     instead = f" Of the managers, {', '.join(others)} can." if others else ""

@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the registry needs on a host, and whether that changes the cluster.
+"""Plan the registry's work on a host, and whether it changes the cluster.
 
-Everything is decided by names and hashes: what comes out of here holds no value of a secret.
+Decisions use only names and hashes, so no result contains a secret's value.
 """
 
 from __future__ import annotations
@@ -30,18 +30,17 @@ QUIET = {
     "OTEL_TRACES_EXPORTER": "none",
 }
 
-# The inputs by name, as the role's vars/main.yml lists them. Ansible renders an entry when it is
-# asked for, and some cost a tenth of a second: nothing is asked for that a host does not need.
+# The inputs by name, as the role's vars/main.yml lists them. Ansible renders an entry on access,
+# and some cost a tenth of a second: read only the entries that a host needs.
 Given = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
 class Plan:
-    """`certificate`: a new one is wanted. `parts`: what this host needs, of trust, image, service,
-    login and clean. `changes`: a service or a secret of the cluster's does. `made_of`: a hash of
-    all that the service is made of. `waits`: services that cannot get the login yet. `keep`:
-    secrets that are wanted now.
-    """
+    """`certificate` says that a new certificate is needed, and `changes` that a service or secret
+    will change. `parts` are this host's steps: trust, image, service, login or clean. `made_of` is
+    a hash of the service's inputs. `waits` names the services that cannot get the login yet, and
+    `keep` the secrets that are still needed."""
 
     certificate: bool = False
     parts: list[str] = field(default_factory=list)
@@ -54,9 +53,9 @@ class Plan:
 
 
 def certificate_wanted(given: Given) -> bool:
-    """Whether it is missing, for another name, or near its end.
+    """Return whether the certificate is missing, is for another name, or expires soon.
 
-    One that the inventory gives is the inventory's to renew.
+    A certificate from the inventory must be renewed there.
     """
     if not given["ca_here"]:
         return True
@@ -70,7 +69,7 @@ def certificate_wanted(given: Given) -> bool:
 
 
 def trusted(given: Given) -> bool:
-    """Whether this node has the CA as it is here, and the name leads to the node itself."""
+    """Return whether a node has the controller's CA and resolves the registry to itself."""
     if not given["ca_here"]:
         return False
     seen, name, address = given["seen"], given["name"], given["node_address"]
@@ -82,22 +81,22 @@ def trusted(given: Given) -> bool:
 
 
 def make_plan(given: Given) -> Plan:
-    """What this host needs. Raises ValueError for secrets that Swarm would not take."""
+    """Return this host's plan. Raises ValueError for secrets that Swarm would reject."""
     managed, dry, seen = given["mode"] == "managed", given["dry"], given["seen"]
     parts = ["trust"] if managed and not trusted(given) else []
     if not (given["manages"] or (managed and given["holds"])):
         return Plan(parts=parts)
 
     names, made_of, noted = {}, "", False
-    # Before the first certificate there is nothing to name, in a dry run to its end.
+    # The secrets cannot be named before the first certificate, which a dry run never creates.
     if managed and given["certificate_here"] and given["key_here"]:
         names = objects.full_names(STACK, given["secrets"], given["secret_key"])
         made_of = _hash(json.dumps([*given["definition"], names]))
-        noted = _noted(made_of, seen["files"].get(given["note"]), seen)
+        noted = _matches_note(made_of, seen["files"].get(given["note"]), seen)
     reached = seen["swarm"]["control_available"]
     if managed and given["holds"] and (reached or not dry):
-        # The note is of the service. Whether this node can run it, its images alone say: a manager
-        # to which the registry moves may have none.
+        # The note covers only the service, so check the node's images too: a manager to which the
+        # registry moves may lack the image.
         parts += ["image"] if given["archive"] and not _is_loaded(given) else []
         parts += [] if noted else ["service"]
     if not given["manages"]:
@@ -118,13 +117,13 @@ def make_plan(given: Given) -> Plan:
 
 
 def image_of(named: str, running: str) -> str:
-    """The registry's image; `named` is the inventory's and `running` the service's, or empty."""
+    """Return the image to run; `named` is the inventory's, `running` the service's, or ""."""
     former = [one for one in FORMER_IMAGES if _same_image(one, running)]
     return named or next(iter(former), DEFAULT_IMAGE)
 
 
 def container(service: Mapping[str, Any] | None, named: str) -> dict[str, Any]:
-    """{image, env} for the registry's service, as the engine describes it (None: there is none).
+    """Return {image, env} for the registry, from its inspected `service` or None.
 
     `env` waits for the next change of the image, because adding it would restart the registry.
     """
@@ -135,8 +134,8 @@ def container(service: Mapping[str, Any] | None, named: str) -> dict[str, Any]:
     return {"image": image, "env": QUIET if has_it or not _same_image(image, running) else {}}
 
 
-def _same_image(one: str, other: str) -> bool:
-    first, second = parse_reference(one), parse_reference(other)
+def _same_image(image: str, other: str) -> bool:
+    first, second = parse_reference(image), parse_reference(other)
     return (familiar(first.name), first.tag) == (familiar(second.name), second.tag)
 
 
@@ -150,8 +149,8 @@ def _is_loaded(given: Given) -> bool:
     return f"{familiar(name)}:{tag or 'latest'}" in given["seen"]["tags"]
 
 
-def _noted(made_of: str, note: str | None, seen: Mapping[str, Any]) -> bool:
-    """Whether the service was made of the same, and nobody has changed it since."""
+def _matches_note(made_of: str, note: str | None, seen: Mapping[str, Any]) -> bool:
+    """Return whether the service was created from the same inputs and is unchanged since."""
     return note == _hash(f"{made_of} {_own_service(seen).get('spec_sha256', '')}\n")
 
 
@@ -166,10 +165,10 @@ def _services(seen: Mapping[str, Any]) -> Iterator[tuple[str, Mapping[str, Any]]
 
 
 def _login(given: Given) -> tuple[str, list[str]]:
-    """The name that tells which logins the services have, and those that cannot have them yet.
+    """Return (the secret name that records the services' logins, the services that must wait).
 
-    It is a secret that nobody mounts. Services whose last update has not ended cannot be given a
-    login: they are part of the name, so that nothing is to do until one of them can.
+    No service mounts that secret. A service cannot get a login during an update. Such services are
+    hashed into the name, so runs have nothing to do until one of those updates ends.
     """
     seen, parts = given["seen"], list(given["login"])
     if (all_have_it := _login_name(parts, given["secret_key"])) in seen["secrets"]:
@@ -191,8 +190,8 @@ def _login_name(parts: Sequence[Any], key: str) -> str:
 
 
 def _unused(old: Sequence[str], seen: Mapping[str, Any]) -> list[str]:
-    """Those that can go: not what a service mounts, as that of a registry does which was made
-    before registry_mode became external, and none while the registry's own may go back."""
+    """Return the old secrets that no service mounts; a registry from before registry_mode became
+    external still mounts some. Return none while the registry's service may roll back."""
     if _own_service(seen).get("under_way"):
         return []
     mounted = {name for _name, service in _services(seen) for name in service["secrets"]}

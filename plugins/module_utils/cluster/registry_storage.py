@@ -20,7 +20,7 @@ from ..model.references import parse_reference
 
 @dataclass(frozen=True)
 class Dropped:
-    """A manifest that goes, with the tags that point to it."""
+    """A manifest to remove, with the tags that point to it."""
 
     repository: str
     digest: str
@@ -28,13 +28,13 @@ class Dropped:
 
 
 def named_images(records: Iterable[Api], services: Iterable[Api], tasks: Iterable[Api]) -> set[str]:
-    """The images of all recorded releases, of services, of their previous specs, and of tasks."""
+    """Return the images of recorded releases, services, their previous specs, and tasks."""
     templates = [task["Spec"] for task in tasks if task["DesiredState"] in ("ready", "running")]
     templates += [
-        one[key]["TaskTemplate"]
-        for one in services
+        service[key]["TaskTemplate"]
+        for service in services
         for key in ("Spec", "PreviousSpec")
-        if key in one
+        if key in service
     ]
     images = {(one.get("ContainerSpec") or {}).get("Image") for one in templates}
     for record in records:
@@ -44,7 +44,7 @@ def named_images(records: Iterable[Api], services: Iterable[Api], tasks: Iterabl
 
 
 def unneeded(storage: Path, address: str, named: Collection[str]) -> list[Dropped]:
-    """The manifests that go, of the registry at `address`.
+    """Return the manifests to remove from the registry at `address`.
 
     Two kinds stay although nothing names them: those of a repository that no release uses, and
     those pushed after a repository's newest named image, which may wait for their release.
@@ -66,9 +66,9 @@ def unneeded(storage: Path, address: str, named: Collection[str]) -> list[Droppe
         # A digest counts under any name: the registry may have had another address.
         keep = {one.digest for one in references}
         keep |= {
-            tags.get(one.tag or "latest", "")
-            for one in references
-            if one.name == name and not one.digest
+            tags.get(reference.tag or "latest", "")
+            for reference in references
+            if reference.name == name and not reference.digest
         }
         keep &= set(pushed)
         newest = max((pushed[digest] for digest in keep), default=0.0)
@@ -86,7 +86,7 @@ def unneeded(storage: Path, address: str, named: Collection[str]) -> list[Droppe
 
 
 def _children(base: Path, digest: str) -> set[str]:
-    """The manifests that an index lists: platforms and attestations."""
+    """Return the manifests that an index lists: platforms and attestations."""
     name = digest.removeprefix("sha256:")
     blob = base / "blobs/sha256" / name[:2] / name / "data"
     listed = json.loads(blob.read_bytes()).get("manifests") if blob.exists() else None
@@ -95,10 +95,10 @@ def _children(base: Path, digest: str) -> set[str]:
 
 def unlink(storage: Path, dropped: Iterable[Dropped]) -> None:
     """Removes manifests, the tags first: an interrupted run leaves no tag without its image."""
-    for one in dropped:
-        manifests = storage / "docker/registry/v2/repositories" / one.repository / "_manifests"
-        name = one.digest.removeprefix("sha256:")
-        for tag in one.tags:
+    for manifest in dropped:
+        manifests = storage / "docker/registry/v2/repositories" / manifest.repository / "_manifests"
+        name = manifest.digest.removeprefix("sha256:")
+        for tag in manifest.tags:
             shutil.rmtree(manifests / "tags" / tag)
         for folder in list(manifests.glob(f"tags/*/index/sha256/{name}")):
             shutil.rmtree(folder)

@@ -355,7 +355,7 @@ def _plan_volume(
     name = volume["name"]
     found = next((entry for entry in existing.get(host, ()) if entry["name"] == name), None) or {}
     if found.get("data") and found.get("archive") == archive.name:
-        return  # by an earlier run
+        return  # an earlier run restored it
     if plan.resumed and name == REGISTRY_VOLUME and (found.get("data") or found.get("users")):
         held = "holds data already" if found.get("data") else "is in use and empty"
         plan.notices.append(f"{name} on {host} {held}, and stays as it is.")

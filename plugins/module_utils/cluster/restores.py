@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Restoring into a running cluster: which copy goes to which node, and who stops for it.
+"""Plan a restore into a running cluster: each copy's target node, and the services to stop.
 
 A host folder or file is handled as a volume whose name is its path.
 """
@@ -18,12 +18,12 @@ from ..model import mounts, stopped
 from ..model.api import Api
 from . import drain
 
-# Of a service that a restore has stopped: the IDs of the nodes that had its tasks.
+# The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
 PAUSED = "monsterstack.swarm.restoring"
-# Of one that is starting again: the constraints that keep it on these nodes meanwhile.
+# The label of a restarting service: the temporary constraints that keep it on those nodes.
 STEERED = "monsterstack.swarm.restoring.constraints"
 STACK = "com.docker.stack.namespace"
-# Lists that a volume has of all its services together, and under `users` of each one.
+# A volume has these lists for each service under `users`, and merged for all its services.
 MERGED = ("stacks", "services", "interrupted", "running", "eligible")
 SNAPSHOT_ID = re.compile("[0-9a-f]{8,64}")
 TIME_FORMATS = {"%Y-%m-%d": 86399, "%Y-%m-%dT%H:%M": 59, "%Y-%m-%dT%H:%M:%S": 0}
@@ -35,17 +35,17 @@ def is_path(name: str) -> bool:
 
 
 def plain_name(volume: str) -> str:
-    """A volume keeps this name when it moves to shared storage."""
+    """Return a volume's name without the suffix that it gets on shared storage."""
     return volume if is_path(volume) else volume.removesuffix(mounts.SHARED)
 
 
 def shown_time(seconds: float) -> str:
-    """As `-e snapshot=` takes it."""
+    """Format a time as `-e snapshot=` accepts it."""
     return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(seconds))
 
 
 def last_second(text: str) -> int | None:
-    """The end of a day, minute or second in UTC; None for any other text."""
+    """Return the end of a day, minute or second in UTC; None for any other text."""
     for pattern, rest in TIME_FORMATS.items():
         try:
             return calendar.timegm(time.strptime(text, pattern)) + rest
@@ -75,7 +75,7 @@ def nodes_of(service: Api, tasks: Iterable[Api]) -> list[str]:
 
 
 def paused(spec: Api, on: Sequence[str]) -> dict[str, Any]:
-    """The Spec stopped for a restore. A job, and what is stopped already, stays as it is."""
+    """Return the Spec stopped for a restore. Jobs and stopped services stay unchanged."""
     if stopped.is_stopped(spec) or not stopped.can_stop(spec):
         return dict(spec)
     result = stopped.stopped(released(spec))
@@ -83,8 +83,8 @@ def paused(spec: Api, on: Sequence[str]) -> dict[str, Any]:
 
 
 def resumed(spec: Api, nodes: Sequence[str]) -> dict[str, Any]:
-    """The Spec started again. Swarm would place new tasks anywhere, so a replicated service with a
-    local volume or folder is kept off the other `nodes` until `released`."""
+    """Return the Spec started again. Swarm would place new tasks anywhere, so a replicated service
+    with a local volume or folder is kept off the other `nodes` until `released`."""
     if not is_paused({"Spec": spec}):
         return dict(spec)
     on, result = _label(spec, PAUSED), released(stopped.started(spec))
@@ -100,7 +100,7 @@ def resumed(spec: Api, nodes: Sequence[str]) -> dict[str, Any]:
 
 
 def released(spec: Api) -> dict[str, Any]:
-    """The Spec without what a restore added. Swarm restarts no task for a constraint less."""
+    """Return the Spec without a restore's additions. Dropping a constraint restarts no task."""
     rules = stopped.constraints(spec)
     added = _label(spec, STEERED)
     labels = {k: v for k, v in (spec.get("Labels") or {}).items() if k not in (PAUSED, STEERED)}
@@ -109,7 +109,7 @@ def released(spec: Api) -> dict[str, Any]:
 
 
 def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api]) -> dict[str, Any]:
-    """The result `volumes` of the module volume_backup_info, from the engine's lists."""
+    """Build the result `volumes` of the module volume_backup_info, from the engine's lists."""
     found: dict[str, dict[str, Any]] = {}
     for service in services:
         spec = released(stopped.started(service["Spec"]))
@@ -145,7 +145,7 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
 
 
 def _used_by(entry: Api, users: Sequence[Api]) -> dict[str, Any]:
-    """An entry of `mounted` as if only these services mounted it."""
+    """Return an entry of `mounted` as if only these services mounted it."""
     merged = {key: sorted({one for user in users for one in user[key]}) for key in MERGED}
     return {**entry, **merged, "users": list(users)}
 
@@ -185,7 +185,7 @@ class Node:
     network: Mapping[str, str] = field(default_factory=dict)
 
     def origin(self, path: str) -> tuple[str, str]:
-        """(node, path) for a local path, ("", source) for one on a network file system."""
+        """Return (node, path) for a local path, or ("", source) on a network file system."""
         points = [point for point in self.network if mounts.is_within(path, point)]
         point = max(points, key=len, default="")
         return ("", self.network[point] + path[len(point) :]) if point else (self.name, path)
@@ -216,26 +216,26 @@ class Plan:
 
 
 def archived(archives: Sequence[Api]) -> list[Source]:
-    """The volumes in the result `archives` of sealed_archive."""
+    """Return the volumes in the result `archives` of sealed_archive."""
     return [
         Source(
-            one["path"].rpartition("/")[2],
+            archive["path"].rpartition("/")[2],
             volume["name"],
             volume["hostname"],
             at,
             at,
             f"{number}/{volume['file']}",
         )
-        for number, one in enumerate(archives)
-        for at in [calendar.timegm(time.strptime(one["manifest"]["at"], "%Y%m%dT%H%M%SZ"))]
-        for volume in one["manifest"]["volumes"]
+        for number, archive in enumerate(archives)
+        for at in [calendar.timegm(time.strptime(archive["manifest"]["at"], "%Y%m%dT%H%M%SZ"))]
+        for volume in archive["manifest"]["volumes"]
     ]
 
 
 def plan(
     request: Request, volumes: Mapping[str, Api], nodes: Sequence[Node], sources: Sequence[Source]
 ) -> Plan:
-    """What to restore where; `volumes` is the result of `mounted`."""
+    """Plan which copy is restored on which node; `volumes` is the result of `mounted`."""
     result = Plan()
     asked = mounts.normal(request.volume)
     own = _of_stack(request.stack, asked, volumes, sources)
@@ -270,7 +270,7 @@ def plan(
             text = f"{name} is the system path {path}, so it is never restored."
             (result.errors if asked else result.lines).append(text)
         elif any(own[one].get("path") == name and copies[one] for one in chosen if one != name):
-            continue  # it comes back with the volume that is bound to it
+            continue  # the path is restored with the volume that is bound to it
         elif copies[name]:
             volume = {**own[name], "others": _others(path, volumes)}
             result.start += [s for one in (volume, *volume["others"]) for s in one["interrupted"]]
@@ -300,9 +300,9 @@ def _of_stack(
         writes = not all(one["read_only"] for one in users)
         if users and (writes or name == asked) and not mounts.SYSTEM.fullmatch(name):
             own[name] = view = _used_by(entry, users)
-            for one in sources:
-                if writes and one.stack == stack and mounts.is_within(one.volume, name):
-                    own.setdefault(one.volume, {**view, "path": one.volume})
+            for source in sources:
+                if writes and source.stack == stack and mounts.is_within(source.volume, name):
+                    own.setdefault(source.volume, {**view, "path": source.volume})
     return own
 
 
@@ -363,10 +363,10 @@ def _plan_volume(
             )
             continue
         result.errors += [
-            f"{name} on {one.name} is in use by {', '.join(others)}, which is not a service. Stop "
+            f"{name} on {peer.name} is in use by {', '.join(others)}, which is not a service. Stop "
             "that container, and run this again."
-            for one in sharing
-            if (others := _containers(one, name))
+            for peer in sharing
+            if (others := _containers(peer, name))
         ]
         aside = f"{mounts.volume_stem(name)}.before.{request.stamp}"
         result.hosts.setdefault(node.name, []).append(
@@ -389,17 +389,17 @@ def _plan_volume(
 
 
 def _containers(node: Node, name: str) -> list[str]:
-    """The running containers of no service that use a volume or host path on a node."""
+    """Return the running standalone containers that use a volume or host path on a node."""
     bound = [
-        one["container"]
-        for one in node.binds
-        if is_path(name) and mounts.is_affected(one["path"], one["read_only"], name)
+        bind["container"]
+        for bind in node.binds
+        if is_path(name) and mounts.is_affected(bind["path"], bind["read_only"], name)
     ]
     return [*node.volumes.get(name, {}).get("containers", ()), *bound]
 
 
 def _targets(volume: Api, name: str, nodes: Sequence[Node], copies: Sequence[Source]) -> list[Node]:
-    """Where the services run; for stopped ones, where they last used the volume."""
+    """Return the nodes that run the services or, if stopped, last used the volume."""
     running = [node for node in nodes if node.node_id in volume["running"]]
     if volume["running"] and not volume["remote"]:
         return running if len(running) == len(volume["running"]) else []

@@ -30,7 +30,7 @@ SALT, PIECE, TAG = 16, 1 << 20, 16
 
 
 def _cipher(key: str, salt: bytes) -> Any:
-    # 32 MiB and a tenth of a second: a key of 64 random digits needs none of it, a password does.
+    # scrypt costs 32 MiB and 0.1 s. A password needs that; a key of 64 random digits does not.
     secret = hashlib.scrypt(key.encode(), salt=salt, n=1 << 15, r=8, p=1, maxmem=1 << 26, dklen=32)
     return AESGCM(secret)
 
@@ -54,7 +54,7 @@ class Writer(io.RawIOBase):
 
     def write(self, data: Any) -> int:
         self._waiting += data
-        # The last piece must be known as the last: one full piece waits for what comes after it.
+        # The nonce marks the last piece, so hold a full piece back until more data follows.
         while len(self._waiting) > PIECE:
             self._put(bytes(self._waiting[:PIECE]), last=False)
             del self._waiting[:PIECE]
@@ -71,7 +71,7 @@ class Writer(io.RawIOBase):
 
 
 class Reader(io.RawIOBase):
-    """What the key sealed. Raises SealedError for what is not whole, also at the very end."""
+    """Decrypts a sealed stream. Raises SealedError for damaged data, even at the very end."""
 
     def __init__(self, source: IO[bytes], key: str) -> None:
         super().__init__()

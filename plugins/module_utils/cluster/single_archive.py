@@ -15,7 +15,7 @@ from . import archive, sealed
 
 
 def _key(path: Path, make: bool, check_mode: bool) -> tuple[str, bool]:
-    """(the key, whether it is new)."""
+    """Return (the key, whether it was just generated)."""
     if path.exists() or not make:
         return archive.secret_of(path, "key"), False
     key = secrets.token_hex(32)
@@ -27,14 +27,14 @@ def _key(path: Path, make: bool, check_mode: bool) -> tuple[str, bool]:
 
 
 def _outdated(path: Path, key_file: Path, keep: int) -> list[Path]:
-    """Files with the suffix of `path` beyond the last `keep` by name; never it or the key."""
+    """Return same-suffix files except the last `keep` by name, `path` and the key file."""
     same = {one for one in archive.there(path.parent) if one.suffix == path.suffix}
     kind = sorted(one for one in {*same, path} if one.resolve() != key_file.resolve())
     return [one for one in kind[:-keep] if one != path] if keep > 0 else []
 
 
 def run(params: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
-    """The module's result. Raises ArchiveError, SealedError, and what files and tar raise."""
+    """Return the module's result. Raises ArchiveError, SealedError, OSError and TarError."""
     if not sealed.HAS_CRYPTOGRAPHY:
         raise archive.ArchiveError(archive.lacking("Archives with a key_file", "cryptography"))
     path, folder, key_file = (Path(params[name]) for name in ("path", "folder", "key_file"))
@@ -53,6 +53,6 @@ def run(params: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
         names = archive.names_in(folder, params["leave_out"] or ())
         writer = partial(sealed.Writer, key=key)
         found = archive.write(path, folder, names, manifest, writer, opener)
-        for one in removed:
-            one.unlink()
+        for old_file in removed:
+            old_file.unlink()
     return {**found, "removed": [one.name for one in removed], "key_made": made}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host needs for the shared storage: packages, files, and whether it has them."""
+"""Plan a host's shared storage: its packages, its files, and whether they are current."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from ..model.text import sha256
 MOUNT = "/etc/systemd/system/mnt-shared.mount"
 AUTOMOUNT = "/etc/systemd/system/mnt-shared.automount"
 EXPORTS = "/etc/exports.d/monsterstack-swarm.exports"
-# The first is written first and the second last, so an interrupted run begins again.
+# SOURCE is written first and DONE last, so an interrupted run is repeated.
 SOURCE = "/etc/monsterstack-swarm-storage-source"
 DONE = "/etc/monsterstack-swarm-storage"
 HEAD = "# Written by monsterstack.swarm: edits are lost with its next run.\n"
-# By type and package manager: the client's, and the server's.
+# (client package, server package) by storage type and package manager.
 PACKAGES = {
     "nfs": {"apt": ("nfs-common", "nfs-kernel-server"), "dnf": ("nfs-utils", "nfs-utils")},
     "glusterfs": {
@@ -57,7 +57,7 @@ class Wanted:
 
     @property
     def source(self) -> str:
-        """What the nodes mount."""
+        """The server and the path or volume that the nodes mount."""
         server = self.addresses[0]
         if self.kind == "glusterfs":
             return f"{server}:/{self.volume}"
@@ -65,7 +65,7 @@ class Wanted:
 
 
 def problems(wanted: Wanted) -> list[str]:
-    """What is wrong with the inputs."""
+    """Return the errors in the role's inputs."""
     if not wanted.kind:
         return ["shared_storage_servers needs shared_storage_type."] if wanted.servers else []
     if wanted.kind not in PACKAGES:
@@ -88,7 +88,7 @@ def problems(wanted: Wanted) -> list[str]:
 
 
 def files(host: str, wanted: Wanted) -> dict[str, str]:
-    """The texts of a host's files by path, but for the two markers."""
+    """Return the contents of a host's files by path, without SOURCE and DONE."""
     found: dict[str, str] = {}
     if wanted.kind == "nfs" and host in wanted.managed:
         # Docker changes the owner of a new volume as root.
@@ -115,7 +115,7 @@ def files(host: str, wanted: Wanted) -> dict[str, str]:
 
 
 def plan(host: str, seen: Mapping[str, Any], wanted: Wanted) -> dict[str, Any]:
-    """The role's work on a host; `seen` is host_info's result, empty for a host that is no node."""
+    """Return the role's work on a host; `seen` is host_info's result, empty for a non-node."""
     if refusals := problems(wanted):
         return {"work": False, "refusals": refusals}
     there, texts = seen.get("files") or {}, files(host, wanted)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A swarm's own CA: who trusts which root while it is being replaced."""
+"""Track which nodes trust which root certificate while a swarm's CA is rotated."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..model.nodes import node_name
 
 
 def absent(nodes: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Nodes that could not take part, as `name (state)`: a rotation waits for them for ever."""
+    """Return `name (state)` of the nodes that are not ready, which would block a rotation."""
     return sorted(
         f"{node_name(node)} ({node['Status']['State']})"
         for node in nodes
@@ -21,7 +21,7 @@ def absent(nodes: Sequence[Mapping[str, Any]]) -> list[str]:
 
 
 def distrusting(swarm: Mapping[str, Any], nodes: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Nodes that do not have the swarm's root yet, by name.
+    """Return the nodes that do not have the swarm's root yet, by name.
 
     While a rotation is under way the swarm's own TLSInfo still shows the old root, and it changes
     when all nodes have certificates of the new one.
@@ -35,12 +35,12 @@ def distrusting(swarm: Mapping[str, Any], nodes: Sequence[Mapping[str, Any]]) ->
 
 
 def done(swarm: Mapping[str, Any], nodes: Sequence[Mapping[str, Any]]) -> bool:
-    """Whether no rotation is under way and all nodes have the one root."""
+    """Whether no rotation is under way and all nodes trust the current root."""
     return not swarm.get("RootRotationInProgress") and not distrusting(swarm, nodes)
 
 
 def rotated(spec: Mapping[str, Any]) -> dict[str, Any]:
-    """The swarm's Spec that asks for a new CA, as `docker swarm ca --rotate` does it."""
+    """Return the swarm's Spec that asks for a new CA, as `docker swarm ca --rotate` does it."""
     config = dict(spec.get("CAConfig") or {})
     for given in ("SigningCACert", "SigningCAKey"):
         config.pop(given, None)

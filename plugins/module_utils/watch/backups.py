@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Scheduled backups for people: doctor's findings, the ages in the status, the snapshots."""
+"""Report on scheduled backups: the doctor's findings, backup ages, and snapshots."""
 
 from __future__ import annotations
 
@@ -89,8 +89,8 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
 
 
 def ages(repository: Api, now: float) -> list[dict[str, str]]:
-    """{volume, age, level, problem} for each volume of a stack that is to be backed up, and for
-    each host folder that has a snapshot.
+    """Return {volume, age, level, problem} for each volume of a stack that should be backed up, and
+    for each host folder that has a snapshot.
 
     `repository` is the result of volume_backup_info.
     """
@@ -110,7 +110,7 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
             continue
         same = [s for s in repository["snapshots"] if plain_name(s["volume"]) == plain_name(name)]
         if not same and (is_path(name) or mounts.SYSTEM.fullmatch(volume.get("path", ""))):
-            continue  # only its node knows whether it is data: the doctor says so
+            continue  # only its node knows whether it is data; the doctor reports that
         age = now - max(one["time"] for one in same) if same else None
         if age is None:
             shown, level, problem = "never", "warn", f"{name} has no backup yet: {BY_HAND}"

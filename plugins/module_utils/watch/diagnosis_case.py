@@ -44,7 +44,7 @@ class Case:
     logins: Mapping[str, Sequence[Mapping[str, Any]]] = field(default_factory=dict)
     shared: Sequence[str] = ()
     joined: Joined | None = None  # If set, only the network paths are checked.
-    # By node: why it cannot write to the shared storage, or an empty text.
+    # Why each node cannot write to the shared storage, or "" if it can.
     storage: Mapping[str, str] = field(default_factory=dict)
     preflight: Sequence[Finding] = ()  # the findings of site.yml's preflight
 

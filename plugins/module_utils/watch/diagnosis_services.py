@@ -262,7 +262,7 @@ def check_published(case: Case, explained: Explained) -> list[Finding]:
             findings += unused
             continue
         if len(closed) == len(tested) > 1:
-            # Seen after both workers had been with the minority of the managers.
+            # This was seen after both workers were partitioned with a minority of the managers.
             text = f"its published port {port} responds on no node, though its tasks run"
             remedy = (
                 f"The routing mesh has lost its endpoints: docker service update --force {service}"

@@ -25,11 +25,11 @@ from ..model.api import Api
 from ..model.findings import Finding, warning
 from ..release import deployable, history, isolation, spec_diff
 
-# The Specs that a record's stack file gives, by full name; empty where they cannot be made.
+# Returns the Specs of a record's stack file by full name, or none if that fails.
 Rehearse = Callable[[history.Record], Mapping[str, Api]]
 
 CHECK = "service-drift"
-MOST_SHOWN = 8  # differences in one line for people; the data has all
+MOST_SHOWN = 8  # differences per printed line; the result lists all
 
 
 class Kind(Enum):
@@ -42,9 +42,9 @@ class Kind(Enum):
 
 @dataclass(frozen=True)
 class Drift:
-    """One service, by its short name. `differences` are lines such as `environment DEBUG: only in
-    the cluster`. `deployed` says that `docker stack deploy` made the change, which an interrupted
-    release does too. `stopped` says that stop.yml has stopped the stack."""
+    """The drift of one service, by its short name. `differences` are lines such as `environment
+    DEBUG: only in the cluster`. `deployed` says that `docker stack deploy` made the change, which
+    an interrupted release does too. `stopped` says that stop.yml has stopped the stack."""
 
     stack: str
     service: str
@@ -56,7 +56,7 @@ class Drift:
 
     @property
     def keys(self) -> list[str]:
-        """What differs, in the keys of a stack file."""
+        """The stack file keys whose values differ."""
         return [line.partition(": ")[0] for line in self.differences]
 
     @property
@@ -78,7 +78,7 @@ class Drift:
         return f"The next release will {undo}. To keep it, {keep}. To release now, run: {run}"
 
     def as_data(self) -> dict[str, Any]:
-        """An entry of `drift` in the result of swarm_info, and in result.json."""
+        """Return an entry of `drift` in the result of swarm_info, and in result.json."""
         return {
             "stack": self.stack,
             "service": self.service,
@@ -94,14 +94,14 @@ class Drift:
 def findings(entries: Iterable[Api]) -> list[Finding]:
     """Return a warning for each entry of `as_data`."""
     return [
-        warning(f"service {one['stack']}_{one['service']}", one["problem"], one["remedy"], CHECK)
-        for one in entries
+        warning(f"service {row['stack']}_{row['service']}", row["problem"], row["remedy"], CHECK)
+        for row in entries
     ]
 
 
 def look(engine: Engine, docker: str | None) -> list[Drift]:
     """Return the drift of all stacks. `docker` is the client's path. Raises EngineError."""
-    # In this order, a release that has changed a service holds its lock or has left its record.
+    # Read services first: a release that changed one then either holds its lock or has a record.
     services = engine.get("/services")
     busy = {one.stack for one in lock.find_all(engine) if one.end > time.time()}
     records = [
@@ -115,7 +115,7 @@ def _rehearsed(engine: Engine, docker: str | None, record: history.Record) -> Ma
     document = record.get("compose")
     if not (docker and document):
         return {}
-    # Whoever took a secret from a service may have removed it too.
+    # A secret that was manually taken off a service may have been deleted too.
     used = {"secrets": record["secrets"], "configs": history.recorded_configs([record])}
     there = {kind: {one["Spec"]["Name"] for one in engine.get(f"/{kind}")} for kind in used}
     gone = {kind: set(names) - there[kind] for kind, names in used.items()}
@@ -189,9 +189,9 @@ class _Release:
         for name, service in running.items():
             spec = restores.released(stopped.started(service["Spec"]))
             (state,) = history.running_state([{**service, "Spec": spec}], stack).values()
-            # Of the two, only `docker stack deploy` writes the image into this label.
+            # Unlike `docker service update`, `docker stack deploy` writes the image to this label.
             deployed = _labels(service).get(history.IMAGE_LABEL) == state["image"]
-            left = [one["when"] for one in self.failed if deployed and _is_as(one, name, state)]
+            left = [one["when"] for one in self.failed if deployed and _matches(one, name, state)]
             if left and service["UpdatedAt"][:19] <= left[0][:19]:
                 continue  # a bad release that was not rolled back
             if name in released:
@@ -213,9 +213,9 @@ class _Release:
         if "image" in differs:
             images = [self.good["images"][name], state["image"]]
             short = [history.short_image(image) for image in images]
-            yield _both("image", *(short if short[0] != short[1] else images))
+            yield _difference("image", *(short if short[0] != short[1] else images))
         if "replicas" in differs and None not in (state["replicas"], self.good["replicas"][name]):
-            yield _both("deploy.replicas", self.good["replicas"][name], state["replicas"])
+            yield _difference("deploy.replicas", self.good["replicas"][name], state["replicas"])
         if "spec" not in differs:
             return
         if wanted := self.wanted().get(spec["Name"]):
@@ -225,11 +225,11 @@ class _Release:
             yield "settings: not the recorded ones, and Docker's client could not compare them"
 
 
-def _both(key: str, recorded: object, running: object) -> str:
+def _difference(key: str, recorded: object, running: object) -> str:
     return f"{key}: {recorded} in the release, {running} in the cluster"
 
 
-def _is_as(record: history.Record, name: str, state: Api) -> bool:
+def _matches(record: history.Record, name: str, state: Api) -> bool:
     return name in record["images"] and not history.drift(name, state, record)
 
 

@@ -15,8 +15,8 @@ from ..engine.client import epoch
 from ..engine.node_certificate import parse_certificate
 from .secure import PARTIAL_CHAIN, PORT
 
-PROXY = "edge_proxy"  # the service that visitors meet
-ACME = "edge_acme"  # the one that gets certificates by ACME
+PROXY = "edge_proxy"  # the service that receives client traffic
+ACME = "edge_acme"  # the service that orders certificates by ACME
 PATIENCE = 2.0  # seconds for one handshake
 MAX_PARALLEL = 16
 DAY = 86400
@@ -40,7 +40,7 @@ def shown(address: str, host: str, port: int = PORT) -> dict[str, str | None]:
     browser would refuse it, whoever signed it.
     """
     found: dict[str, str | None] = {"not_before": None, "not_after": None, "error": None}
-    host = host.replace("*", "any-name", 1)  # a wildcard stands for names, and is none itself
+    host = host.replace("*", "any-name", 1)  # a wildcard is not a valid host name
     blind = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     blind.check_hostname, blind.verify_mode = False, ssl.CERT_NONE
     try:
@@ -122,13 +122,13 @@ def judge(certificates: Iterable[Mapping[str, Any]], now: float) -> list[dict[st
     ]
 
 
-def in_words(one: Mapping[str, Any], ending: str = "") -> str:
+def in_words(certificate: Mapping[str, Any], ending: str = "") -> str:
     """Return an entry's problem with the CA's error, or "" for a healthy certificate."""
-    said = f". The authority said: {one['refused']}" if one["refused"] else ""
-    return f"{one['problem']}{ending}{said}"
+    reason = f". The authority said: {certificate['refused']}" if certificate["refused"] else ""
+    return f"{certificate['problem']}{ending}{reason}"
 
 
-def is_late(one: Mapping[str, Any], now: float) -> bool:
+def is_late(certificate: Mapping[str, Any], now: float) -> bool:
     """Return whether the renewal of a certificate {not_before, not_after} is overdue."""
-    begin, end = epoch(one["not_before"] or ""), epoch(one["not_after"] or "")
+    begin, end = epoch(certificate["not_before"] or ""), epoch(certificate["not_after"] or "")
     return end - now < min(SPARE * (end - begin), SPARE_MOST)

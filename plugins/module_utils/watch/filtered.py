@@ -36,12 +36,12 @@ class Filtered:
 
     @property
     def targets(self) -> list[str]:
-        """All of them, by the controller's addresses."""
+        """All filtered targets, by the addresses that the controller uses."""
         return [*self.inside, *self.unchecked]
 
 
 def scan(ways: Ways, targets: Sequence[str]) -> dict[str, str]:
-    """Connect to each target once, in parallel; the state of each."""
+    """Connect to each target once, in parallel, and return each target's state."""
 
     def state(target: str) -> str:
         place = ways.connect(target, CONNECT_TIMEOUT)
@@ -58,14 +58,14 @@ def scan(ways: Ways, targets: Sequence[str]) -> dict[str, str]:
 
 
 def closed(states: Mapping[str, str]) -> list[str]:
-    """The targets that accepted no connection."""
+    """Return the targets that accepted no connection."""
     return [target for target, state in states.items() if state in (DROPPED, REFUSED)]
 
 
 def inside_targets(
     outside: Mapping[str, str], addresses: Sequence[str], inside: Sequence[str]
 ) -> dict[str, str]:
-    """Where a node finds each target of `outside` that is closed to the controller.
+    """Map each target of `outside` that is closed to the controller to its inside address.
 
     `inside` lists the same nodes as `addresses`, in the same order. A list of another length stands
     for the routing mesh as a whole. An address of no node, a virtual IP, is the same inside.
@@ -89,7 +89,7 @@ def inside_targets(
 def classify(
     outside: Mapping[str, str], pairs: Mapping[str, str], inside: Mapping[str, str]
 ) -> Filtered:
-    """What is filtered, from the scans of the controller and of a node, and `inside_targets`.
+    """Find the filtered targets from the controller's scan, `inside_targets` and a node's scan.
 
     A cloud firewall often opens only Swarm's own ports between the nodes. Then the controller
     reaches no node, and the node that connects reaches itself and no other.
@@ -103,7 +103,7 @@ def classify(
 
 
 def narrowed(options: Mapping[str, Any], targets: Iterable[str]) -> dict[str, Any]:
-    """The options of a smoke test or a probe with these targets in place of its own."""
+    """Return the options of a smoke test or a probe with these targets in place of its own."""
     wanted = list(dict.fromkeys(targets))
     secure = [target.removeprefix(SCHEME) for target in wanted if target.startswith(SCHEME)]
     edge = {**options["edge"], "addresses": secure} if secure else None
@@ -111,7 +111,7 @@ def narrowed(options: Mapping[str, Any], targets: Iterable[str]) -> dict[str, An
 
 
 def notices(filtered: Filtered, port: int, host: str) -> dict[str, str]:
-    """One sentence for each filtered port, by the port's name; `host` connected from inside."""
+    """Return a notice for each filtered port, by name; `host` connected from inside."""
     mesh = _mesh(filtered.targets)
     edge = [target.removeprefix(SCHEME) for target in filtered.targets if target not in mesh]
     found = {

@@ -25,10 +25,10 @@ def without_own(findings: Iterable[Finding]) -> list[Finding]:
 
 
 def added(preflight: Iterable[Finding], said: Sequence[Finding], nodes_out: bool) -> list[Finding]:
-    """Return what preflight found and the doctor has not `said`.
+    """Return the preflight findings that are not among the doctor's own, `said`.
 
-    An error about a host stays one. Any other is about the next site.yml and not about what runs,
-    so it becomes a warning. With `nodes_out`, what follows from missing nodes is left out.
+    An error about a host stays an error. Other errors affect only the next site.yml, so they become
+    warnings. With `nodes_out`, the effects of missing nodes are left out.
     """
     texts = {(one.where, one.problem.rstrip(".")) for one in said}
     of_hosts = {(one.where, one.rule) for one in said if _subject(one) is Subject.HOSTS}

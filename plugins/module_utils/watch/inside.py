@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a task sees: names and addresses of services, asked from inside its network namespace.
+"""Test the names and addresses of services from inside a task's network namespace.
 
-Nothing is run in the container, so it needs no shell, and nothing reaches the application: an
-address is asked at a port where nobody listens, and the refusal is the answer of the other task's
-kernel.
+Nothing runs in the container, so it needs no shell. Nothing reaches the application either: the
+test connects to a closed port, and a refusal proves that the other task's kernel responded.
 """
 
 from __future__ import annotations
@@ -18,13 +17,13 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
 
 DNS = ("127.0.0.11", 53)  # the engine's own name server, in every namespace of a network
-CLOSED_PORT = 9  # discard: nobody listens there
+CLOSED_PORT = 9  # the discard port, on which nothing listens
 CLONE_NEWNET = 0x40000000
 T = TypeVar("T")
 
 
 def dns_query(name: str, number: int) -> bytes:
-    """A question for the IPv4 addresses of a name (RFC 1035)."""
+    """Build a DNS query for the IPv4 addresses of a name (RFC 1035)."""
     labels = b"".join(bytes([len(part)]) + part.encode() for part in name.split("."))
     return (
         struct.pack("!6H", number, 0x0100, 1, 0, 0, 0) + labels + b"\0" + struct.pack("!2H", 1, 1)
@@ -32,7 +31,7 @@ def dns_query(name: str, number: int) -> bytes:
 
 
 def dns_answer(packet: bytes, number: int) -> list[str] | str:
-    """The addresses of an answer, sorted, or in words why there are none."""
+    """Return the sorted addresses in a DNS response, or the reason why there are none."""
     if len(packet) < 12:
         return "a response that is not DNS"
     got, flags, questions, answers = struct.unpack_from("!4H", packet)
@@ -65,7 +64,7 @@ def _skip_name(packet: bytes, at: int) -> int:
     return at + 1
 
 
-# From here on sockets
+# The functions below use sockets.
 
 
 def enter(pid: int) -> None:
@@ -81,10 +80,10 @@ def enter(pid: int) -> None:
 
 
 def each_inside(pid: int | None, work: Callable[[str], T], items: Sequence[str]) -> dict[str, T]:
-    """The result of `work` for each item, from threads in a process' network namespace.
+    """Return the result of `work` for each item, run in a process's network namespace.
 
-    A namespace belongs to a thread: when it ends nothing is left of it. `pid` None stays outside.
-    Raises OSError, also where the process has ended.
+    Only temporary threads enter the namespace, so nothing must be undone. If `pid` is None, they
+    stay outside. Raises OSError, also if the process has ended.
     """
 
     def there(item: str) -> T:
@@ -97,7 +96,7 @@ def each_inside(pid: int | None, work: Callable[[str], T], items: Sequence[str])
 
 
 def resolve(name: str, timeout: float = 2.0, tries: int = 2) -> list[str] | str:
-    """The addresses of a name here, or in words why not."""
+    """Resolve a name in this thread's namespace; return its addresses or the error."""
     for attempt in range(tries):
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
             sock.settimeout(timeout)
@@ -112,7 +111,7 @@ def resolve(name: str, timeout: float = 2.0, tries: int = 2) -> list[str] | str:
 
 
 def knock(address: str, port: int = CLOSED_PORT, timeout: float = 2.0, tries: int = 2) -> str:
-    """open, closed (a kernel there refused: it can be reached), or why nobody answers."""
+    """Connect, and return "open", "closed" (refused, so reachable), "silent" or the error."""
     problem = ""
     for _attempt in range(tries):
         with socket.socket(socket.AF_INET, socket.SOCK_STREAM) as sock:

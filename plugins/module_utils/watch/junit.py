@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""result.json as a JUnit report, which CI systems display."""
+"""Render result.json as a JUnit report, which CI systems display."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ FORBIDDEN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
 def report(result: Mapping[str, Any]) -> str:
-    """One test case for the run, and one for each release and each of its services.
+    """Return one test case for the run, and one for each release and each of its services.
 
     A run that succeeded has a skipped case for each unreachable node.
     """
@@ -29,10 +29,10 @@ def report(result: Mapping[str, Any]) -> str:
         if back := release["put_back"]:
             lines.append(f"rolled back to {back['tag']}: {back['verdict']}")
         cases.append((stack, "release", release["seconds"], lines))
-        for name, one in release["services"].items():
-            lines = [f"{one['verdict']}: {one['message']}", *filter(None, [one["last_error"]])]
-            failed = one["verdict"] != "converged"
-            cases.append((stack, f"service {name}", one["seconds"], lines if failed else []))
+        for name, row in release["services"].items():
+            lines = [f"{row['verdict']}: {row['message']}", *filter(None, [row["last_error"]])]
+            failed = row["verdict"] != "converged"
+            cases.append((stack, f"service {name}", row["seconds"], lines if failed else []))
     failures = sum(bool(case[3]) for case in cases)
     counts = {"tests": str(len(cases) + len(skipped)), "failures": str(failures)}
     root = Element("testsuites", counts)

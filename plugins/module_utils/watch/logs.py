@@ -17,14 +17,14 @@ from typing import Any
 from ..engine.client import epoch, short_name
 from ..engine.frames import frames
 
-# Where the playbook registers what a node has.
+# The variable in which the playbook registers each node's logs.
 REGISTERED = "__stack_logs"
-# What colours a terminal, or moves its cursor.
+# Terminal escape sequences, for colours and cursor movements.
 TERMINAL = re.compile(r"\x1b(\[[0-9;?]*[ -/]*[@-~]|\][^\x07\x1b]*(\x07|\x1b\\)|[@-Z\\^_])")
 # The engine's time (RFC 3339, nanoseconds) before each line: UTC, unless an older engine has the
 # log driver `local`.
 STAMP = re.compile(rb"(\d{4}-\d\d-\d\dT\S+?)(Z|[+-]\d\d:\d\d) ")
-# The stream in which the engine says what went wrong.
+# The number of the stream that carries the engine's own errors.
 SYSTEM = 3
 
 Line = dict[str, str]
@@ -84,13 +84,13 @@ def merged(
     ]
     lines = newest(every, count)
     width = max((len(line["task"]) for line in lines), default=0)
-    said = [f"{line['when'][:23]}Z {line['task']:{width}} | {line['text']}" for line in lines]
+    rows = [f"{line['when'][:23]}Z {line['task']:{width}} | {line['text']}" for line in lines]
     services = sorted({name for result in responses.values() for name in result["services"]})
     if service and service not in services:
-        said = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
+        rows = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
     elif not lines:
-        said = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
+        rows = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
     notes = [f"{name}: {note}" for name, result in responses.items() for note in result["notes"]]
     if silent := [name for name in nodes if name not in responses]:
         notes.append(f"Skipped, because they do not respond: {', '.join(silent)}.")
-    return said + notes
+    return rows + notes

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who is notified of releases, and the HTTP request that each receiver gets."""
+"""Parse the receivers of release notifications, and build the HTTP request for each."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ TEXT_LIMIT = 900  # characters; ntfy turns more than 4096 bytes into an attachme
 
 @dataclass(frozen=True)
 class Receiver:
-    """`kind` is one of KINDS. The URL and the token are secrets."""
+    """A receiver of notifications. `kind` is one of KINDS; URL and token are secrets."""
 
     kind: str
     url: str
@@ -35,7 +35,7 @@ class Receiver:
 
 
 def read_receivers(variable: str, given: Any) -> tuple[list[Receiver], list[Finding]]:
-    """(receivers, errors) of a list, or of a single entry. An empty URL turns its entry off."""
+    """Return (receivers, errors) for a list or one entry. An empty URL disables its entry."""
     entries = [given] if isinstance(given, Mapping) else given or []
     if not isinstance(entries, (list, tuple)):
         return [], [error(variable, "it is not a list", "Write '- slack: URL' for each receiver.")]
@@ -55,7 +55,7 @@ def read_receivers(variable: str, given: Any) -> tuple[list[Receiver], list[Find
 
 
 def _problem(entry: Any) -> tuple[str, str] | None:
-    """What is wrong with an entry, and what to do; never with a value."""
+    """Return (problem, remedy) for an invalid entry, without quoting any value."""
     if not isinstance(entry, Mapping) or not set(entry) & set(KINDS):
         return "it names no receiver", "Write webhook: URL, slack: URL or ntfy: URL."
     if unknown := sorted(str(key) for key in entry if key not in KEYS):
@@ -82,17 +82,17 @@ def _is_url(text: str) -> bool:
 
 
 def job_url(environment: Mapping[str, str]) -> str:
-    """The page of the GitLab job or GitHub run in which this runs, or ""."""
+    """Return the URL of the current GitLab job or GitHub run, or ""."""
     github = [environment.get(f"GITHUB_{key}") for key in ("SERVER_URL", "REPOSITORY", "RUN_ID")]
     url = "{}/{}/actions/runs/{}".format(*github) if all(github) else ""
     return environment.get("CI_JOB_URL") or url
 
 
 def events(result: Mapping[str, Any], stacks: Collection[str], url: str) -> list[dict[str, Any]]:
-    """The webhook's documents, from result.json and the stacks that the run set out to deploy.
+    """Build the webhook documents from result.json and the stacks that the run tried to deploy.
 
-    There is one for each release, and one for a deployment that ended without a verdict. Errors
-    are left out, because they quote the application's log.
+    There is one for each release, and one for a deployment that ended without a verdict. Errors are
+    left out, because they quote the application's log.
     """
     if result["dry_run"]:
         return []
@@ -125,7 +125,7 @@ def events(result: Mapping[str, Any], stacks: Collection[str], url: str) -> list
 
 
 def _lines(release: Mapping[str, Any], probes: Sequence[Mapping[str, Any]]) -> list[str]:
-    """The title, then the details."""
+    """Return a notification's lines: the title, then the details."""
     name = " ".join(str(part) for part in (release["stack"], release["tag"]) if part)
     good = release["verdict"] == "converged"
     lines = [f"{name}: {'released' if good else 'release failed'}"]
@@ -142,7 +142,7 @@ def _lines(release: Mapping[str, Any], probes: Sequence[Mapping[str, Any]]) -> l
 
 
 def request(receiver: Receiver, event: Mapping[str, Any]) -> tuple[dict[str, str], bytes] | None:
-    """Headers and body of the POST, or None if the receiver does not want this event."""
+    """Return the POST's headers and body, or None if the receiver skips this event."""
     if receiver.only_failures and event["succeeded"]:
         return None
     headers = {"Authorization": f"Bearer {receiver.token}"} if receiver.token else {}

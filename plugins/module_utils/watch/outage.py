@@ -43,10 +43,10 @@ def without_nodes(result: Api, options: Api, down: Collection[str]) -> dict[str,
         if name in down
     }
     lost = {
-        one["address"]
-        for one in result["results"]
-        if one["address"].removeprefix(SCHEME) in addresses
-        and (one["problem"] or "").startswith(smoke.NO_ANSWER)
+        entry["address"]
+        for entry in result["results"]
+        if entry["address"].removeprefix(SCHEME) in addresses
+        and (entry["problem"] or "").startswith(smoke.NO_ANSWER)
     }
     rest = [one for one in result["results"] if one["address"] not in lost]
     return smoke.outcome(rest, int(options["port"])) if lost and rest else dict(result)

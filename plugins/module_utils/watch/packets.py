@@ -1,12 +1,11 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Real packets between all nodes at once: VXLAN and ESP as a firewall sees them, and the engines'
-own gossip.
+"""Exchange VXLAN and ESP test packets between all nodes, and listen for the engines' gossip.
 
 A raw IPv4 socket gets its copy of a packet after the host's input filter has let it pass, and
-before whoever owns the port sees it. So the ports that the engine and the kernel hold can be
-probed, and a firewall on either side counts. The packets are ones that nobody takes: VXLAN without
-its I flag (RFC 7348, 5: "MUST be ignored"), ESP with an SPI that no association has.
+before the port's owner sees it. So the ports that the engine and the kernel hold can be probed, and
+a firewall on either side counts. Every real receiver discards the test packets: VXLAN without its I
+flag (RFC 7348, 5: "MUST be ignored"), ESP with an SPI that no association has.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ SOURCE_PORT = 47891
 ESP = 50
 LONG_EVERY = 4  # Only every fourth burst has long packets, to keep the traffic low.
 IP_HEADER, UDP_HEADER, VXLAN_HEADER, ESP_HEADER = 20, 8, 8, 8
-# Where tunnels usually end: PPPoE 1492, GRE 1476, cloud networks 1450 and 1460, WireGuard 1420 …
+# Common MTUs: PPPoE 1492, GRE 1476, cloud networks 1450 and 1460, WireGuard 1420 …
 USUAL_MTUS = (
     8900,
     1500,
@@ -125,9 +124,10 @@ def sizes_for(mtu: int) -> list[int]:
 
 @dataclass
 class Peer:
-    """What came in from one other node, by kind; `largest` is a packet's length with its IP header.
+    """The packets received from one other node, counted by kind.
 
-    `source` is the address that its packets bear, `refused` why the own host did not send.
+    `largest` includes the IP header, `source` is the packets' source address, and `refused` has
+    this host's send errors.
     """
 
     gossip: int = 0
@@ -188,13 +188,13 @@ class Peer:
 
 
 def note(peers: Mapping[str, Peer], seen: Seen) -> None:
-    """Count one packet for the peer (by address) that sent it; strangers' do not count."""
+    """Count one packet for the peer (by address) that sent it; ignore other senders."""
     sender = seen.probe.sender if seen.probe else seen.source
     if sender in peers:
         peers[sender].note(seen)
 
 
-# From here on sockets
+# The code below uses sockets.
 
 
 class _Filter(ctypes.Structure):
@@ -228,12 +228,12 @@ def _attach(sock: socket.socket, code: Sequence[tuple[int, int, int, int]]) -> N
 
 
 def udp_filter(data_port: int) -> list[tuple[int, int, int, int]]:
-    """Classic BPF: gossip, and what bears the magic number on the overlay's port."""
+    """Return a classic BPF filter for gossip, and for test packets on the overlay's port."""
     return [
         (0xB1, 0, 0, 0),  # X = length of the IP header
         (0x48, 0, 0, 2),  # A = destination port
-        (0x15, 3, 0, GOSSIP_PORT),  # is it gossip's: take it
-        (0x15, 0, 3, data_port),  # is it not the overlay's: drop it
+        (0x15, 3, 0, GOSSIP_PORT),  # accept the gossip port
+        (0x15, 0, 3, data_port),  # drop every port but the overlay's
         (0x40, 0, 0, UDP_HEADER + VXLAN_HEADER),
         (0x15, 0, 1, MAGIC),
         (0x06, 0, 0, 0xFFFF),
@@ -254,7 +254,7 @@ def _raw(protocol: int, code: Sequence[tuple[int, int, int, int]]) -> socket.soc
     sock = socket.socket(socket.AF_INET, socket.SOCK_RAW, protocol)
     _attach(sock, code)
     sock.setblocking(False)
-    # Never in pieces: each packet carries the flag "do not fragment".
+    # Set "do not fragment" on every packet.
     sock.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_PROBE)
     with contextlib.suppress(OSError):
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)
@@ -268,8 +268,8 @@ class Exchange:
     latest `seconds` after it began.
     """
 
-    interval = 0.2  # between two bursts
-    linger = 1.0  # so that the others hear that all is done here
+    interval = 0.2  # seconds between two bursts
+    linger = 1.0  # seconds to keep sending, so that the peers learn that this node is done
 
     def __init__(self, own: str, addresses: Iterable[str], data_port: int, mtu: int) -> None:
         self.own, self.data_port, self.sizes = own, data_port, sizes_for(mtu)
@@ -301,7 +301,7 @@ class Exchange:
                 peer.send(esp if kind == "esp" else udp, address, kind, packet)
 
     def _receive(self, sock: Any) -> None:
-        for _packet in range(500):  # then it is time to send again
+        for _packet in range(500):  # limited, so that the next burst is not delayed
             try:
                 packet = sock.recv(65535)
             except (BlockingIOError, InterruptedError):

@@ -24,7 +24,7 @@ from .smoke import Answer, in_request, judge
 
 VERSION_HEADER = "x-version"
 MAX_REQUESTS = 100_000
-MAX_RATE = 200.0  # requests per second: a probe watches, it is no load test
+MAX_RATE = 200.0  # requests per second; the probe is not a load test
 # The most requests in flight. A rate of 20/s with timeouts of 5 s needs 100.
 MAX_PARALLEL = 128
 
@@ -35,7 +35,7 @@ class Shot:
 
     at: float
     node: str
-    kept: bool  # over a connection that is kept open, instead of one of its own
+    kept: bool  # use a keep-alive connection instead of a new one
 
 
 def part_of(asked: Mapping[str, Any], part: str, without: Iterable[str] = ()) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 from .probe_samples import Sample
 
-COLUMNS = 120  # of the picture
+COLUMNS = 120  # time slots in the chart
 
 
 # Colours that people with a red-green weakness tell apart; failures have a shape of their own.

@@ -30,8 +30,8 @@ KEPT_RUNS = 20
 LATEST = "latest"
 # The last requests may take their whole time-out before the probe ends.
 SPARE_SECONDS = 15.0
-# A probe on a host ends when nobody has read what it saw for so long: its playbook was killed, or
-# the controller is gone. What it saw is kept for a while, for a controller that comes back.
+# A probe on a host ends if its samples are not fetched for LEASE_SECONDS: its playbook was killed,
+# or the controller is gone. The samples stay for KEPT_SECONDS, in case the controller returns.
 LEASE_SECONDS = 60.0
 KEPT_SECONDS = 600.0
 # The places from which a probe can send requests.
@@ -80,11 +80,11 @@ REQUIRED_IF = [("state", "watched", ["version"]), ("state", "read", ["place"])]
 
 
 class ProbeError(Exception):
-    """There is no probe where one was expected; the text is for people."""
+    """A probe is missing, stuck or already running; the message is for the user."""
 
 
 class ProbeFolder:
-    """One folder, one probe at a time."""
+    """The folder of a probe, which only one probe may use at a time."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -112,9 +112,9 @@ class ProbeFolder:
             path.unlink(missing_ok=True)
 
     def is_working(self) -> bool:
-        """Whether a probe sends requests from here."""
+        """Return whether a probe is running in this folder."""
         head = self._head()
-        # Another process may have got its id since, after a power cut for example.
+        # The pid may have been reused, for example after a power loss.
         pid, since = head.get("pid", 0), head.get("begun", "in an earlier version")
         return pid > 0 and runs(pid, since) and not self._done.exists()
 
@@ -193,7 +193,7 @@ class ProbeFolder:
             self.end(problem)
 
     def renew(self, seconds: float) -> None:
-        """Extend the lease, by a clock that cannot be set."""
+        """Extend the lease, using the monotonic clock."""
         new = self._lease.with_suffix(".new")
         new.write_text(f"{time.monotonic() + seconds}", encoding="utf-8")
         new.replace(self._lease)
@@ -211,7 +211,7 @@ class ProbeFolder:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def ask_to_end(self) -> None:
-        """Let the probe send no more requests. Raises ProbeError."""
+        """Tell the probe to stop sending requests. Raises ProbeError."""
         if not self.folder.is_dir():
             raise ProbeError(f"{self.folder}: no probe was started here.")
         self._stop.touch()
@@ -249,7 +249,7 @@ class ProbeFolder:
         self.error_file.write_text(text, encoding="utf-8")
 
     def stop(self, timeout: float) -> str:
-        """Ask the probe to end and wait for its last answers, see `wait`. Raises ProbeError."""
+        """Stop the probe and wait for its last responses, as in `wait`. Raises ProbeError."""
         self.ask_to_end()
         return self.wait(timeout)
 
@@ -312,13 +312,13 @@ def new_run(base: Path, pid: int) -> ProbeFolder:
 
 
 def find_run(base: Path, owner: str) -> ProbeFolder | None:
-    """The newest folder of a probe that this process started, see `identity`."""
+    """Return the newest probe folder that the process with this `identity` started."""
     folders = map(ProbeFolder, [*_runs(base), base])
     return next((folder for folder in folders if folder.belongs_to(owner)), None)
 
 
 def _runs(base: Path) -> list[Path]:
-    """The folders of runs, newest first."""
+    """Return the folders of runs, newest first."""
     found = base.iterdir() if base.is_dir() else iter(())
     return sorted((path for path in found if RUN.fullmatch(path.name)), reverse=True)
 
@@ -335,5 +335,5 @@ def identity(pid: int) -> str:
 
 def alive(pid: int) -> bool:
     """Whether a process with this id exists."""
-    # To kill(2) 0 and less would mean a group of processes.
+    # For kill(2), a pid of 0 or less means a process group.
     return pid > 0 and exists(pid) and not ended(pid)

@@ -56,7 +56,7 @@ def summarise(samples: Sequence[Sample], started: float = 0.0) -> dict[str, Any]
 
     {requests, failed, by_kind{kind: count}, by_node{node: {requests, failed}},
     by_connection{fresh|kept: {requests, failed}}, failed_by_version{version: count}, reopened,
-    seconds{p50, p95, p99, max} of right answers or null, versions[{version, first, last,
+    seconds{p50, p95, p99, max} of correct responses or null, versions[{version, first, last,
     requests}], longest_gap, duration, started, failures[{at, node, kept, kind, problem, version}]
     (the first 50 of each kind through each node)}. All times are seconds after the start.
     """
@@ -210,7 +210,7 @@ def from_first_response(nodes: Iterable[str]) -> Callable[[Sample], bool]:
     def counts(sample: Sample) -> bool:
         if sample.node in opened and sample.kind not in _NO_RESPONSE:
             opened[sample.node] = min(opened[sample.node], sample.at)
-        # By when it was sent: an earlier request may time out after the first response.
+        # Compare send times: an earlier request may time out after the first response.
         return sample.at >= opened.get(sample.node, 0.0)
 
     return counts

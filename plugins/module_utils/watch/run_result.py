@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a run of a playbook did, for programs: the one owner of the shape of result.json.
+"""Define result.json, the machine-readable result of a playbook's run.
 
 docs/command-line.md describes it. A callback collects the outcomes of releases and the probes'
 reports, so no playbook has a task for it.
@@ -15,7 +15,7 @@ from typing import Any
 from ..release.codec import decode, encode
 from ..release.outcome import ReleaseOutcome, ServiceResult
 
-# Grows when a key changes its meaning or goes; new keys leave it as it is.
+# Increase this when a key changes its meaning or is removed, but not for new keys.
 VERSION = 1
 
 
@@ -73,9 +73,9 @@ class RunResult:
     deploying: set[str] = field(default_factory=set)
     # Unreachable hosts that the run did without. They do not fail it.
     left_out: list[str] = field(default_factory=list)
-    # Services that were changed by hand, as swarm_info lists them; None if the run did not look.
+    # Services that were changed by hand, as swarm_info lists them; None if they were not checked.
     drift: list[dict[str, Any]] | None = None
-    # Where the release that is under way stands in `releases`, by stack.
+    # The index in `releases` of each stack's release in progress.
     _places: dict[str, int] = field(default_factory=dict)
 
     def take(

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""HTTP requests and what their answers must be, as a visitor would judge them."""
+"""Send the smoke test's HTTP requests, and validate the responses as a client would."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ SPEC: dict[str, Any] = {
     "timeout": {"type": "int", "default": 60},
     "request_timeout": {"type": "int"},
 }
-# For a controller that reaches the nodes' SSH and not what they publish.
+# The remedy for a controller that reaches the nodes by SSH, but not their published ports.
 FROM_A_MANAGER = (
     "send the requests from a manager: run the same command with -e probe_from=manager, or set "
     "probe_from: manager in the inventory."
@@ -54,7 +54,7 @@ FROM_A_MANAGER = (
 
 
 class Answer(NamedTuple):
-    """What came back: status, headers by lower-case name, body, seconds it took."""
+    """An HTTP response and its duration. Header names are in lower case."""
 
     status: int
     headers: dict[str, str]
@@ -63,12 +63,12 @@ class Answer(NamedTuple):
 
 
 def in_request(path: Any) -> str:
-    """A check's path as browsers ask for it: `/über uns` as `/%C3%BCber%20uns`."""
+    """Percent-encode a path as browsers do: `/über uns` becomes `/%C3%BCber%20uns`."""
     return urllib.parse.quote(str(path), safe="/?&=%:;@+,$!*'()~#[]")
 
 
 def ask(node: str, ways: Ways, check: Mapping[str, Any], timeout: float) -> Answer:
-    """One request over a connection of its own: a GET, or a POST where the check has a form.
+    """Send one request on a new connection: a GET, or a POST if the check has a form.
 
     Raises OSError (also for time-outs) and http.client.HTTPException.
     """
@@ -96,7 +96,7 @@ def ask(node: str, ways: Ways, check: Mapping[str, Any], timeout: float) -> Answ
 
 
 def judge(check: Mapping[str, Any], answer: Answer) -> str | None:
-    """What is wrong with the answer, in words; None when nothing is."""
+    """Return how a response fails the check, or None if it passes."""
     wanted_status = check.get("status") or 200
     if answer.status != wanted_status:
         return f"status {answer.status} instead of {wanted_status}"
@@ -119,35 +119,34 @@ def judge(check: Mapping[str, Any], answer: Answer) -> str | None:
 NO_ANSWER = "no answer"
 
 
-def _off(first: Mapping[str, str]) -> list[str]:
+def _unreachable(first: Mapping[str, str]) -> list[str]:
     return [address for address, problem in first.items() if problem.startswith(NO_ANSWER)]
 
 
 def is_wrong(results: Iterable[Mapping[str, Any]]) -> bool:
-    """Whether what answers is wrong, and not only the way to it through some of the nodes.
-
-    A node is off the way when its first check already got no answer at all. `results` are those of
-    all nodes, each node's until its first problem: {address, check, problem}."""
+    """Return whether the service itself fails, and not just the path through some nodes. A node's
+    path is broken if its first check got no response. `results` has each node's {address, check,
+    problem} entries, up to its first problem."""
     first: dict[str, str] = {}
     problems: dict[str, str] = {}
     for result in results:
         first.setdefault(result["address"], result["problem"] or "")
         if result["problem"]:
             problems[result["address"]] = result["problem"]
-    off = _off(first)
+    off = _unreachable(first)
     return len(off) == len(first) or any(address not in off for address in problems)
 
 
 def run_check(node: str, ways: Ways, check: Mapping[str, Any], timeout: float) -> str | None:
-    """Asks once and judges; a request that fails is a wrong answer too."""
+    """Send one request and return its problem, which may be a network error, or None."""
     try:
         return judge(check, ask(node, ways, check, timeout))
     except (OSError, http.client.HTTPException) as error:
         return f"{NO_ANSWER} ({error or type(error).__name__})"
 
 
-def _ask_node(node: str, ways: Ways, params: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """All checks through one node; stops at the first that stays wrong."""
+def _check_node(node: str, ways: Ways, params: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Run all checks through one node, and stop at the first that keeps failing."""
     deadline = time.monotonic() + params["timeout"]
     results = []
     for check in params["checks"]:
@@ -172,20 +171,20 @@ def _ask_node(node: str, ways: Ways, params: Mapping[str, Any]) -> list[dict[str
 
 
 def look(params: Mapping[str, Any]) -> dict[str, Any]:
-    """All checks through all nodes, side by side, from where this runs: the result of http_smoke.
+    """Run all checks through all nodes in parallel, and return the result of http_smoke.
 
     `params` are as in SPEC.
     """
     ways = Ways(params["port"], params.get("edge"))
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
         nodes = ways.nodes(params["addresses"])
-        answers = pool.map(lambda node: _ask_node(node, ways, params), nodes)
+        answers = pool.map(lambda node: _check_node(node, ways, params), nodes)
         results = [result for node in answers for result in node]
     return outcome(results, params["port"])
 
 
 def outcome(results: list[dict[str, Any]], port: int) -> dict[str, Any]:
-    """The result of http_smoke for these entries of its `results`."""
+    """Build the result of http_smoke for these entries of its `results`."""
     problems = _problems(results, port)
     if not problems:
         return {"changed": False, "results": results}

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What `docker stats` shows, for the tasks of all nodes and against their limits.
+"""Compute the figures of `docker stats` for the tasks of all nodes, relative to their limits.
 
 The formulas are those of Docker's client (cli/command/container/stats_helpers.go): 100 % CPU is one
 core, and memory is counted without inactive file cache.
@@ -17,10 +17,10 @@ from ..model.api import Api
 from ..model.text import table_lines
 from .logs import task_name
 
-# Where the playbook registers what a node has.
+# The variable in which the playbook registers each node's statistics.
 REGISTERED = "__task_stats"
 SERVICE_LABEL = "com.docker.swarm.service.name"
-NEAR = 0.9  # of a limit
+NEAR = 0.9  # the share of a limit from which a task is flagged
 HEAD = (
     "TASK",
     "NODE",
@@ -43,10 +43,10 @@ def identity(container: Api) -> dict[str, str]:
     return {"stack": labels.get(STACK_LABEL, ""), "service": service, "task": name}
 
 
-def is_wanted(one: Mapping[str, str], stack: str, service: str) -> bool:
+def is_wanted(task: Mapping[str, str], stack: str, service: str) -> bool:
     """Whether an `identity` belongs to a stack and a service, by short or full name; "" is any."""
-    names = ("", one["service"], short_name(one["stack"], one["service"]))
-    return stack in ("", one["stack"]) and service in names
+    names = ("", task["service"], short_name(task["stack"], task["service"]))
+    return stack in ("", task["stack"]) and service in names
 
 
 def measure(first: Api, second: Api, host_config: Api) -> dict[str, Any] | None:
@@ -86,7 +86,7 @@ def report(answers: Mapping[str, Sequence[Api] | None]) -> dict[str, Any]:
         for node, own in answers.items()
         for task in own or ()
     ]
-    # By length too, so that web.10 follows web.9.
+    # Sort by length too, so that web.10 follows web.9.
     tasks.sort(key=lambda one: (one["service"], len(one["task"]), one["task"], one["node"]))
     return {"tasks": tasks, "missing": [node for node, own in answers.items() if own is None]}
 

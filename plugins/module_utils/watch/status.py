@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cluster as a manager tells it, in what people want to see: no environment, no secrets."""
+"""Summarise a manager's view of the cluster for display, without environments or secrets."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ from ..release.replicas import WORK_SECONDS
 
 # The variable in which the playbooks register each manager's swarm_info.
 REGISTERED = "__swarm_status"
-# The one in which status.yml registers what registries have for the tags that run.
+# The variable in which status.yml registers the registries' images for the running tags.
 NEWEST = "__newest_images"
 BAD_STATES = ("failed", "rejected", "orphaned")
 WANTED = ("running", "ready")
-FAILURES = 20  # the newest ones that are told
-# What a task is called that Swarm still calls running, on a node that is down (moby#45922).
+FAILURES = 20  # the number of recent failed tasks to report
+# The state shown for a task on a down node, which Swarm still calls running (moby#45922).
 LOST = {"state": "lost", "error": "its node is down"}
-SHORT_WORK = 600  # seconds: a task that ended by itself after longer was a server
-SCHEDULE = 60 * 10**9  # nanoseconds: a restart delay from here on is a schedule
+SHORT_WORK = 600  # seconds; a task that ran longer before it exited counts as a server
+SCHEDULE = 60 * 10**9  # nanoseconds; a restart delay of at least this counts as a schedule
 NO_MANAGER = "this host is not a manager of a Swarm"
 NO_PLACE = "no node that takes tasks may have it"
 
@@ -39,7 +39,7 @@ def has_no_place(service: Mapping[str, Any]) -> bool:
 
 
 def live_nodes(nodes: Iterable[Api]) -> set[str]:
-    """IDs of the entries of /nodes that are not down.
+    """Return the IDs of the entries of /nodes that are not down.
 
     After each election all nodes are `unknown` for some seconds, while their tasks run on.
     """
@@ -53,8 +53,8 @@ def _says_running(task: Api) -> bool:
 def summarise_services(
     services: Iterable[Api], tasks: Iterable[Api], live: Collection[str]
 ) -> list[dict[str, Any]]:
-    """`/services?status=true` by stack and name. Only tasks on `live` nodes count as running, and
-    those that have finished their work."""
+    """Summarise `/services?status=true`, sorted by stack and name. Tasks count as running only if
+    they are on `live` nodes or have finished their work."""
     tasks = sorted(tasks, key=lambda task: str(task.get("CreatedAt")))
     last: dict[str, dict[Any, Api]] = {}
     for task in tasks:
@@ -82,7 +82,7 @@ def summarise_services(
 
 
 def _has_finished(task: Api, spec: Api, serves: bool) -> bool:
-    """Whether the last task of a slot ended as its service means it to.
+    """Return whether the last task of a slot exited as its service intends.
 
     With `on-failure` a server is not restarted either, after a reboot has made it exit with 0.
     """
@@ -91,7 +91,7 @@ def _has_finished(task: Api, spec: Api, serves: bool) -> bool:
         return False
     policy = (spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
     if policy.get("Condition") == "on-failure":
-        # A release notes there that the stack file says `restart: "no"`.
+        # A release records in this label that the stack file says `restart: "no"`.
         is_work = restarts.PATH in (spec.get("Labels") or {}).get(deferred.LABEL, "").split()
         seconds = epoch(status["Timestamp"]) - epoch(task["CreatedAt"])
         return not serves and seconds < (WORK_SECONDS if is_work else SHORT_WORK)
@@ -99,7 +99,7 @@ def _has_finished(task: Api, spec: Api, serves: bool) -> bool:
 
 
 def _with_finished(service: dict[str, Any], done: int) -> dict[str, Any]:
-    """A service's summary in which finished tasks count, as those of a job do."""
+    """Return a service's summary in which finished tasks count, as those of a job do."""
     if not done or service["stopped"] or service["mode"] not in ("replicated", "global"):
         return service
     desired = service["desired"] + (done if service["mode"] == "global" else 0)
@@ -112,10 +112,10 @@ def _with_finished(service: dict[str, Any], done: int) -> dict[str, Any]:
 
 
 def _tasks(mode: Api, status: Api) -> tuple[int, int]:
-    """(tasks that run, tasks that are to run) of a service; what a job has done counts as both.
+    """Return a service's (running, desired) tasks; a job's completed tasks count as both.
 
-    Of a job the engine says only how many tasks may run at once, also when nothing is left to do
-    (swarmkit, manager/controlapi/service.go, ListServiceStatuses).
+    For a job the engine reports only how many tasks may run at once, also when nothing is left to
+    do (swarmkit, manager/controlapi/service.go, ListServiceStatuses).
     """
     done, desired = status.get("CompletedTasks", 0), status.get("DesiredTasks", 0)
     if job := mode.get("ReplicatedJob"):
@@ -124,7 +124,7 @@ def _tasks(mode: Api, status: Api) -> tuple[int, int]:
 
 
 def summarise_service(service: Api) -> dict[str, Any]:
-    """One entry of `/services?status=true`."""
+    """Summarise one entry of `/services?status=true`."""
     spec = service["Spec"]
     template = spec.get("TaskTemplate") or {}
     labels = spec.get("Labels") or {}
@@ -167,7 +167,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
 
 
 def summarise_task(task: Api, names: Mapping[str, str]) -> dict[str, Any]:
-    """One entry of /tasks; `names` has the services' names by id."""
+    """Summarise one entry of /tasks; `names` has the services' names by id."""
     status = task.get("Status") or {}
     reference = parse_reference(
         ((task.get("Spec") or {}).get("ContainerSpec") or {}).get("Image", "")
@@ -193,7 +193,7 @@ def summarise_task(task: Api, names: Mapping[str, str]) -> dict[str, Any]:
 def summarise_tasks(
     tasks: Iterable[Api], names: Mapping[str, str], live: Collection[str]
 ) -> list[dict[str, Any]]:
-    """The tasks that are to run, by service and slot, then the newest failures."""
+    """Summarise the desired tasks, by service and slot, and then the newest failures."""
     every = [
         summarise_task(task, names)
         | (LOST if _says_running(task) and task.get("NodeID") not in live else {})
@@ -211,7 +211,7 @@ def summarise_tasks(
 
 
 def summarise_network(network: Api) -> dict[str, Any]:
-    """One overlay network of /networks."""
+    """Summarise one overlay network of /networks."""
     options = network.get("Options") or {}
     return {
         "name": network["Name"],
@@ -221,7 +221,7 @@ def summarise_network(network: Api) -> dict[str, Any]:
 
 
 def summarise_releases(configs: Iterable[Api]) -> dict[str, list[dict[str, Any]]]:
-    """The recorded releases of each stack, newest first."""
+    """Return the recorded releases of each stack, newest first."""
     stacks: dict[str, list[dict[str, Any]]] = {}
     for record in history.read_records(configs):
         summary = {key: record[key] for key in history.SUMMARY}
@@ -232,18 +232,18 @@ def summarise_releases(configs: Iterable[Api]) -> dict[str, list[dict[str, Any]]
 def first_answer(
     statuses: Mapping[str, Mapping[str, Any] | None],
 ) -> tuple[str, Mapping[str, Any]] | None:
-    """(manager, its status) of the leader, else of the first that answered, else None."""
+    """Return (name, status) of the leader, else of the first responding manager, or None."""
     answers = {name: one for name, one in statuses.items() if one and one.get("answers")}
     if not answers:
         return None
-    for name, one in answers.items():
-        if any(node["leader"] and node["id"] == one["node_id"] for node in one["nodes"]):
-            return name, one
+    for name, status in answers.items():
+        if any(node["leader"] and node["id"] == status["node_id"] for node in status["nodes"]):
+            return name, status
     return next(iter(answers.items()))
 
 
 def releases_lines(answer: Mapping[str, Any], stack: str) -> list[str]:
-    """What a manager's status has of a stack's releases, for people: newest first."""
+    """Format a stack's releases from a manager's status, newest first."""
     records = answer["releases"].get(stack)
     if not records:
         return [f"The stack {stack} was never released."]
@@ -253,7 +253,7 @@ def releases_lines(answer: Mapping[str, Any], stack: str) -> list[str]:
 
 
 def nodes_by_zone(nodes: Sequence[Api]) -> dict[str, list[Api]]:
-    """Managers first, then by name; nodes without a zone stand under ""."""
+    """Group nodes by zone, "" for none, with managers first and then by name."""
     zones: dict[str, list[Api]] = {}
     ordered = sorted(nodes, key=lambda node: (node["role"] != "manager", node["hostname"]))
     for node in ordered:

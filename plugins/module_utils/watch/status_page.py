@@ -23,7 +23,7 @@ Data = dict[str, Any]
 
 EVENTS = 30
 VERDICT_LEVELS = {"converged": "good", "rolled_back": "warn", "pending": "warn"}
-# Of swarmkit's task states (docs, "Swarm task states"); all others are on their way.
+# Levels of swarmkit's task states (docs, "Swarm task states"); the others are transitional.
 TASK_LEVELS = {
     "running": "good",
     "failed": "bad",
@@ -75,8 +75,8 @@ def make_view(
     names = {node["id"]: node["hostname"] for node in nodes}
     answers = {(one["name"], one["tag"]): one["digest"] for one in newest}
     services = [
-        _service(one, wanted, names, hues, now) | {"newer": _newer(one, answers)}
-        for one in status["services"]
+        _service(service, wanted, names, hues, now) | {"newer": _newer(service, answers)}
+        for service in status["services"]
     ]
     zones = [
         {"name": zone, "nodes": [_node(node, wanted, hues) for node in members]}
@@ -89,13 +89,13 @@ def make_view(
     problems = _problems(nodes, services, status["locks"])
     drift = status.get("drift")
     problems += [
-        {"level": "warn", "text": "{stack}_{service}: {problem}. {remedy}".format(**one)}
-        for one in drift or ()
+        {"level": "warn", "text": "{stack}_{service}: {problem}. {remedy}".format(**entry)}
+        for entry in drift or ()
     ]
     problems += [
-        {"level": one["level"], "text": f"https://{one['host']}: {one['text']}"}
-        for one in certificates
-        if one["text"]
+        {"level": cert["level"], "text": f"https://{cert['host']}: {cert['text']}"}
+        for cert in certificates
+        if cert["text"]
     ]
     problems += [
         {"level": one["level"], "text": one["problem"]} for one in backups if one["problem"]
@@ -209,14 +209,14 @@ def _newer(service: Mapping[str, Any], answers: Mapping[tuple[str, str], str | N
     return "newer available" if digest != service["digest"] else ""
 
 
-def _certificate(one: Mapping[str, Any]) -> Data:
-    text = edge.in_words(one)
+def _certificate(certificate: Mapping[str, Any]) -> Data:
+    text = edge.in_words(certificate)
     return {
-        "host": one["host"],
-        "nodes": one["nodes"],
-        "until": (one["until"] or "")[:16].replace("T", " "),
-        "days": int(one["left"] // 86400),
-        "level": "warn" if one["late"] else "bad" if text else "good",
+        "host": certificate["host"],
+        "nodes": certificate["nodes"],
+        "until": (certificate["until"] or "")[:16].replace("T", " "),
+        "days": int(certificate["left"] // 86400),
+        "level": "warn" if certificate["late"] else "bad" if text else "good",
         "text": text,
     }
 
@@ -288,8 +288,8 @@ def _release_state(
         return "its services are gone"
     for name, image in record["images"].items():
         wanted = parse_reference(image)
-        one = there.get(name)
-        if not one or (one["image"], one["digest"]) != (wanted.name, wanted.digest):
+        live = there.get(name)
+        if not live or (live["image"], live["digest"]) != (wanted.name, wanted.digest):
             return "not what runs now"
     return "the stack is stopped" if any(one["stopped"] for one in there.values()) else "runs now"
 
@@ -384,11 +384,11 @@ def table(view: Data) -> str:
     ]
     certificates = [
         [
-            f"https://{one['host']}",
-            f"{one['until']} ({one['days']} d)" if one["until"] else "-",
-            ", ".join(one["nodes"]),
+            f"https://{cert['host']}",
+            f"{cert['until']} ({cert['days']} d)" if cert["until"] else "-",
+            ", ".join(cert["nodes"]),
         ]
-        for one in view["certificates"]
+        for cert in view["certificates"]
     ]
     backups = [[one["volume"], one["age"]] for one in view["backups"]]
     problems = [f"! {problem['text']}" for problem in view["problems"]]
