@@ -1,6 +1,6 @@
 ---
 # The command line: `playbooks` describes each playbook in one line, and `words` lists all
-# extra variables (-e). The checks, playbooks/help.yml and docs/command-line.md read it.
+# extra variables (-e). The checks, playbooks/help.yml, docs/command-line.md and the command monsterstack read it.
 #
 # kind       text, phrase (may have spaces and braces; read by the lookup typed_phrase), name, names (separated by
 #            commas), path, file, bool, number or whole (a number without fraction)
@@ -10,6 +10,8 @@
 # help       what the variable does
 # playbooks  the playbooks that read the variable, from -e only; other playbooks reject it
 # inventory  true instead of playbooks: a setting that an inventory may have too, so every playbook takes it
+# several    true for a path that may be several paths, separated by commas
+# asks       true if the command monsterstack asks for confirmation when the variable is set
 #
 # No templates here: this is read before anything is evaluated.
 playbooks:
@@ -71,6 +73,58 @@ of_all_stacks:
   - stats.yml
   - status.yml
   - volume_backup.yml
+
+# How the command monsterstack offers a playbook. Without an entry, it has the file's name and options only.
+#
+# name       the subcommand, of one or two words
+# help       replaces the playbook's description
+# required   the variables that are positional arguments, followed by the `optional` ones
+# defaults   values that differ from the playbook's defaults
+# explains   replaces the help of variables
+# suggests   values for shell completion, where the variable has no `one_of`
+# asks       true if it asks for confirmation in a terminal, or `asks_if` a variable has this value
+commands:
+  site.yml: {name: apply}
+  rolling_update.yml: {name: deploy}
+  rollback.yml:
+    help: undoes the last release, or returns to a recorded one
+    optional: [release]
+    defaults: {release: previous}
+  scale.yml: {help: sets the number of replicas per service}
+  restart.yml: {optional: [service]}
+  stop.yml: {optional: [stack], asks: true}
+  start.yml: {optional: [stack]}
+  maintenance_page.yml: {required: [state], suggests: {state: ["on", "off"]}}
+  adopt.yml: {optional: [stack]}
+  rotate_secrets.yml: {name: rotate secrets, asks: true}
+  volume_move.yml: {name: volume move, required: [volume, to], suggests: {to: [shared]}, asks: true}
+  teardown.yml: {optional: [stack], asks: true}
+  maintenance.yml:
+    required: [do]
+    optional: [node]
+    explains: {do: "reboot, restart, upgrade, engine, nothing, or a task file", node: the nodes; by default all}
+    suggests: {do: [reboot, restart, upgrade, engine, nothing]}
+    asks: true
+  node_remove.yml: {name: node remove, required: [node], asks: true}
+  node_replace.yml: {name: node replace, required: [node], asks: true}
+  stats.yml: {optional: [service]}
+  logs.yml: {optional: [service]}
+  exec.yml:
+    required: [service, cmd]
+    explains: {service: the service, cmd: the program and its arguments; use sh -c for pipes and variables}
+  volume_backup.yml:
+    name: volume backup
+    optional: [do]
+    explains: {do: "backup (the default), list, drill or prune"}
+    suggests: {do: [backup, list, drill, prune]}
+    asks_if: {do: prune}
+  volume_restore.yml: {name: volume restore, optional: [volume], asks: true}
+  registry_prune.yml: {name: registry prune, asks: true}
+  restore.yml: {required: [archive], asks: true}
+  recover_quorum.yml: {optional: [survivor], asks: true}
+  rotate_ca.yml: {name: rotate ca, asks: true}
+  init.yml: {required: [dir], explains: {stack: the name of the new stack; by default the directory's}}
+  help.yml: {help: "lists the commands, or explains one", optional: [playbook]}
 
 words:
   stack:
@@ -181,10 +235,12 @@ words:
     inventory: true
   recreate:
     kind: names
+    asks: true
     help: services that may be removed and created again where Swarm cannot update them in place
     playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
   new_credentials:
     kind: bool
+    asks: true
     default: false
     help: generates new passwords if the controller lacks the cluster's
     playbooks:
@@ -252,6 +308,7 @@ words:
     playbooks: [teardown.yml]
   volumes:
     kind: bool
+    asks: true
     default: false
     help: removes the stack's volumes too
     playbooks: [teardown.yml]
@@ -265,6 +322,7 @@ words:
     playbooks: [volume_move.yml]
   swarm:
     kind: bool
+    asks: true
     default: false
     help: also makes every node leave the swarm
     playbooks: [teardown.yml]
@@ -278,11 +336,13 @@ words:
     playbooks: [maintenance.yml, volume_backup.yml]
   dead:
     kind: bool
+    asks: true
     default: false
     help: marks the named machines as permanently lost
     playbooks: [node_remove.yml]
   data:
     kind: text
+    asks: true
     one_of: [lost]
     help: accepts the loss of data that only a removed or reinstalled machine had
     playbooks: [node_remove.yml, node_replace.yml, site.yml]
@@ -306,6 +366,7 @@ words:
     playbooks: [recover_quorum.yml]
   archive:
     kind: path
+    several: true
     help: the archives to restore, separated by commas
     playbooks: [restore.yml, volume_restore.yml]
   snapshot:
@@ -387,6 +448,7 @@ words:
        registry_prune.yml, volume_restore.yml]
   release_lock:
     kind: name
+    asks: true
     help: the lock to release
     playbooks: [locks.yml]
   pipeline_number:

@@ -31,6 +31,7 @@ from ..plugin_utils.phrases import dropped, whole_phrases
 from ..plugin_utils.skip_checks import skip_checks
 from ..plugin_utils.stack_files import asked_stack, listed_stacks
 from ..plugin_utils.stack_inputs import describe
+from ..plugin_utils.subcommands import Invocation
 from ..plugin_utils.vocabulary import (
     COLLECTION,
     TARGETS,
@@ -128,6 +129,11 @@ class ActionModule(ActionBase):
                 stack = self._stack(asked.name, task_vars, judging, reading, typed.get("tag"))
         except AnsibleOptionsError as problem:
             return printing.refuse(self, rejections("stack-files", [str(problem)]))
+        # Unlike an extra variable, an argument of `monsterstack scale` can only mean a service.
+        if operation == "scale" and not stack.faulty and (invocation := Invocation.current()):
+            findings = command_line.check_scaled(invocation.scaled, stack.scalable)
+            if findings:
+                return printing.refuse(self, rejections("command-line", findings))
         if unknown:
             stacks = stack_names([str(COLLECTION / "stacks"), str(Path(stack.folder).parent)])
             stacks |= set(listed)

@@ -34,6 +34,8 @@ from ansible.utils.display import Display
 
 from ..module_utils.model.text import as_lines
 from ..plugin_utils import _compat, failures, heartbeat, left_out, phases, printing, progress
+from ..plugin_utils.subcommand_advice import reworded
+from ..plugin_utils.subcommands import Invocation
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
 # The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
@@ -50,6 +52,7 @@ class Concise(heartbeat.CallbackModule):
         self._failures = failures.Failures()
         self._left_out: set[str] = set()
         self._phases = phases.Phases()
+        self._invocation = Invocation.current()
         # An interrupted run has no recap.
         atexit.register(lambda: self._print(self._failures.take()))
 
@@ -90,14 +93,17 @@ class Concise(heartbeat.CallbackModule):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         super().v2_runner_on_failed(result, ignore_errors)
         host, task = result.host.get_name(), heartbeat.title(result.task)
+        answer = result.result
+        if self._invocation and isinstance(answer.get("msg"), str):
+            answer = {**answer, "msg": reworded(answer["msg"], self._invocation)}
         if ignore_errors:
-            self._print(failures.unprinted(result.result))
+            self._print(failures.unprinted(answer))
         elif _compat.is_rescued(result.task):
-            self._failures.rescued(host, task, result.result)
+            self._failures.rescued(host, task, answer)
         else:
             if not result.task.action.endswith(".say"):
                 self._failures.forget_rescued(host)
-            self._failures.failed(host, task, result.result, result.task.get_path())
+            self._failures.failed(host, task, answer, result.task.get_path())
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         super().v2_runner_on_unreachable(result)
@@ -135,6 +141,9 @@ class Concise(heartbeat.CallbackModule):
 
     def _ended(self, result: Any) -> None:
         super()._ended(result)
+        if self._invocation:
+            for warning in result.result.pop("warnings", None) or ():
+                self._display.warning(reworded(str(warning), self._invocation))
         self._handle_warnings(result.result)
 
     def _print_changes(self) -> None:
@@ -144,6 +153,8 @@ class Concise(heartbeat.CallbackModule):
         self._changed.clear()
 
     def _print(self, lines: list[str], color: str | None = None) -> None:
+        if self._invocation:  # the command keeps the first -v for itself
+            lines = [line.replace("Add -v for Ansible", "Add -vv for Ansible") for line in lines]
         printing.print_lines(self._display, as_lines(lines), color)
 
 

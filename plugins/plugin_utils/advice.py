@@ -11,24 +11,28 @@ from pathlib import Path
 from ansible import constants
 
 from . import _compat
+from .subcommand_advice import reworded
+from .subcommands import STACK_VARIABLES, Invocation
 from .vocabulary import COLLECTION
 
-# What says which stack is meant.
-WORDS = ("stack", "stacks_dir")
 COMMAND = re.compile(r"(?<=ansible-playbook )(?:playbooks/)?([a-z_]+)\.yml")
 
 
 def as_typed(text: str) -> str:
-    """The text, whose commands have the inventory and the stack that this run was given.
+    """Return the text with its commands in the form that started this run.
 
-    Somebody types them at once: without these words they would be about another cluster or stack.
-    Of an installed collection the playbooks have names instead of paths.
+    The commands get this run's inventory and stack, so that a pasted one reaches no other cluster.
+    The playbooks of an installed collection have names instead of paths.
     """
+    if invocation := Invocation.current():
+        return reworded(text, invocation)
     if "ansible-playbook " not in text:
         return text
     typed = _compat.extra_variables()
     words = [f"-i {shlex.quote(_short(one))}" for one in _inventories()]
-    words += [f"-e {name}={shlex.quote(str(typed[name]))}" for name in WORDS if name in typed]
+    words += [
+        f"-e {name}={shlex.quote(str(typed[name]))}" for name in STACK_VARIABLES if name in typed
+    ]
 
     def complete(found: re.Match[str]) -> str:
         if not (COLLECTION / "playbooks" / f"{found[1]}.yml").is_file():
@@ -40,13 +44,13 @@ def as_typed(text: str) -> str:
 
 
 def _inventories() -> list[str]:
-    """Those that were typed; Ansible puts the configured ones where none was."""
+    """Return the inventories passed with -i, without the configured default."""
     found = _compat.cli_option("inventory") or ()
     return [] if found == constants.DEFAULT_HOST_LIST else [str(one) for one in found]
 
 
 def _short(inventory: str) -> str:
-    """A path as people type it."""
+    """Return the path relative to the working directory, if it is inside."""
     path = Path(inventory)
     here = Path.cwd()
     return str(path.relative_to(here)) if path.is_relative_to(here) else inventory

@@ -160,6 +160,19 @@ def check_synonyms(
     ]
 
 
+def check_scaled(services: Iterable[str], scalable: Sequence[str]) -> list[Finding]:
+    """Reject the arguments of `monsterstack scale` that name no service with replicas."""
+    return [
+        error(
+            name,
+            "the stack has no service of this name that can be scaled",
+            did_you_mean(name, scalable) or f"It can scale {', '.join(scalable) or 'nothing'}.",
+        )
+        for name in services
+        if name not in scalable
+    ]
+
+
 def check_limit(
     limit: str, nodes: Sequence[str], played: Collection[str], by_node: bool = False
 ) -> list[Finding]:

@@ -36,7 +36,8 @@ class Word:
     that may stand for a number. `default` is what counts where it is not typed, None where that
     differs; `help` says what it does.
     `inventory` is true for settings that may stand in the inventory as well, `playbooks` are the
-    files that read any other word.
+    files that read any other word. `several` allows paths separated by commas. With `asks`, the
+    command monsterstack asks for confirmation when the variable is set.
     """
 
     kind: str
@@ -48,6 +49,8 @@ class Word:
     inventory: bool = False
     playbooks: Sequence[str] = ()
     also: Sequence[str] = ()
+    several: bool = False
+    asks: bool = False
 
     @property
     def value(self) -> str:

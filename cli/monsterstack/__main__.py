@@ -1,0 +1,5 @@
+"""The entry point of `python -m monsterstack`."""
+
+from .main import main
+
+main()

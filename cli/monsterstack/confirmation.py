@@ -1,0 +1,64 @@
+"""Ask before a destructive command runs."""
+
+from __future__ import annotations
+
+import os
+import sys
+from dataclasses import replace
+
+import click
+
+from .collection import is_flag, option_name
+from .project import Project
+from .request import Request, validate
+
+
+def is_destructive(request: Request) -> bool:
+    command = request.command
+    return command.asks or any(
+        command.asks_if.get(name) == value or (command.variables[name].asks and value != "false")
+        for name, value in request.values.items()
+    )
+
+
+def confirmed(request: Request, project: Project, yes: bool) -> Request:
+    """Return the request to run, with the stack's name if the playbook needs it as `confirm`.
+
+    Without a terminal nothing is asked, and the playbook's own guards apply. Raises Abort.
+    """
+    if not is_destructive(request) or "confirm" in request.values:
+        return request
+    needs_name = "confirm" in request.command.variables
+    stack = request.values.get("stack")
+    if yes or request.dry_run:
+        return _with_name(request, stack) if needs_name and stack else request
+    if not (sys.stdin and sys.stdin.isatty()):
+        return request
+    click.echo(_summary(request, project), err=True)
+    if not needs_name:
+        click.confirm("Continue?", abort=True, err=True)
+        return request
+    answer = click.prompt("Type the stack's name to continue", "", show_default=False, err=True)
+    if not answer or (stack and answer != stack):
+        raise click.Abort
+    return _with_name(request, answer)
+
+
+def _with_name(request: Request, stack: str) -> Request:
+    validate({"confirm": stack}, request.command.variables)
+    return replace(request, values={**request.values, "confirm": stack})
+
+
+def _summary(request: Request, project: Project) -> str:
+    command = request.command
+    inventories = request.access.values("-i") or map(os.fspath, project.paths("inventory", ","))
+    rows = [("inventory", ", ".join(inventories) or "Ansible's default")]
+    for name, value in request.values.items():
+        if is_flag(name) and value == "true":
+            rows.append((option_name(name), command.variables[name].help))
+        else:
+            rows.append((name if name in command.arguments else option_name(name), value))
+    width = max(len(label) for label, _text in rows)
+    return "\n".join(
+        [f"This {command.help}.", *(f"  {label:{width}}  {text}" for label, text in rows)]
+    )

@@ -1,0 +1,124 @@
+"""The tree of subcommands."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import click
+from click.shell_completion import BashComplete, FishComplete, ZshComplete
+
+from .collection import PROGRAM, closest, subcommands, version
+from .playbook_command import PlaybookCommand
+
+SHELLS = {"bash": BashComplete, "zsh": ZshComplete, "fish": FishComplete}
+
+
+class Commands(click.Group):
+    """A group that builds only the commands that are used. Names of two words form subgroups."""
+
+    def __init__(
+        self,
+        builders: Mapping[str, Callable[[], click.Command]],
+        aliases: Mapping[str, str],
+        **settings: Any,
+    ) -> None:
+        super().__init__(**settings)
+        self._builders, self._aliases = builders, aliases
+
+    def list_commands(self, _ctx: click.Context) -> list[str]:
+        return list(dict.fromkeys(name.split()[0] for name in self._builders))
+
+    def get_command(self, _ctx: click.Context, cmd_name: str) -> click.Command | None:
+        if build := self._builders.get(self._aliases.get(cmd_name.replace("-", "_"), cmd_name)):
+            return build()
+        members = {
+            name.split()[1]: build
+            for name, build in self._builders.items()
+            if name.startswith(f"{cmd_name} ")
+        }
+        return (
+            Commands(members, {}, name=cmd_name, short_help=", ".join(members)) if members else None
+        )
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        try:
+            return super().parse_args(ctx, args)
+        except click.NoSuchOption as problem:
+            ctx.fail(f"{problem.format_message()} A command's options come after its name.")
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        name, *rest = args
+        command = self.get_command(ctx, name)
+        if command is None and not ctx.resilient_parsing:
+            meant = closest(name, [*self.list_commands(ctx), *self._builders, *self._aliases])
+            hint = f" Did you mean '{self._aliases.get(meant, meant)}'?" if meant else ""
+            ctx.fail(f"No such command {name!r}.{hint}")
+        return name, command, rest
+
+    def format_commands(self, _ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        rows = [(name, build().get_short_help_str()) for name, build in self._builders.items()]
+        with formatter.section("Commands"):
+            formatter.write_dl(rows)
+
+
+@click.command("help", short_help=subcommands()["help.yml"].help)
+@click.argument("command", nargs=-1)
+def show_help(command: tuple[str, ...]) -> None:
+    """Lists the commands, or explains one."""
+    application().main([*(word for word in command if not word.startswith("-")), "--help"], PROGRAM)
+
+
+@click.command(short_help="prints the script for a shell's tab completion")
+@click.argument("shell", type=click.Choice(list(SHELLS)))
+def completion(shell: str) -> None:
+    """Prints the script for a shell's tab completion. Load it in the shell's start-up file:
+
+    \b
+    bash  eval "$(monsterstack completion bash)"
+    zsh   eval "$(monsterstack completion zsh)"
+    fish  monsterstack completion fish | source
+    """
+    click.echo(SHELLS[shell](application(), {}, PROGRAM, "_MONSTERSTACK_COMPLETE").source())
+
+
+def _print_version(ctx: click.Context, _param: click.Parameter, wanted: bool) -> None:
+    if wanted and not ctx.resilient_parsing:
+        click.echo(f"{PROGRAM} {version()}")
+        ctx.exit()
+
+
+def application() -> click.Group:
+    commands = subcommands().values()
+    builders: dict[str, Callable[[], click.Command]] = {
+        **{command.name: partial(PlaybookCommand, command) for command in commands},
+        # A command that needs no playbook replaces the one of the same name.
+        "help": lambda: show_help,
+        "completion": lambda: completion,
+    }
+    version_option = click.Option(
+        ["--version"],
+        is_flag=True,
+        expose_value=False,
+        callback=_print_version,
+        help="Show the version and exit.",
+    )
+    return Commands(
+        builders,
+        aliases={Path(command.playbook).stem: command.name for command in commands},
+        name=PROGRAM,
+        params=[version_option],
+        help=f"Runs your stack files on a Docker Swarm. Start with '{PROGRAM} init shop'.",
+        context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},
+    )
+
+
+def main() -> None:
+    try:
+        application().main(prog_name=PROGRAM)
+    except OSError as problem:  # such as a working directory that was deleted
+        raise SystemExit(f"Error: {problem}") from problem

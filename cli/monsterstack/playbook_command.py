@@ -1,0 +1,160 @@
+"""Build the Click command of a playbook from the table of extra variables."""
+
+from __future__ import annotations
+
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import click
+
+from . import access, playbook
+from .collection import PROGRAM, Invocation, Subcommand, is_flag, option_name, reworded
+from .completion import complete_replicas, complete_value
+from .confirmation import confirmed
+from .project import CONFIG, Project
+from .request import Request, is_list
+
+SHORT_OPTIONS = {"stack": ["-s"], "lines": ["-n"]}
+METAVARS = {"phrase": "TEXT", "whole": "N", "number": "N", "names": "NAME,..."}
+
+
+class PlaybookCommand(click.Command):
+    def __init__(self, command: Subcommand) -> None:
+        self._command = command
+        self._sections = _option_sections(command)
+        options = [option for section in self._sections.values() for option in section]
+        super().__init__(
+            command.name.split()[-1],
+            callback=self._run,
+            params=[*_arguments(command), *options],
+            help=f"{command.help[0].upper()}{command.help[1:]}.",
+            short_help=command.help,
+            epilog=f"Runs the playbook {command.playbook}.",
+        )
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        after_dashes = args[args.index("--") + 1 :] if "--" in args else []
+        usage = f"Put -- before the command: {ctx.command_path} web -- ls -l"
+        try:
+            remaining = super().parse_args(ctx, args)
+        except click.NoSuchOption as problem:
+            if "cmd" in self._command.arguments and not after_dashes:
+                raise click.UsageError(f"{problem.format_message()} {usage}", ctx) from problem
+            raise
+        # Without --, `exec web rm -i x` would lose its -i to this command.
+        if not ctx.resilient_parsing and len(ctx.params.get("cmd_argument", ())) > len(
+            after_dashes
+        ):
+            ctx.fail(usage)
+        return remaining
+
+    def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
+        arguments = [param for param in self.get_params(ctx) if isinstance(param, click.Argument)]
+        return ["[OPTIONS]", *(str(argument.metavar) for argument in arguments)]
+
+    def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        command = self._command
+        tables = {"Arguments": [(name.upper(), _help(command, name)) for name in command.arguments]}
+        for title, options in self._sections.items():
+            tables[title] = [row for option in options if (row := option.get_help_record(ctx))]
+        for title, rows in tables.items():
+            if rows:
+                with formatter.section(title):
+                    formatter.write_dl(rows)
+
+    def _run(self, /, **params: Any) -> None:
+        request = Request.parse(self._command, params)
+        if self._command.playbook == "init.yml":
+            playbook.run(request, Project(Path.cwd(), None, {}))
+        project = Project.find()
+        if not (project.config or project.setting("inventory") or request.access.values("-i")):
+            raise click.ClickException(
+                f"There is no project here: no {CONFIG} in this folder or above it. Create one "
+                f"with '{PROGRAM} init DIR', or name an inventory with -i."
+            )
+        if warning := project.version_warning():
+            click.echo(f"Warning: {warning}", err=True)
+        playbook.run(confirmed(request, project, params["yes"]), project)
+
+
+def _arguments(command: Subcommand) -> list[click.Argument]:
+    if command.playbook == "scale.yml":
+        metavar = "SERVICE=REPLICAS..."
+        return [
+            click.Argument(["pairs"], nargs=-1, metavar=metavar, shell_complete=complete_replicas)
+        ]
+    return [_argument(command, name) for name in command.arguments]
+
+
+def _argument(command: Subcommand, name: str) -> click.Argument:
+    word = command.variables[name]
+    many = is_list(word) or word.kind == "phrase"
+    metavar = f"{'-- ' if word.kind == 'phrase' else ''}{name.upper()}{'...' if many else ''}"
+    return click.Argument(
+        [f"{name}_argument"],
+        required=False,  # its option may give the value instead
+        nargs=-1 if many else 1,
+        metavar=metavar if name in command.required else f"[{metavar}]",
+        shell_complete=partial(complete_value, command, name),
+    )
+
+
+def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
+    """Return a command's options by their headings in the help."""
+    variables = command.variables
+    settings = [name for name, word in variables.items() if word.inventory and name != "stack"]
+    may_ask = command.asks or command.asks_if or any(word.asks for word in variables.values())
+    own = [
+        *(_option(command, name) for name in variables if name not in settings),
+        click.Option(
+            ["--dry-run", "--check"], is_flag=True, help="prints the plan and changes nothing"
+        ),
+        click.Option(
+            ["-y", "--yes"], is_flag=True, hidden=not may_ask, help="does not ask for confirmation"
+        ),
+        click.Option(
+            ["-v", "--verbose"],
+            count=True,
+            help="prints the ansible-playbook line; -vv also prints every task",
+        ),
+    ]
+    if command.playbook == "init.yml":
+        return {"Options": own}
+    of_ansible = access.options()
+    if command.playbook == "site.yml":
+        of_ansible += [
+            click.Option(["--tags"], multiple=True, help="runs only these parts, such as images"),
+            click.Option(["--skip-tags"], multiple=True, help="skips these parts, such as stack"),
+        ]
+    return {
+        "Options": own,
+        "Options for Ansible": of_ansible,
+        "Options that override the inventory": [_option(command, name) for name in settings],
+    }
+
+
+def _option(command: Subcommand, name: str) -> click.Option:
+    word, text = command.variables[name], _help(command, name)
+    if is_flag(name):
+        flags = f"{option_name(name)}/{option_name(f'no_{name}')}"
+        return click.Option([flags], default=None, help=text)
+    return click.Option(
+        [*SHORT_OPTIONS.get(name, ()), option_name(name)],
+        multiple=True,  # Click would silently keep only the last value
+        metavar="|".join(word.one_of) or METAVARS.get(word.kind, word.kind.upper()),
+        help=text,
+        # Every argument is an option too, because advice may name one without its command.
+        hidden=name in command.arguments and not word.inventory,
+        shell_complete=partial(complete_value, command, name),
+    )
+
+
+def _help(command: Subcommand, name: str) -> str:
+    word = command.variables[name]
+    if name in command.explains:
+        return command.explains[name]
+    notes = [word.value] if word.kind in ("number", "whole") and not word.also else []
+    if (default := command.defaults.get(name, word.usual)) not in ("", "false"):
+        notes.append(f"default: {default}")
+    return reworded(word.help, Invocation()) + (f" ({'; '.join(notes)})" if notes else "")
