@@ -30,6 +30,7 @@ nav:
       - concepts.md
       - install.md
       - project.md
+      - cli.md
       - servers.md
       - lab.md
       - upgrading.md

@@ -10,6 +10,7 @@ import graphlib
 import re
 import stat
 import subprocess
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -184,6 +185,12 @@ def test_locks_hold_what_is_wanted(wanted: str) -> None:
     blocks = re.split(r"^(?=[\w.-]+(?:\[.*?\])?==)", locked, flags=re.MULTILINE)[1:]
     assert blocks
     assert all("--hash=sha256:" in block for block in blocks)
+
+
+def test_the_package_depends_on_what_the_controller_is_tested_with() -> None:
+    lines = lock("requirements.in").splitlines()
+    tested = {line for line in lines if line and not line.startswith(("#", "molecule"))}
+    assert set(tomllib.loads(lock("pyproject.toml"))["project"]["dependencies"]) == tested
 
 
 def canonical(name: str) -> str:

@@ -60,8 +60,9 @@ class Access:
         return arguments
 
     def repeatable(self) -> list[str]:
-        """Return the options for advice to repeat. Extra variables may be secret."""
-        return [word for pair in self.given if pair[0] != "-e" for word in pair if word]
+        """Return the options for advice to repeat, without variables, which may be secret."""
+        public = [pair for pair in self.given if pair[0] != "-e" or str(pair[1]).startswith("@")]
+        return [word for pair in public for word in pair if word]
 
 
 def without_secret(extra: str) -> str:

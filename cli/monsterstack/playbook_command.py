@@ -68,9 +68,9 @@ class PlaybookCommand(click.Command):
         if self._command.playbook == "init.yml":
             playbook.run(request, Project(Path.cwd(), None, {}))
         project = Project.find()
-        if not (project.config or project.setting("inventory") or request.access.values("-i")):
+        if not (project.setting("inventory") or request.access.values("-i")):
             raise click.ClickException(
-                f"There is no project here: no {CONFIG} in this folder or above it. Create one "
+                f"No {CONFIG} in this folder or above it names an inventory. Create a project "
                 f"with '{PROGRAM} init DIR', or name an inventory with -i."
             )
         if warning := project.version_warning():
@@ -137,8 +137,8 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
 def _option(command: Subcommand, name: str) -> click.Option:
     word, text = command.variables[name], _help(command, name)
     if is_flag(name):
-        flags = f"{option_name(name)}/{option_name(f'no_{name}')}"
-        return click.Option([flags], default=None, help=text)
+        negation = "" if word.default is False else f"/{option_name(f'no_{name}')}"
+        return click.Option([option_name(name) + negation], is_flag=True, default=None, help=text)
     return click.Option(
         [*SHORT_OPTIONS.get(name, ()), option_name(name)],
         multiple=True,  # Click would silently keep only the last value
@@ -154,6 +154,8 @@ def _help(command: Subcommand, name: str) -> str:
     word = command.variables[name]
     if name in command.explains:
         return command.explains[name]
+    if name == "stack":  # the table's default applies only to an inventory without `stacks`
+        return "the stack to work on, if the inventory has several"
     notes = [word.value] if word.kind in ("number", "whole") and not word.also else []
     if (default := command.defaults.get(name, word.usual)) not in ("", "false"):
         notes.append(f"default: {default}")

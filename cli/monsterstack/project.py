@@ -15,6 +15,7 @@ import click
 from .collection import BUNDLED, COLLECTION, TABLE, version
 
 CONFIG = "ansible.cfg"
+GLOBAL_CONFIGS = ("~/.ansible.cfg", "/etc/ansible/ansible.cfg")
 DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
 
 
@@ -38,7 +39,9 @@ class Project:
             return cls(root, config, _read_settings(config))
         config = root / CONFIG
         if not config.is_file():
-            return cls(here, None, {})
+            files = (Path(os.path.expanduser(name)) for name in GLOBAL_CONFIGS)
+            fallback = next((file for file in files if file.is_file()), None)
+            return cls(here, fallback, _read_settings(fallback) if fallback else {})
         if root.stat().st_mode & stat.S_IWOTH:
             raise click.ClickException(
                 f"Everybody may write to {root}, so Ansible ignores its {CONFIG}. If you trust "
@@ -67,7 +70,8 @@ class Project:
     def collections(self) -> Path:
         """The folder with the collection to run: the project's own copy comes first."""
         own = self.root / "collections"
-        return own if self.config and (own / COLLECTION / TABLE).is_file() else BUNDLED
+        is_project = self.config and self.config.parent.resolve() == self.root
+        return own if is_project and (own / COLLECTION / TABLE).is_file() else BUNDLED
 
     def collections_path(self) -> str:
         """Return Ansible's collections path, with the collection to run before any other copy."""
