@@ -89,6 +89,8 @@ def _settings(request: Request, project: Project) -> dict[str, str]:
     """Return the environment variables to add."""
     settings = {
         "PWD": str(project.root),
+        # ansible-core 2.19 triggers this warning with an import, at every start.
+        "PYTHONWARNINGS": os.environ.get("PYTHONWARNINGS", "ignore:DSA is deprecated"),
         "ANSIBLE_COLLECTIONS_PATH": project.collections_path(),
         "ANSIBLE_STDOUT_CALLBACK": project.setting("stdout_callback")
         or "monsterstack.swarm.concise",
