@@ -72,14 +72,15 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, st
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model import stopped
 from ..module_utils.release.respread import Mover
-from ..module_utils.release.services import ServiceError, choose, look, roll_over
+from ..module_utils.release.services import ServiceError, choose, roll_over
+from ..module_utils.release.snapshot import Snapshot
 from ..module_utils.release.spread import Layout
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:
     stack, wanted = module.params["stack"], module.params["services"]
     renewal = Renewal(engine, module.params["lock_owner"])
-    snapshot = look(engine, stack_filter(stack))
+    snapshot = Snapshot.read(engine, stack_filter(stack))
     if not snapshot.services:
         raise ServiceError(f"the stack {stack} has no services.")
     # Preflight ran before the lock, so it missed a stop.yml that this run has waited for.

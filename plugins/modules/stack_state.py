@@ -73,12 +73,15 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, st
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
 from ..module_utils.model import stopped
-from ..module_utils.release.services import ServiceError, choose, look, wait
+from ..module_utils.release.services import ServiceError, choose, wait
+from ..module_utils.release.snapshot import Snapshot
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:
     stack, stops = module.params["stack"], module.params["state"] == "stopped"
-    services = choose(stack, module.params.get("services"), look(engine, stack_filter(stack)))
+    services = choose(
+        stack, module.params.get("services"), Snapshot.read(engine, stack_filter(stack))
+    )
     if not services:
         raise ServiceError(f"the stack {stack} has no services.")
     lines: list[str] = []
@@ -106,7 +109,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         renewal = Renewal(engine, module.params["lock_owner"])
 
         def complaint() -> str:
-            snapshot = look(engine, stack_filter(stack))
+            snapshot = Snapshot.read(engine, stack_filter(stack))
             there = drain.still_there(snapshot.tasks, snapshot.nodes, ending)
             left = {ending[task["ServiceID"]] for task in there}
             return f"{', '.join(sorted(left))}: still ending" if left else ""

@@ -15,7 +15,8 @@ from ..engine.specs import rewrite, update
 from ..engine.transient import retried
 from ..model.api import Api
 from . import spread, timing, verdict
-from .services import look, wait
+from .services import wait
+from .snapshot import Snapshot
 from .spread import Layout, Spread
 
 
@@ -35,7 +36,7 @@ class Mover:
         self._engine, self._stack, self._name, self._keep = engine, stack, name, keep
         self._service = engine.get(f"/services/{stack}_{name}")
         self._spec = self._service["Spec"]
-        self._snapshot = look(engine, stack_filter(stack))
+        self._snapshot = Snapshot.read(engine, stack_filter(stack))
         self._seconds = timing.restart_seconds([self._service])
 
     def restore(self, before: Spread) -> Moved | None:
@@ -123,7 +124,7 @@ class Mover:
 
     def _until(self, is_done: Callable[[], bool]) -> None:
         def complaint() -> str:
-            self._snapshot = look(self._engine, stack_filter(self._stack))
+            self._snapshot = Snapshot.read(self._engine, stack_filter(self._stack))
             return "" if is_done() else f"{self._stack}_{self._name} moves a task"
 
         wait(complaint, time.monotonic() + self._seconds, self._keep)

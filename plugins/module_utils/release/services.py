@@ -24,9 +24,6 @@ class ServiceError(Exception):
     """The work on a stack's services cannot go on. The text is for the user."""
 
 
-look = Snapshot.read
-
-
 def standing(
     engine: Engine,
     stack: str,
@@ -53,7 +50,7 @@ def standing(
             own = engine.get("/secrets", filters=stack_filter(stack))
             if any(secret["Spec"]["Name"] in left for secret in own):
                 return None
-        snapshot = look(engine, stack_filter(stack))
+        snapshot = Snapshot.read(engine, stack_filter(stack))
     except EngineError:
         return None  # for example during a leader change
     cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
@@ -124,7 +121,7 @@ def roll_over(
 
     def complaint() -> str:
         nonlocal snapshot
-        snapshot = look(engine, stack_filter(stack))
+        snapshot = Snapshot.read(engine, stack_filter(stack))
         final.update(watch.evaluate(snapshot))
         rollout.report(final, snapshot)
         return rollout.status(final)

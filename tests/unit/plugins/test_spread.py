@@ -168,7 +168,7 @@ def test_the_spec_is_restored_when_the_lock_is_lost():
     [(["a1", "b1"], Before(2, 2, ZONES)), (["a1", "a2"], Before(2, 1, ZONES)), (["a1"] * 2, None)],
 )
 def test_the_spread_before_a_release(places, expected):
-    snapshot = services.look(Swarm(places))
+    snapshot = services.Snapshot.read(Swarm(places))
     assert before_release(snapshot.services[0], snapshot) == expected
 
 
