@@ -76,11 +76,13 @@ def test_only_a_trusted_proxy_names_the_client(edge, behind, undo):
 
 
 @pytest.mark.sampled(1, "operations")
-@pytest.mark.usefixtures("edge")
-def test_grpc_passes_the_edge_and_the_relay(behind):
+def test_grpc_passes_the_edge_and_the_relay(edge, behind):
     stack = behind("shop")
     install = "pip install --no-cache-dir --no-compile grpcio==1.86.1"
-    (stack.folder / "Dockerfile").write_text(f"FROM {image()}\nRUN {install}\n")
+    # The lab's Python image lacks the C++ runtime.
+    libraries = "/usr/lib/*/libstdc++.so.6 /usr/lib/*/libgcc_s.so.1"
+    runtime = f"COPY --from={edge}/debian-postgres:17 {libraries} /usr/lib/"
+    (stack.folder / "Dockerfile").write_text(f"FROM {image()}\n{runtime}\nRUN {install}\n")
     command = ["python3", "-c", GRPC_SERVER]
     web = service(on="node.role == worker", image="shop/rpc:1", build=".", command=command)
     stack.write({"web": web}, {}, routes=routes(stack, "web", grpc=True))
