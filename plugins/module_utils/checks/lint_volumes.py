@@ -79,7 +79,7 @@ def check_databases(service: Service, compose: Compose, swarm: Swarm) -> Iterato
         yield service_finding("database-shared", service, text, remedy, volume.source)
     else:
         text = f"each of its {service.replicas} tasks has data of its own in {volume.source}"
-        remedy = "Use replicas: 1, or max_replicas_per_node: 1 if they replicate by themselves."
+        remedy = "Use replicas: 1, or deploy.placement.max_replicas_per_node: 1 if they replicate."
         yield service_finding("database-replicas", service, text, remedy, volume.source)
 
 
@@ -132,10 +132,9 @@ def check_volumes(service: Service, compose: Compose, swarm: Swarm) -> Iterator[
     if not local or service.mode.startswith("global") or not _can_move(service, swarm):
         return
     text = f"can move to another node, where its volume {local[0]} is empty"
-    remedy = (
-        "Constrain it to one node, or mark the volume as `shared` or as a `cache` in "
-        "definition.yml."
-    )
+    has_node_each = service.replicas > 1 and service.max_replicas_per_node == 1
+    fix = "Use mode: global on chosen nodes" if has_node_each else "Constrain it to one node"
+    remedy = f"{fix}, or mark the volume as `shared` or as a `cache` in definition.yml."
     yield service_finding("volume-moves", service, text, remedy, local[0])
 
 

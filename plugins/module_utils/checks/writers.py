@@ -42,8 +42,8 @@ def check_writers(
     if others and service.mode.startswith("replicated") and service.replicas > 1:
         run = "run" if 0 < nodes < service.replicas else "can run"
         text = f"several of its {service.replicas} tasks {run} on one node and write to "
-        remedy = f"Use replicas: 1, or max_replicas_per_node: 1 for separate data. {ALLOW}"
-        yield warning(where, text + _names(others), remedy, RULE)
+        remedy = "Use replicas: 1, or deploy.placement.max_replicas_per_node: 1 for separate data."
+        yield warning(where, text + _names(others), f"{remedy} {ALLOW}", RULE)
 
 
 def _is_exclusive(service: Service, compose: Compose, volume: Volume) -> bool:

@@ -347,7 +347,7 @@ def misread(labels: Mapping[str, str]) -> list[tuple[str, str]]:
             points = {one.strip() for one in value.split(",")}
             if "websecure" not in points or points - {"web", "websecure"}:
                 # On websecure, a redirect-only router would compete with the password's router.
-                remedy = "Take a router out that leads to HTTPS alone; of others write websecure."
+                remedy = "Set it to websecure, or remove the router if it only redirects to HTTPS."
                 text = f"{name} is {value}, and the edge serves only websecure"
                 found.append((text, remedy))
         if name.lower().endswith(".middlewares") and "@docker" in value:

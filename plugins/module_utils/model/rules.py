@@ -177,7 +177,7 @@ RULES: dict[str, Rule] = {
     # Health and restarts
     "health-missing": _warning("no health check"),
     "health-command": _error("a health check without `CMD` or `CMD-SHELL`, or without a command"),
-    "health-redis": _warning("a health check that passes when Redis returns an error"),
+    "health-redis": _warning("`redis-cli ping` without a test for PONG, if Redis has a password"),
     "restart-on-failure": _warning(
         "`condition: on-failure`: nothing replaces a task that ends with 0"
     ),

@@ -198,8 +198,21 @@ def no_such_key(where: str, key: str, known: Mapping[str, Any], value: Any) -> F
     if known is SHAPE and {"image", "build"} & set(as_mapping(value)):
         text = "a service is beside `services`, not in it"
         return error(where, text, "Indent it and its lines below `services:`.")
-    remedy = INSTEAD.get(key) or did_you_mean(key, known, 0.8) or "Take it out."
+    sections = _sections_with(key, known)
+    fallback = f"It belongs under {sections[0]}." if len(sections) == 1 else "Take it out."
+    remedy = INSTEAD.get(key) or did_you_mean(key, known, 0.8) or fallback
     return error(where, "a stack file for Swarm has no such key", remedy)
+
+
+def _sections_with(key: str, known: Mapping[str, Any]) -> list[str]:
+    """Return the dotted paths of the sections below `known` that accept the key."""
+    paths = []
+    for name, section in known.items():
+        if name != "*" and isinstance(section, Mapping):
+            if key in section:
+                paths.append(name)
+            paths += [f"{name}.{path}" for path in _sections_with(key, section)]
+    return paths
 
 
 # Each kind has a remedy and the types that Docker's client accepts. It rejects quoted numbers.

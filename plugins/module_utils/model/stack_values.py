@@ -40,7 +40,10 @@ MOVED = {
 # These Compose keys have no effect on what runs in a swarm.
 DROPPED = ("attach", "develop", "pull_policy")
 DROPPED_OF_PORTS = ("app_protocol", "name")
-GIVE = "Write {}=… to .env beside the file, or under NAME_env in the inventory."
+GIVE = (
+    "Write {}=… to .env beside the file, or under NAME_env in the inventory, "
+    "where NAME is the stack or preview."
+)
 
 
 def profiles_of(body: Any) -> list[Any]:

@@ -24,17 +24,17 @@ EXCEPTIONS = {
         (
             ".*",
             "no task is attached to docker0: services talk in overlay networks of their "
-            "own, and what runs by hand beside them is not ours to cut off",
+            "own, and containers that you start by hand may need this traffic",
         )
     ],
     "2.9": [
         (
             ".*",
             "tasks run as users of their own without capabilities; shifted user ids "
-            "would part existing volumes from their owners",
+            "would break the file ownership in existing volumes",
         )
     ],
-    "2.12": [(".*", "the engine's socket is open to root alone, who needs no plugin's leave")],
+    "2.12": [(".*", "only root can open the engine's socket, and no plugin can restrict root")],
     "2.13": [
         (
             ".*",
@@ -59,7 +59,7 @@ EXCEPTIONS = {
     "4.6, 5.27": [
         (
             "registry(:.*)?",
-            "its image is the operator's choice, with or without a program to ask it with",
+            "the operator chooses its image, which may have no HTTP client",
         ),
         (
             "edge_(files|pages|socket): .*",
@@ -89,15 +89,14 @@ EXCEPTIONS = {
     "7.3": [
         (
             "ingress is not encrypted",
-            "Docker makes it itself; what crosses it is what comes in from outside in "
-            "the same form",
+            "Docker creates it; its traffic is as encrypted as the clients sent it",
         ),
         ("edge_default is not encrypted", "nothing is sent through it"),
     ],
     "7.5": [
         (
             ".*",
-            "a locked manager waits for its key at every boot: swarm_autolock where that is meant",
+            "a locked manager waits for its key at every boot: swarm_autolock turns that on",
         )
     ],
 }

@@ -820,3 +820,13 @@ def test_what_the_client_warns_of() -> None:
         'time="2026-01-01T00:00:00Z" level=warning msg="ignoring IP-address (127.0.0.1:1:1/tcp)"\n'
     )
     assert CLIENT_WARNING.findall(log) == ["ignoring IP-address (127.0.0.1:1:1/tcp)"]
+
+
+def test_replicas_on_separate_nodes_get_a_remedy_that_they_can_follow():
+    def remedies(**deploy):
+        found = broken(database(**deploy), KNOWN)
+        return [finding.remedy for finding in found if finding.rule == "volume-moves"]
+
+    (remedy,) = remedies(replicas=2, placement={"max_replicas_per_node": 1})
+    assert "mode: global" in remedy
+    assert remedies(mode="global", **on("!m1")) == []

@@ -170,7 +170,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     "a variable without value": (
         "services:\n  web:\n    image: shop/web:$TAG",
         "0.yml:3: the variable TAG has no value. Write TAG=… to .env beside the file, or under "
-        "NAME_env in the inventory.",
+        "NAME_env in the inventory, where NAME is the stack or preview.",
     ),
     "with a message": (
         service({"hostname": "${HOST:?name it}"}),
@@ -583,3 +583,16 @@ def test_names() -> None:
         "shop-stack.yml",
         "shop-stack.yaml",
     ]
+
+
+@pytest.mark.parametrize(
+    ("body", "remedy"),
+    [
+        ({"deploy": {"max_replicas_per_node": 1}}, "It belongs under placement."),
+        ({"max_replicas_per_node": 1}, "It belongs under deploy.placement."),
+        ({"deploy": {"delay": "1s"}}, "Take it out."),
+    ],
+    ids=["one-level", "two-levels", "ambiguous"],
+)
+def test_a_misplaced_key_gets_its_section(body, remedy):
+    assert [finding.remedy for finding in read(service(body)).findings] == [remedy]
