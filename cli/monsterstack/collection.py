@@ -15,7 +15,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words im
     NAME_PATTERN,
     Word,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import closest
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
+    closest,
+    table_lines,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommand_advice import reworded
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import (
     PROGRAM,
@@ -44,6 +47,7 @@ __all__ = [
     "option_name",
     "reworded",
     "subcommands",
+    "table_lines",
 ]
 
 # The collection's folder, relative to an entry of Ansible's collections path.

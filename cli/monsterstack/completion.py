@@ -29,6 +29,10 @@ def complete_replicas(ctx: click.Context, _param: click.Parameter, typed: str) -
     return [f"{name}=" for name in _names("service", ctx) if name.startswith(typed)]
 
 
+def complete_name(kind: str, ctx: click.Context, _param: click.Parameter, typed: str) -> list[str]:
+    return [name for name in _names(kind, ctx) if name.startswith(typed)]
+
+
 def _names(variable: str, ctx: click.Context) -> list[str]:
     try:
         names = set(_project_names(variable, ctx.params, Project.find()))

@@ -11,6 +11,7 @@ import click
 from click.shell_completion import BashComplete, FishComplete, ZshComplete
 
 from .collection import PROGRAM, closest, subcommands, version
+from .live import commands as live
 from .playbook_command import PlaybookCommand
 
 SHELLS = {"bash": BashComplete, "zsh": ZshComplete, "fish": FishComplete}
@@ -97,6 +98,7 @@ def application() -> click.Group:
     builders: dict[str, Callable[[], click.Command]] = {
         **{command.name: partial(PlaybookCommand, command) for command in commands},
         # A command that needs no playbook replaces the one of the same name.
+        **live.builders(),
         "help": lambda: show_help,
         "completion": lambda: completion,
     }

@@ -27,7 +27,7 @@ PLAIN_VALUE = re.compile(r"[\w.,:/@+-]+", re.ASCII)
 
 def run(request: Request, project: Project) -> NoReturn:
     """Become ansible-playbook, which then owns the terminal, the signals and the exit code."""
-    program = _find_program()
+    program = find_program()
     arguments, settings = _arguments(request, project), _settings(request, project)
     if request.verbosity:
         extras = request.access.values("-e")
@@ -38,7 +38,7 @@ def run(request: Request, project: Project) -> NoReturn:
     os.execve(program, [program, *arguments], {**os.environ, **settings})
 
 
-def _find_program() -> str:
+def find_program() -> str:
     """Prefer the Ansible that was installed with the command; pipx keeps it out of PATH."""
     folders = [os.path.dirname(os.path.realpath(sys.argv[0])), sysconfig.get_path("scripts")]
     program = shutil.which(PLAYBOOK_PROGRAM, path=os.pathsep.join([*folders, *os.get_exec_path()]))
@@ -85,8 +85,8 @@ def _located(name: str, request: Request, project: Project) -> str:
     return project.locate(value) if word.kind in ("path", "file") or is_task_file else value
 
 
-def _settings(request: Request, project: Project) -> dict[str, str]:
-    """Return the environment variables to add."""
+def project_settings(project: Project) -> dict[str, str]:
+    """Return the environment variables that make Ansible use the project."""
     settings = {
         "PWD": str(project.root),
         # ansible-core 2.19 triggers this warning with an import, at every start.
@@ -97,6 +97,12 @@ def _settings(request: Request, project: Project) -> dict[str, str]:
     }
     if project.config:
         settings["ANSIBLE_CONFIG"] = str(project.config)
+    return settings
+
+
+def _settings(request: Request, project: Project) -> dict[str, str]:
+    """Return the environment variables to add."""
+    settings = project_settings(project)
     if request.command.playbook == "init.yml":
         # It needs no inventory, and its advice is about the whole new project.
         settings["ANSIBLE_LOCALHOST_WARNING"] = "false"

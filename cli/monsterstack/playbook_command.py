@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -20,9 +21,10 @@ METAVARS = {"phrase": "TEXT", "whole": "N", "number": "N", "names": "NAME,..."}
 
 
 class PlaybookCommand(click.Command):
-    def __init__(self, command: Subcommand) -> None:
+    def __init__(self, command: Subcommand, own_options: Sequence[click.Option] = ()) -> None:
         self._command = command
         self._sections = _option_sections(command)
+        self._sections["Options"][:0] = own_options
         options = [option for section in self._sections.values() for option in section]
         super().__init__(
             command.name.split()[-1],
@@ -67,15 +69,20 @@ class PlaybookCommand(click.Command):
         request = Request.parse(self._command, params)
         if self._command.playbook == "init.yml":
             playbook.run(request, Project(Path.cwd(), None, {}))
-        project = Project.find()
-        if not (project.setting("inventory") or request.access.values("-i")):
-            raise click.ClickException(
-                f"No {CONFIG} in this folder or above it names an inventory. Create a project "
-                f"with '{PROGRAM} init DIR', or name an inventory with -i."
-            )
+        project = project_with_inventory(request.access)
         if warning := project.version_warning():
             click.echo(f"Warning: {warning}", err=True)
         playbook.run(confirmed(request, project, params["yes"]), project)
+
+
+def project_with_inventory(given: access.Access) -> Project:
+    project = Project.find()
+    if not (project.setting("inventory") or given.values("-i")):
+        raise click.ClickException(
+            f"No {CONFIG} in this folder or above it names an inventory. Create a project "
+            f"with '{PROGRAM} init DIR', or name an inventory with -i."
+        )
+    return project
 
 
 def _arguments(command: Subcommand) -> list[click.Argument]:

@@ -1,0 +1,4 @@
+---
+minor_changes:
+  - The command ``monsterstack`` has ``shell``, ``exec``, ``logs -f``, ``run``, ``forward``, ``ps`` and ``top``. They use the
+    inventory's SSH settings and install nothing on the nodes.

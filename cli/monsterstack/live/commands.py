@@ -1,0 +1,191 @@
+"""The arguments and options of the live commands.
+
+Each command imports its own module when it runs, so that the others start faster.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Callable, Mapping
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from .. import access
+from ..collection import all_variables, subcommands
+from ..completion import complete_name
+from ..playbook_command import PlaybookCommand, project_with_inventory
+from ..request import Request, validate
+
+if TYPE_CHECKING:
+    from .cluster import Cluster
+
+
+def _cluster(params: Mapping[str, Any]) -> Cluster:
+    from .cluster import Cluster
+    from .inventory import Inventory
+    from .terminal import exit_on_signals
+
+    given, stacks = access.Access.parse(params), list(dict.fromkeys(params["stack"]))
+    if any(re.search(r"""(^|[\s{,"'])stack["']?\s*[=:]""", text) for text in given.values("-e")):
+        raise click.UsageError("Use --stack instead of -e stack.")
+    for stack in stacks:
+        validate({"stack": stack}, all_variables())
+    if isinstance(params["service"], str):
+        validate({"service": params["service"]}, all_variables(), ["service"])
+    project = project_with_inventory(given)
+    exit_on_signals()
+    inventory = Inventory.load(project, given)
+    if len(stacks := stacks or inventory.stacks) > 1:
+        raise click.UsageError(f"Name one stack with --stack: {', '.join(stacks)}.")
+    os.chdir(project.root)  # relative paths in the SSH settings start there
+    return Cluster(inventory, stacks[0])
+
+
+def _node_option() -> click.Option:
+    text = "the node whose task to use; by default any"
+    complete = partial(complete_name, "node")
+    return click.Option(["--node"], metavar="NAME", help=text, shell_complete=complete)
+
+
+class Exec(PlaybookCommand):
+    def __init__(self) -> None:
+        no_tty = click.Option(["-T", "--no-tty"], is_flag=True, help="allocates no terminal")
+        super().__init__(subcommands()["exec.yml"], [_node_option(), no_tty])
+        self.epilog = "With --dry-run, or with --cmd TEXT for CMD, runs the playbook exec.yml."
+
+    def _run(self, /, **params: Any) -> None:
+        from .execute import execute
+
+        request, command = Request.parse(self._command, params), params["cmd_argument"]
+        if command and not request.dry_run:
+            service = request.values["service"]
+            sys.exit(execute(_cluster(params), service, command, params["node"], params["no_tty"]))
+        if params["node"] is not None and not command:
+            raise click.UsageError("--node needs the command after --.")
+        super()._run(**params)
+
+
+class Logs(PlaybookCommand):
+    def __init__(self) -> None:
+        option = click.Option(["-f", "--follow"], is_flag=True, help="keeps printing new lines")
+        super().__init__(subcommands()["logs.yml"], [option])
+        self.epilog = "Without --follow, runs the playbook logs.yml."
+
+    def _run(self, /, **params: Any) -> None:
+        if not params["follow"]:
+            return super()._run(**params)
+        from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+
+        from .follow import Selection, follow
+
+        values = Request.parse(self._command, params).values
+        try:
+            seconds = compose.seconds(values["since"], "--since") if "since" in values else None
+        except compose.ComposeError as problem:
+            raise click.UsageError(str(problem)) from problem
+        count = int(values.get("lines") or self._command.variables["lines"].usual)
+        selection = Selection(values.get("service", ""), values.get("grep", ""), count, seconds)
+        return follow(_cluster(params), selection)
+
+
+class LiveCommand(click.Command):
+    """A command without a playbook. Its function's docstring is the help."""
+
+    def __init__(
+        self, function: Callable[..., None], *params: click.Parameter, needs_service: bool = True
+    ) -> None:
+        service = click.Argument(
+            ["service"], required=needs_service, shell_complete=partial(complete_name, "service")
+        )
+        stack = click.Option(
+            ["-s", "--stack"],
+            multiple=True,
+            metavar="NAME",
+            help="the stack to work on, if the inventory has several",
+            shell_complete=partial(complete_name, "stack"),
+        )
+        summary = str(function.__doc__).partition(".")[0]
+        super().__init__(
+            function.__name__,
+            callback=function,
+            params=[service, *params, stack, *access.options()],
+            help=function.__doc__,
+            short_help=summary[0].lower() + summary[1:],
+        )
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        after_dashes = len(args) - args.index("--") - 1 if "--" in args else 0
+        remaining = super().parse_args(ctx, args)
+        if not ctx.resilient_parsing and len(ctx.params.get("cmd", ())) > after_dashes:
+            ctx.fail(f"Put -- before the command: {ctx.command_path} web -- ls -l")
+        return remaining
+
+
+def shell(**params: Any) -> None:
+    """Opens bash or sh in a running task of a service, on any node."""
+    from .execute import SHELL, execute
+
+    sys.exit(execute(_cluster(params), params["service"], SHELL, params["node"], no_tty=False))
+
+
+def run(**params: Any) -> None:
+    """Runs a command in a new task with a service's image, secrets and networks.
+
+    The command gets no input. The task is removed afterwards, also after Ctrl-C.
+    """
+    from . import one_off
+
+    sys.exit(one_off.run(_cluster(params), params["service"], params["cmd"]))
+
+
+def forward(**params: Any) -> None:
+    """Forwards a local TCP port to a service, which need not publish one.
+
+    LOCAL is a port on 127.0.0.1: by default the same as PORT, and with 0 any free one.
+    """
+    from .forward import forward as serve
+
+    local, colon, remote = params["ports"].rpartition(":")
+    port = click.IntRange(1, 65535)(remote)
+    local_port = click.IntRange(0, 65535)(local) if colon else port
+    serve(_cluster(params), params["service"], params["node"], local_port, port)
+
+
+def ps(**params: Any) -> None:
+    """Lists a stack's tasks with their nodes and states."""
+    from .ps import Tasks
+    from .views import display
+
+    tasks = Tasks(_cluster(params), params["service"] or "", params["all"])
+    display(tasks.read, params["json"], params["watch"])
+
+
+def top(**params: Any) -> None:
+    """Shows the CPU and memory that a stack's tasks use."""
+    from .top import Usage
+    from .views import display
+
+    display(Usage(_cluster(params), params["service"] or "").read, params["json"], params["watch"])
+
+
+def builders() -> dict[str, Callable[[], click.Command]]:
+    command = click.Argument(["cmd"], nargs=-1, required=True, metavar="-- CMD...")
+    ports = click.Argument(["ports"], metavar="[LOCAL:]PORT")
+    ended = click.Option(["-a", "--all"], is_flag=True, help="also lists all ended tasks")
+    view = [
+        click.Option(["--json"], is_flag=True, help="prints one line of JSON"),
+        click.Option(["-w", "--watch"], is_flag=True, help="repeats until Ctrl-C"),
+    ]
+    return {
+        "exec": Exec,
+        "logs": Logs,
+        "shell": partial(LiveCommand, shell, _node_option()),
+        "run": partial(LiveCommand, run, command),
+        "forward": partial(LiveCommand, forward, ports, _node_option()),
+        "ps": partial(LiveCommand, ps, ended, *view, needs_service=False),
+        "top": partial(LiveCommand, top, *view, needs_service=False),
+    }

@@ -1,0 +1,142 @@
+"""Ask Ansible how to reach the nodes, and cache a response that has no secrets."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+import os
+import re
+import subprocess
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import click
+
+from .. import playbook
+from ..access import Access
+from ..project import Project
+from .ssh import Host
+
+CACHE_SECONDS = 3600
+# An inventory with a vault, a script, a plugin or a lookup other than `env` is never cached.
+UNCACHEABLE = re.compile(
+    rb"""\$ANSIBLE_VAULT|\A#!|\bplugin["']?\s*:"""
+    rb"""|\b(lookup|query|q)\s*\((?!\s*["'](ansible\.builtin\.)?env["'])"""
+)
+SHELL_STATE = ("_", "PWD", "OLDPWD", "SHLVL", "COLUMNS", "LINES")
+
+
+@dataclass(frozen=True)
+class Inventory:
+    """The nodes, the stacks that a command may mean, and the cache's file, if there is one."""
+
+    hosts: list[Host]
+    stacks: list[str]
+    cache: Path | None = None
+
+    @classmethod
+    def load(cls, project: Project, access: Access) -> Inventory:
+        cache = cache_file(project, access)
+        with contextlib.suppress(OSError, ValueError, LookupError, TypeError):
+            if cache and time.time() - cache.stat().st_mtime < CACHE_SECONDS:
+                return cls._parse(cache.read_text(), cache)
+        text = _resolve(project, access)
+        inventory = cls._parse(text, cache)
+        if cache and not any(host.ssh_password or host.sudo_password for host in inventory.hosts):
+            with contextlib.suppress(OSError):  # the home folder may be read-only
+                _store(cache, text)
+        return inventory
+
+    @classmethod
+    def _parse(cls, text: str, cache: Path | None) -> Inventory:
+        rows = [json.loads(line) for line in text.splitlines()]
+        return cls([Host(**row["host"]) for row in rows], rows[0]["stacks"], cache)
+
+    def last_node(self, service: str) -> str:
+        """Return the node on which a service was last found, or ""."""
+        with contextlib.suppress(OSError):
+            if self.cache:
+                return Path(f"{self.cache}.{service}").read_text()
+        return ""
+
+    def remember_node(self, service: str, node: str) -> None:
+        with contextlib.suppress(OSError):
+            if self.cache:
+                Path(f"{self.cache}.{service}").write_text(node)
+
+
+def cache_file(project: Project, access: Access) -> Path | None:
+    """Return a file named after all that the settings depend on, or None if that is unknown."""
+    environment = sorted(pair for pair in os.environ.items() if pair[0] not in SHELL_STATE)
+    parts = [repr((project.root, access.arguments(project), environment)).encode()]
+    parts += map(os.fsencode, access.values("-e"))
+    sources = [Path(path).expanduser() for path in access.values("-i")]
+    sources = sources or project.paths("inventory", ",")
+    beside = [source.parent / name for source in sources for name in ("group_vars", "host_vars")]
+    extras = [Path(extra[1:]).expanduser() for extra in access.values("-e") if extra[0] == "@"]
+    try:
+        for source in filter(None, [project.config, *sources, *beside, *extras]):
+            for file in _files(source):
+                parts += [bytes(file.resolve()), file.read_bytes()]
+    except OSError:
+        return None
+    if any(b"\0" in part or UNCACHEABLE.search(part) for part in parts[1:]):
+        return None
+    folder = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    return folder / "monsterstack/connections" / hashlib.sha256(b"\0".join(parts)).hexdigest()
+
+
+def _files(source: Path) -> Iterator[Path]:
+    if source.is_dir():
+        for child in sorted(source.glob("[!.]*")):
+            yield from _files(child)
+    elif source.is_file():
+        yield source
+    elif source.exists():
+        raise OSError(f"{source} can be read only once.")
+
+
+def _store(cache: Path, text: str) -> None:
+    cache.parent.mkdir(0o700, parents=True, exist_ok=True)
+    draft = Path(f"{cache}-{os.getpid()}")
+    draft.write_text(text)
+    draft.replace(cache)
+    for file in cache.parent.iterdir():
+        if time.time() - file.stat().st_mtime > CACHE_SECONDS:
+            file.unlink()
+
+
+def _resolve(project: Project, access: Access) -> str:
+    """Return one line of JSON for each node. A pipe keeps the passwords off the disk."""
+    import tempfile  # a cached run starts faster without it
+
+    reader, writer = os.pipe()
+    play = Path(__file__).with_name("resolve") / "settings.yml"
+    with open(reader) as pipe, tempfile.TemporaryFile("w+") as output:
+        process = subprocess.Popen(
+            # One fork, so that the lines do not mix.
+            [playbook.find_program(), str(play), "--forks=1", *access.arguments(project)],
+            cwd=project.root,
+            env={
+                **os.environ,
+                **playbook.project_settings(project),
+                "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
+                "ANSIBLE_RUN_TAGS": "all",
+                "MONSTERSTACK_SETTINGS_FD": str(writer),
+            },
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            pass_fds=[writer],
+        )
+        os.close(writer)
+        text = pipe.read()
+        if process.wait() or not text:
+            output.seek(0)
+            raise click.ClickException(
+                f"Ansible cannot read the groups managers and workers:\n{output.read().strip()}"
+            )
+    return text

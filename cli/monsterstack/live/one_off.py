@@ -1,0 +1,95 @@
+"""`run`: a Swarm job that copies a service's task, and exists only while the command runs."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Sequence
+
+import click
+
+from .cluster import Api, Cluster, first_result
+from .execute import print_output
+from .ssh import NodeError, Session
+from .terminal import note, printable
+
+LABEL = "monsterstack.swarm.run"
+
+
+def run(cluster: Cluster, service: str, command: Sequence[str]) -> int:
+    """Return the command's exit code."""
+    manager, services = cluster.manager()
+    original = cluster.select(services, service)[service]
+    tasks = manager.get("/tasks", filters={"service": [original["ID"]]})
+    spec = job_spec(original["Spec"], command, choose_node(tasks, manager.get("/nodes")))
+    container = _await_start(manager, manager.call("create_service", spec=spec))
+    path = f"/containers/{container}/json"
+    if not (found := first_result(cluster.hosts(), lambda session: session.get(path), 0)):
+        raise NodeError("The task has started on a node that does not respond, and is stopped.")
+    found[0].request("output", container=container)
+    code = print_output(found[0])
+    try:
+        manager.call("clean_up")
+    except NodeError as problem:
+        note(f"The service {spec['Name']} may be left. {problem}")
+    return code
+
+
+def choose_node(tasks: Sequence[Api], nodes: Sequence[Api]) -> str | None:
+    """Return the ID of a node that has the service's image and volumes.
+
+    Swarm does not reveal a service's registry login, so another node may be unable to pull.
+    """
+    usable = {
+        node["ID"]
+        for node in nodes
+        if (node["Status"]["State"], node["Spec"]["Availability"]) == ("ready", "active")
+    }
+    ranked = [
+        (task["Status"]["State"] == "running", task["CreatedAt"], task["NodeID"])
+        for task in tasks
+        if task.get("NodeID") in usable
+    ]
+    return max(ranked)[2] if ranked else None
+
+
+def job_spec(service: Api, command: Sequence[str], node: str | None) -> Api:
+    """Return a job without the service's ports, aliases and labels.
+
+    So no client reaches the job, and no release removes it as part of the stack.
+    """
+    template, labels = service["TaskTemplate"], {LABEL: service["Name"]}
+    constraints = (template.get("Placement") or {}).get("Constraints") or []
+    return {
+        "Name": f"{service['Name'][:50]}-run-{os.urandom(4).hex()}",
+        "Labels": labels,
+        "Mode": {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 1}},
+        "TaskTemplate": {
+            "ContainerSpec": {
+                **template["ContainerSpec"],
+                "Args": list(command),
+                "Labels": labels,
+                "Healthcheck": {"Test": ["NONE"]},
+                "TTY": False,
+                "OpenStdin": False,
+            },
+            "Networks": [{"Target": item["Target"]} for item in template.get("Networks") or ()],
+            "Placement": {"Constraints": constraints + ([f"node.id=={node}"] if node else [])},
+            "Resources": {"Limits": (template.get("Resources") or {}).get("Limits")},
+            "RestartPolicy": {"Condition": "none"},
+            "LogDriver": {"Name": "json-file"},
+        },
+    }
+
+
+def _await_start(manager: Session, job: str) -> str:
+    """Return the ID of the job's container, once that has started."""
+    while True:
+        for task in manager.get("/tasks", filters={"service": [job]}):
+            status, error = task["Status"], task["Status"].get("Err", "")
+            if status["State"] in ("running", "complete") or "non-zero exit" in error:
+                return str(status["ContainerStatus"]["ContainerID"])
+            if error or task["DesiredState"] in ("shutdown", "remove"):
+                reason = printable(error or "Swarm has stopped it")
+                raise click.ClickException(f"The task cannot start: {reason}")
+        time.sleep(0.3)

@@ -1,0 +1,11 @@
+---
+- name: Resolve the nodes' connection settings
+  hosts: managers:workers
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Send the settings to the command
+      connection_settings:
+        stack: "{{ lookup('monsterstack.swarm.stack_name', 'monsterstack') }}"
+        stacks: "{{ stacks | default([]) }}"
+        python: "{{ ansible_python_interpreter | default(lookup('ansible.builtin.config', 'INTERPRETER_PYTHON')) }}"

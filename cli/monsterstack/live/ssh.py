@@ -1,0 +1,250 @@
+"""Start remote.py on a node through SSH and sudo, and exchange frames with it."""
+
+from __future__ import annotations
+
+import atexit
+import contextlib
+import hashlib
+import json
+import os
+import re
+import selectors
+import shlex
+import socket
+import subprocess
+import threading
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlencode
+
+import click
+
+from . import remote
+from .remote import CHUNK, HEADER, Frame
+from .terminal import printable
+
+READY = "monsterstack-ready"
+PROMPT = "monsterstack-sudo-password"
+# A node sends a heartbeat every second.
+SILENCE_SECONDS = 20
+
+
+class NodeError(click.ClickException):
+    """A node cannot be reached, or its engine rejected a request."""
+
+    exit_code = 255
+
+
+class LoginError(NodeError):
+    """SSH or sudo rejected the user."""
+
+
+@dataclass(frozen=True, repr=False)
+class Host:
+    """A node. `ssh` and `sudo` have the options of Ansible's plugins, and are empty if unused."""
+
+    name: str
+    is_manager: bool
+    python: str
+    ssh: Mapping[str, Any]
+    sudo: Mapping[str, Any]
+
+    @property
+    def ssh_password(self) -> str:
+        return str(self.ssh.get("password") or "")
+
+    @property
+    def sudo_password(self) -> str:
+        return str(self.sudo.get("become_pass") or "")
+
+    def command(self, words: list[str]) -> list[str]:
+        """Return the local command that runs `words` on the node, with privileges."""
+        words = [*self._sudo_command(), *words]
+        return [*self._ssh_command(), shlex.join(words)] if self.ssh else words
+
+    def environment(self) -> dict[str, str]:
+        askpass = {
+            "SSH_ASKPASS": str(Path(__file__).with_name("askpass")),
+            "SSH_ASKPASS_REQUIRE": "force",
+            "MONSTERSTACK_SSH_PASSWORD": self.ssh_password,
+        }
+        return {**os.environ, **(askpass if self.ssh_password else {})}
+
+    def _sudo_command(self) -> list[str]:
+        user = self.sudo.get("become_user") or "root"
+        if not self.sudo or user == self.ssh.get("remote_user"):
+            return []
+        # Without -n, sudo prompts, and a missing password can be reported as such.
+        flags = shlex.split(self.sudo["become_flags"] or "")
+        flags = [re.sub(r"^(-\w*)n", r"\1", flag) for flag in flags]
+        flags = [flag for flag in flags if flag not in ("-", "-S", "--non-interactive")]
+        program = shlex.split(self.sudo["become_exe"] or "sudo")
+        return [*program, *flags, "-S", "-p", PROMPT, "-u", user]
+
+    def _ssh_command(self) -> list[str]:
+        """Return the options in Ansible's order, because ssh takes an option's first value."""
+        ssh, key = self.ssh, self.ssh["private_key_file"]
+        words = [
+            ssh["ssh_executable"],
+            *shlex.split(ssh["ssh_args"] or ""),
+            *_options(
+                StrictHostKeyChecking=None if ssh["host_key_checking"] else "no",
+                Port=ssh["port"],
+                IdentityFile=key and f'"{os.path.expanduser(key)}"',
+                User=ssh["remote_user"] and f'"{ssh["remote_user"]}"',
+                ConnectTimeout=ssh["timeout"],
+            ),
+            *shlex.split(ssh["ssh_common_args"] or ""),
+            *shlex.split(ssh["ssh_extra_args"] or ""),
+            *_options(
+                BatchMode="no" if self.ssh_password else "yes",
+                NumberOfPasswordPrompts=1,
+                ServerAliveInterval=10,
+            ),
+        ]
+        if "controlpersist" in " ".join(words).lower():
+            folder = Path(ssh["control_path_dir"]).expanduser()
+            folder.mkdir(0o700, parents=True, exist_ok=True)
+            # Two projects may have the same address behind different bastions.
+            name = hashlib.sha256(repr((words, ssh["host"], os.getcwd())).encode()).hexdigest()
+            words += _options(ControlPath=f'"{folder / name[:12]}"')
+        return [*words, "-T", "--", ssh["host"]]
+
+
+def _options(**values: object) -> list[str]:
+    return [word for name, value in values.items() if value for word in ("-o", f"{name}={value}")]
+
+
+class Session:
+    """One run of remote.py. One thread receives, and any may send. Raises NodeError."""
+
+    def __init__(self, host: Host) -> None:
+        self.host = host
+        self._received, self._errors = bytearray(), b""
+        self._sending, self._sent_password = threading.Lock(), False
+        # The program arrives as input, which keeps it out of sudo's log.
+        source = Path(remote.__file__).read_bytes()
+        loader = (
+            f"import sys; print(end='{READY}', flush=True); "
+            f"exec(sys.stdin.buffer.read({len(source)}))"
+        )
+        self._start([*shlex.split(host.python), "-ISc", loader])
+        try:
+            while READY.encode() not in self._received:
+                self._receive_more()
+                self._answer_sudo()
+        except NodeError:
+            self.close()
+            raise
+        self._received.clear()  # a login script may have printed something
+        self._write(source)
+
+    def _start(self, words: list[str]) -> None:
+        self._wire, wire = socket.socketpair()
+        self._stderr, stderr = socket.socketpair()
+        try:
+            with wire, stderr:
+                self._process = subprocess.Popen(
+                    self.host.command(words),
+                    env=self.host.environment(),
+                    stdin=wire.fileno(),
+                    stdout=wire.fileno(),
+                    stderr=stderr.fileno(),
+                    start_new_session=True,  # Ctrl-C must not end a shared connection's bastion
+                )
+        except OSError as problem:
+            raise self._error(str(problem)) from problem
+        atexit.register(self._terminate)
+        self._selector = selectors.PollSelector()
+        for source in (self._wire, self._stderr):
+            self._selector.register(source, selectors.EVENT_READ)
+
+    def _answer_sudo(self) -> None:
+        if PROMPT.encode() not in self._errors:
+            return
+        if not self.host.sudo_password:
+            raise LoginError(f"{self.host.name}: sudo needs a password. Pass -K.")
+        if self._sent_password:
+            raise LoginError(f"{self.host.name}: sudo rejected the password.")
+        self._errors, self._sent_password = b"", True
+        self._write(os.fsencode(f"{self.host.sudo_password}\n"))
+
+    def _error(self, text: str) -> NodeError:
+        kind = LoginError if "Permission denied (" in text else NodeError
+        return kind(f"{self.host.name}: {printable(' '.join(text.split()))}")
+
+    def _receive_more(self) -> None:
+        seconds = max(SILENCE_SECONDS, self.host.ssh.get("timeout", 0) + 1)
+        ready = [key.fileobj for key, _events in self._selector.select(seconds)]
+        if not ready:
+            raise self._error(f"no response within {seconds} s")
+        if self._stderr in ready:
+            if not (data := self._stderr.recv(CHUNK)):
+                self._selector.unregister(self._stderr)
+            self._errors = (self._errors + data)[-1000:]
+            return
+        with contextlib.suppress(ConnectionError):
+            if data := self._wire.recv(CHUNK):
+                self._received += data
+                return
+        raise self._error(self._errors.decode(errors="replace") or "the connection was lost")
+
+    def _read(self, count: int) -> bytes:
+        while len(self._received) < count:
+            self._receive_more()
+        data = bytes(self._received[:count])
+        del self._received[:count]
+        return data
+
+    def _write(self, data: bytes) -> None:
+        # The receiving thread reports a lost connection, with ssh's own message.
+        with self._sending, contextlib.suppress(OSError):
+            self._wire.sendall(data)
+
+    def send(self, kind: Frame, data: bytes) -> None:
+        self._write(HEADER.pack(kind, len(data)) + data)
+
+    def request(self, operation: str, **arguments: Any) -> None:
+        """Start one of remote.Operations."""
+        self.send(Frame.REQUEST, json.dumps([operation, arguments]).encode())
+
+    def frames(self) -> Iterator[tuple[Frame, bytes]]:
+        """Yield the frames of the running operation; the last one is its RESULT."""
+        kind = None
+        while kind != Frame.RESULT:
+            kind, size = HEADER.unpack(self._read(HEADER.size))
+            data = self._read(size)
+            if kind == Frame.ERROR:
+                raise self._error(data.decode(errors="replace"))
+            if kind != Frame.HEARTBEAT:
+                yield Frame(kind), data
+
+    def call(self, operation: str, **arguments: Any) -> Any:
+        """Run an operation that has no output, and return its result."""
+        self.request(operation, **arguments)
+        return json.loads(dict(self.frames())[Frame.RESULT])
+
+    def get(self, path: str, **query: Any) -> Any:
+        """Return the engine's response to a GET request, or None for a missing object."""
+        return self.call("get", targets=[target(path, **query)])[0]
+
+    def _terminate(self) -> None:
+        with contextlib.suppress(OSError):
+            self._wire.shutdown(socket.SHUT_RDWR)
+        with contextlib.suppress(PermissionError):  # a local sudo ends with its input
+            self._process.terminate()
+
+    def close(self) -> None:
+        atexit.unregister(self._terminate)
+        self._terminate()
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self._process.wait(0.2)
+        self._wire.close()
+        self._stderr.close()
+
+
+def target(path: str, **query: Any) -> str:
+    """Return a path of the engine's API with a query, whose values are sent as JSON."""
+    return f"{path}?{urlencode({name: json.dumps(value) for name, value in query.items()})}"
