@@ -1,6 +1,6 @@
 """Compare `monsterstack ps` and `exec` with a plain `ssh NODE sudo docker ...`.
 
-    python -m benchmarks.command INVENTORY STACK SERVICE
+    PYTHONPATH=cli:collections python -m benchmarks.command INVENTORY STACK SERVICE
 
 Both sides use the inventory's SSH settings and take turns. Plain SSH is told the node, and looks
 the container up there. The cluster must need no passwords.

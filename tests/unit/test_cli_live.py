@@ -189,9 +189,11 @@ def test_an_interrupted_exec_stops_its_command(start, engine, code):
 
 
 @pytest.mark.parametrize("password", ["", "wrong"])
-def test_sudo_without_the_right_password_fails(hosts, password):
-    with pytest.raises(LoginError):
-        Session(dataclasses.replace(hosts[1], sudo=hosts[1].sudo | {"become_pass": password}))
+def test_sudo_without_the_right_password_is_not_tried_again(hosts, password):
+    for attempt in (password, "open sesame"):
+        hosts[1].sudo["become_pass"] = attempt
+        with pytest.raises(LoginError):
+            Session(hosts[1])
 
 
 FAILURES = {

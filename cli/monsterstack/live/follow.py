@@ -18,7 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import lo
 
 from .cluster import Cluster
 from .remote import Frame
-from .ssh import Host, LoginError, NodeError, Session, target
+from .ssh import Host, NodeError, Session, target
 from .terminal import exit_on_closed_pipe, note, printable, show, spawn
 
 COLOURS = ("cyan", "yellow", "green", "magenta", "blue", "bright_cyan", "bright_magenta")
@@ -102,8 +102,6 @@ class NodeLog:
                     if not self._start:
                         histories.put(None)
                 is_lost = True
-                if isinstance(problem, LoginError):  # more attempts could lock the account
-                    return
             time.sleep(RETRY_SECONDS)
 
     def _history(self, session: Session) -> list[logs.Line]:

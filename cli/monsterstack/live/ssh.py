@@ -14,7 +14,7 @@ import socket
 import subprocess
 import threading
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -50,6 +50,7 @@ class Host:
     python: str
     ssh: Mapping[str, Any]
     sudo: Mapping[str, Any]
+    rejections: list[str] = field(default_factory=list)
 
     @property
     def ssh_password(self) -> str:
@@ -121,6 +122,8 @@ class Session:
     """One run of remote.py. One thread receives, and any may send. Raises NodeError."""
 
     def __init__(self, host: Host) -> None:
+        if host.rejections:  # more attempts could lock the account
+            raise LoginError(host.rejections[0])
         self.host = host
         self._received, self._errors = bytearray(), b""
         self._sending, self._sent_password = threading.Lock(), False
@@ -135,7 +138,9 @@ class Session:
             while READY.encode() not in self._received:
                 self._receive_more()
                 self._answer_sudo()
-        except NodeError:
+        except NodeError as problem:
+            if isinstance(problem, LoginError):
+                host.rejections.append(problem.message)
             self.close()
             raise
         self._received.clear()  # a login script may have printed something

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
-from .ssh import Host, LoginError, NodeError, Session
+from .ssh import Host, NodeError, Session
 from .terminal import exit_on_closed_pipe, note, printable, show
 
 WATCH_SECONDS = 2
@@ -39,8 +39,7 @@ class Poll(Generic[T]):
     def results(self) -> dict[str, T | None]:
         """Return each node's result, or None. A node that failed before delays no round."""
         for host in self._hosts:
-            is_busy = host.name in self._threads and self._threads[host.name].is_alive()
-            if not is_busy and not isinstance(self._failures.get(host.name), LoginError):
+            if host.name not in self._threads or not self._threads[host.name].is_alive():
                 thread = threading.Thread(target=self._ask, args=[host], daemon=True)
                 self._threads[host.name] = thread
                 thread.start()

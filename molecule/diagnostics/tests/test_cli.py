@@ -51,7 +51,7 @@ def test_a_shell_has_the_terminals_size_keys_and_exit_code():
 
 
 def test_logs_have_each_line_once_through_an_update():
-    with start("logs", "-f", "count") as terminal:
+    with start("logs", "-f", "-n", "9999", "count") as terminal:
         terminal.expect(r"old-1 3\.")
         terminal.expect(r"old-2 3\.")
         cluster().managers[0].run("docker service update -d --env-add AGE=new clitest_count")
