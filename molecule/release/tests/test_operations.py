@@ -147,7 +147,7 @@ def test_a_named_check_is_skipped_and_the_others_are_not(tiny, undo):
     worker = cluster().workers[0]
     undo(worker.run, "systemctl stop listener")
     worker.run(f"systemd-run --unit listener python3 -m http.server -d /mnt {tiny.port}")
-    until(lambda: worker.get("/", tiny.port)[0] == 200, 30, "the listener")
+    until(lambda: worker.run(f"ss -Hlnt sport = :{tiny.port}"), 30, "the listener")
     tiny.write({"web": tiny.web(deploy={"replicas": 1})})
     rejected = tiny.release("1", "skip_checks=host-clock")
     assert (rejected.code != 0, tiny.services()) == (True, set()), rejected.output
