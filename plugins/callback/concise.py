@@ -24,7 +24,6 @@ requirements:
 """
 
 import atexit
-import re
 import time
 from typing import Any
 
@@ -38,8 +37,6 @@ from ..plugin_utils.subcommand_advice import reworded
 from ..plugin_utils.subcommands import Invocation
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
-# The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
-FILE_PREFIX = re.compile(r"^(\w+: )[\w ]+ \| ")
 
 
 class Concise(heartbeat.CallbackModule):
@@ -87,7 +84,7 @@ class Concise(heartbeat.CallbackModule):
                 self._print([] if part.get("skipped") else as_lines(f"{host}: {text}"))
         elif answer.get("changed"):
             verb = "would change" if result.task.check_mode else "changed"
-            title = FILE_PREFIX.sub(r"\1", heartbeat.title(result.task))
+            title = heartbeat.short_title(result.task)
             self._changed.setdefault(f"{title}: {verb}", []).append(host)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:

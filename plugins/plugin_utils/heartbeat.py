@@ -9,6 +9,7 @@ that it also covers playbooks of users.
 from __future__ import annotations
 
 import atexit
+import re
 import sys
 import threading
 import time
@@ -23,11 +24,18 @@ from . import printing, progress
 SILENT_SECONDS = 12.0
 TICK_SECONDS = 0.25
 MOST_HOSTS = 8
+# The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
+FILE_PREFIX = re.compile(r"^(\w+: )[\w ]+ \| ")
 
 
 def title(task: Any) -> str:
     """Return a task's name, prefixed with its role's short name."""
     return str(task.get_name()).strip().removeprefix("monsterstack.swarm.").replace(" : ", ": ", 1)
+
+
+def short_title(task: Any) -> str:
+    """Return the title for a progress line, without the name of the task's file."""
+    return FILE_PREFIX.sub(r"\1", title(task))
 
 
 def on_hosts(hosts: Sequence[str]) -> str:
@@ -101,7 +109,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         del is_conditional
-        self._title = title(task)  # only now is the name templated
+        self._title = short_title(task)  # only now is the name templated
         if not printing.Output.concise:  # other callbacks print each task
             self._heartbeat.printed_at = time.monotonic()
 
