@@ -230,7 +230,7 @@ JOINING: Answers = {
 def test_a_restore_goes_on_in_a_cluster_that_is_there(tmp_path: Path) -> None:
     """Engines are left alone, missing volumes come back, nobody makes a cluster of one."""
     plays = yaml.safe_load((PROJECT / "playbooks/restore.yml").read_text())
-    names = ("Engines, volumes, and the state", "One manager becomes")
+    names = ("Install the engines", "Rebuild the cluster")
     plays = [play for play in plays if play["name"].startswith(names)]
     assert len(plays) == 2
     volume = {"name": "shop_data", "labels": {}, "file": "0/w1/shop_data.tar"}

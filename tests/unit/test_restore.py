@@ -94,7 +94,7 @@ class Controller:
         (play,) = (
             play
             for play in yaml.safe_load((PROJECT / "playbooks/restore.yml").read_text())
-            if play["name"].startswith("Engines")
+            if play["name"].startswith("Install the engines")
         )
         steps = [
             {

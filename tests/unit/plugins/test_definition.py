@@ -53,7 +53,7 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
         [
             "backup[0].servcie: nothing here reads this key. Did you mean service?",
             "backup[0].service: it is missing. Add it: the service that uses it; "
-            "`STACK_SERVICE` and `STACK_VOLUME` are right too.",
+            "`STACK_SERVICE` and `STACK_VOLUME` also work.",
         ],
     ),
     "a number for a tag": (
