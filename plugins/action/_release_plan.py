@@ -23,6 +23,7 @@ from ..module_utils.release.plan import (
     lint_options,
 )
 from ..plugin_utils import lint_report, printing
+from ..plugin_utils.advice import as_typed
 from ..plugin_utils.documents import complete_stack
 from ..plugin_utils.release_inputs import RoleInputs
 from ..plugin_utils.secret_values import secret_names
@@ -144,7 +145,7 @@ class ActionModule(StackAction):
             if problem := lint_report.publish(self._display, options, False, lint):
                 return printing.refuse(self, problem)
             for warning in lint["warnings"]:
-                self._display.warning(warning)
+                self._display.warning(as_typed(warning))
         printing.say(self._display, plan.lines)
         # plan.yml rejects in a task of its own, so that its caller still gets the file's text.
         if plan.rejections and releases:

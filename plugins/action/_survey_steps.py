@@ -27,6 +27,7 @@ from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
 from ..plugin_utils import _compat, printing, stack_inputs
+from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
 from ..plugin_utils.stack_files import DefinitionError, definition_text
 from . import cluster_plan, credentials_plan, preflight, work_plan
@@ -355,7 +356,7 @@ class ActionModule(ActionBase):
         name = OURS + action.__name__.rpartition(".")[2]
         given = {key: value for key, value in args.items() if value is not None}
         result = _compat.run_action(self, name, given, self._context.values.templar)
-        self._warnings += result.pop("warnings", ())
+        self._warnings += map(as_typed, result.pop("warnings", ()))
         if result.get("failed"):
             raise RejectedError(result)
         return result

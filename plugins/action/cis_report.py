@@ -14,6 +14,8 @@ from ..plugin_utils import printing, reports
 
 # The variable in which the nodes' tasks have registered cis_checks.
 REGISTERED = "__cis_checks"
+FAILED = "These requirements are not met by the nodes or services that follow each:"
+REMEDY = "docs/security.md shows how to harden a service, and how to add an exception."
 
 SPEC: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},
@@ -49,6 +51,6 @@ class ActionModule(ActionBase):
         if writes and (problem := reports.write(args["file"], table["markdown"])):
             return printing.refuse(self, problem)
         if table["failed"]:
-            return printing.refuse(self, table["failed"])
+            return printing.refuse(self, [FAILED, *table["failed"], REMEDY])
         # The report changes no host, so the task is never `changed`.
         return {**printed, "rows": table["rows"], "counts": table["counts"]}

@@ -33,6 +33,7 @@ from ansible.utils.display import Display
 
 from ..module_utils.model.text import as_lines
 from ..plugin_utils import _compat, failures, heartbeat, left_out, phases, printing, progress
+from ..plugin_utils.advice import as_typed
 from ..plugin_utils.subcommand_advice import reworded
 from ..plugin_utils.subcommands import Invocation
 
@@ -138,9 +139,8 @@ class Concise(heartbeat.CallbackModule):
 
     def _ended(self, result: Any) -> None:
         super()._ended(result)
-        if self._invocation:
-            for warning in result.result.pop("warnings", None) or ():
-                self._display.warning(reworded(str(warning), self._invocation))
+        for warning in result.result.pop("warnings", None) or ():
+            self._display.warning(as_typed(str(warning)))
         self._handle_warnings(result.result)
 
     def _print_changes(self) -> None:

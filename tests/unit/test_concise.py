@@ -114,3 +114,12 @@ def test_verbose_output_is_ansibles(tmp_path):
     done, lines = play(tmp_path, tasks, "-v", "--limit=m1")
     assert "TASK [Refuse]" in done.output
     assert lines.count("The cause.") == 1
+
+
+def test_a_command_in_a_warning_gets_the_inventory(tmp_path):
+    module = MODULE.partition("progress.event")[0]
+    module += 'module.warn("Run: ansible-playbook playbooks/doctor.yml"); module.exit_json()'
+    tasks = [{f"{OURS}._volume_restore": {}}]
+    done, lines = play(tmp_path, tasks, modules={"_volume_restore": module})
+    (warning,) = (line for line in lines if "Run: " in line)
+    assert re.search(r"doctor\S* -i \S*inventory/mine", warning), done.output

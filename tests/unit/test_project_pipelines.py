@@ -17,7 +17,7 @@ GITHUB = yaml.safe_load((EXAMPLE / ".github/workflows/deploy.yml").read_text())
 HEADER, GITLAB = yaml.safe_load_all((EXAMPLE / ".gitlab-ci.yml").read_text())
 TOKEN = "the-job-token"
 # Lines of status.yml, from a cluster with two previews of each platform and another stack's.
-STATUS = """SERVICE          TASKS  RELEASE  IMAGE   PORTS  UPDATE
+STATUS = """SERVICE          TASKS  TAG      IMAGE   PORTS  UPDATE
 shop_web         2/2    1.0      web:1   -      -
 shop-mr-7_web    2/2    1.0      web:1   -      -
 shop-mr-8_web    0/2    1.0      web:1   -      -

@@ -56,7 +56,7 @@ class Mover:
             if not reached.is_below(self._layout.spread):
                 break
         result = self._verdict()
-        line = f"{self._name}: spread over {', '.join(dict.fromkeys(result.nodes))} again"
+        line = f"{self._name}: spread restored, on {', '.join(dict.fromkeys(result.nodes))}"
         if self._layout.spread.is_below(goal):
             line = (
                 f"{self._name}: runs on fewer nodes or zones than before, because no other node "

@@ -132,6 +132,8 @@ def release_summary(
         elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and movable:
             lines.append(f"    all on {service['nodes'][0]}: rebalance.yml spreads its tasks")
     if deployed and not dry:
+        if restored := (files.get("recorded") or {}).get("number"):
+            lines.append(f"  rolled back to number {restored}")
         lines += _numbers(result.get("record") or {}, running.get("current") or {})
     has = "would have" if dry else "has"
     for name, entry in sorted((scale or {}).items()):

@@ -30,7 +30,7 @@ EXCEPTIONS = {
     "2.9": [
         (
             ".*",
-            "tasks run as users of their own without capabilities; shifted user ids "
+            "4.1 and 5.4 check the privileges of tasks; shifted user ids "
             "would break the file ownership in existing volumes",
         )
     ],

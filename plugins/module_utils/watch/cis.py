@@ -258,7 +258,7 @@ CHECKS = (
     Check("5.5", "No privileged containers", _wrong(lambda c: c["HostConfig"].get("Privileged"))),
     Check("5.6", "No sensitive folders of the host are mounted", _each(_mounts(_sensitive))),
     Check("5.8", "No privileged ports of the host", _each(
-        lambda c: ", ".join(str(p) for p in _published(c) if p < 1024) or None)),
+        lambda c: ", ".join(str(p) for p in dict.fromkeys(_published(c)) if p < 1024) or None)),
     Check("5.10", "The host's network is not shared", _each(_host("NetworkMode"))),
     Check("5.11", "Memory is limited", _wrong(lambda c: not c["HostConfig"].get("Memory"))),
     Check("5.12", "CPU is limited", _wrong(lambda c: not any(

@@ -138,7 +138,7 @@ def _node(
         "labels": sorted(key for key in node["labels"] if key != "zone"),
         "tasks": [
             {
-                "label": f"{_short(task)}.{task['slot']}" if task["slot"] else _short(task),
+                "label": _task_label(task, hues),
                 "service": task["service"],
                 "state": task["state"],
                 "level": TASK_LEVELS.get(task["state"], "warn"),
@@ -150,8 +150,12 @@ def _node(
     }
 
 
-def _short(task: Mapping[str, Any]) -> str:
-    return str(task["service"]).rpartition("_")[2]
+def _task_label(task: Mapping[str, Any], services: Iterable[str]) -> str:
+    """Return `web.1`, or `shop_web.1` if several services have that short name."""
+    short = str(task["service"]).rpartition("_")[2]
+    is_ambiguous = sum(name.rpartition("_")[2] == short for name in services) > 1
+    name = str(task["service"]) if is_ambiguous else short
+    return f"{name}.{task['slot']}" if task["slot"] else name
 
 
 def _service(
@@ -250,7 +254,8 @@ def _problems(
         if has_no_place(service):
             found.append({"level": "bad", "text": f"{service['full_name']}: {NO_PLACE}"})
         if service["updating"]:
-            text = f"{service['full_name']}: update {service['updating']}"
+            state = "in progress" if service["updating"] == "updating" else service["updating"]
+            text = f"{service['full_name']}: update {state}"
             found.append({"level": _worst((service["level"], "warn")), "text": text})
     return found
 
@@ -397,7 +402,7 @@ def table(view: Data) -> str:
          f"{'healthy' if view['level'] == 'good' else 'unhealthy'}",
          *problems],
         _section(["NODE", "ZONE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "TASKS"], nodes),
-        _section(["SERVICE", "TASKS", "RELEASE", "IMAGE", "PORTS", "UPDATE"], services),
+        _section(["SERVICE", "TASKS", "TAG", "IMAGE", "PORTS", "UPDATE"], services),
         _section(["HTTPS", "EXPIRES", "SERVED BY"], certificates),
         _section(["VOLUME", "LAST BACKUP"], backups),
         _section(["WHEN", "SUBJECT", "RESULT", "DETAILS"], events),

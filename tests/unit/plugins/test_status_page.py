@@ -277,3 +277,8 @@ def test_the_release_of_a_stopped_stack_does_not_run() -> None:
         service["stopped"] = service["stack"] == "shop"
     said = [one["verdict"] for one in view(status)["events"] if one["title"] == "shop 2.1"]
     assert said == ["converged · the stack is stopped"]
+
+
+@pytest.mark.parametrize(("other", "label"), [("blog_db", "web.1"), ("blog_web", "shop_web.1")])
+def test_a_task_has_its_stack_in_its_label_where_that_is_needed(other, label):
+    assert status_page._task_label({"service": "shop_web", "slot": 1}, ["shop_web", other]) == label

@@ -235,3 +235,10 @@ def test_no_rebalance_is_advised_that_cannot_help(fixed) -> None:
         {**RESULT, "services": {"page": page}}, "shop", "1", False, {}, HOSTS, HOSTS, 80, {}
     )
     assert not [line for line in lines if "rebalance" in line]
+
+
+@pytest.mark.parametrize(("recorded", "count"), [({"number": 4}, 1), (None, 0)])
+def test_a_rollback_names_the_release_that_it_restored(recorded, count):
+    more = {"deployed": True, "files": {"recorded": recorded}}
+    lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, HOSTS, 80, {}, **more)
+    assert lines.count("  rolled back to number 4") == count
