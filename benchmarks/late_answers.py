@@ -22,6 +22,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe, probe_samples
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_samples import Sample
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from benchmarks.services.harness import Process, wait_until
 from tests.edge.loopback import HOST, SECURE, written
@@ -63,7 +64,7 @@ def measure(limit: str | None, stall: float) -> str:
         wait_until(lambda: visitors.shoot(probe.Shot(0, edge, False)).kind == "ok", "an answer")
         asked.clear()
         threading.Timer(STALL_AT, worker.submit, (time.sleep, stall)).start()
-        samples: list[probe.Sample] = []
+        samples: list[Sample] = []
         probe.run(
             probe.schedule(RATE, WHOLE, [edge]), visitors.shoot, samples.append, lambda: False
         )

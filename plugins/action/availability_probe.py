@@ -27,6 +27,7 @@ from ..module_utils.watch.probe_files import (
     identity,
     new_run,
 )
+from ..module_utils.watch.probe_samples import Sample
 from ..module_utils.watch.secure import Ways
 from ..module_utils.watch.smoke import FROM_A_MANAGER
 from ..plugin_utils import _compat, deprecated, filtered_ports, printing, progress
@@ -197,7 +198,7 @@ def _on_host(head: Mapping[str, Any]) -> bool:
     return bool(head["asked_from"] != CONTROLLER)
 
 
-def _advice(head: Mapping[str, Any], samples: list[probe.Sample]) -> str:
+def _advice(head: Mapping[str, Any], samples: list[Sample]) -> str:
     """Return advice if the controller got no response at all, else an empty string."""
     if not _on_host(head) and probe_samples.is_unheard(samples):
         return (

@@ -373,7 +373,7 @@ def main() -> None:
     )
     params = module.params
     if params["job"]:
-        module.exit_json(**async_job.collect(Path(params["job"]).expanduser(), JOB_TIMEOUT))
+        module.exit_json(**async_job.collect(Path(params["job"]), JOB_TIMEOUT))
     address, peers = params["address"], params["peers"]
     try:
         for ip in (address, *peers.values()):

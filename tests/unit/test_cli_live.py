@@ -25,8 +25,11 @@ from monsterstack.live.inventory import Inventory, cache_file
 from monsterstack.live.remote import HEADER
 from monsterstack.live.ssh import Host, LoginError, Session
 from monsterstack.project import Project
-from tests.unit.test_cli import project, write  # noqa: F401
+from tests.unit import test_cli
+from tests.unit.test_cli import write
 from tests.unit.test_cli_terminal import MAIN, PATIENCE
+
+project = test_cli.project  # an autouse fixture
 
 SSH = """#!/bin/sh
 while [ "$1" != -- ]; do shift; done

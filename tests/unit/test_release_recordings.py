@@ -53,10 +53,10 @@ AS_SITE = [
 ]
 
 
-def release(tmp_path, playbook, *options, files=PLAIN, compared=(), verdicts=(), **inventory):
+def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), **inventory):
     shop = tmp_path / "stacks/shop"
     shop.mkdir(parents=True)
-    for name, text in files.items():
+    for name, text in (files or PLAIN).items():
         (shop / name).write_text(text)
     facts = info("m1", exposed=[], files={}, releases={"shop": RUNNING}, locks=[])
     image = {"name": "web", "tag": "2", "exists": True, "digest": NEW, "ref": f"web:2@{NEW}"}

@@ -113,7 +113,7 @@ def test_every_playbook_starts_by_validating_the_command_line(name):
 def test_help_needs_no_inventory() -> None:
     done = ansible_playbook("playbooks/help.yml", "-e", "playbook=scale")
     assert done.returncode == 0, done.stdout
-    assert re.search(r"^scale\.yml +sets the replicas", done.stdout, re.M)
+    assert re.search(r"^scale\.yml +sets the number of replicas", done.stdout, re.M)
     assert re.search(r"^lock_wait +seconds .*whole number from 0 .*default: 0", done.stdout, re.M)
     assert "confirm" not in done.stdout
     done = ansible_playbook("playbooks/help.yml", "-e", "playbook=scael")

@@ -17,6 +17,7 @@ from ..release import volumes
 from . import data, lint, neighbours, swarmkit
 from .capacity import room_lines
 from .labels import MONITORING, middlewares_of
+from .lint_facts import Image, Swarm
 
 
 def references_of(image: dict[str, Any]) -> list[str]:
@@ -51,7 +52,7 @@ def subnet_size(engine: Engine) -> int | None:
         return None
 
 
-def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -> lint.Swarm:
+def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -> Swarm:
     """Gather the facts about the swarm that the lint rules need."""
     stack = params["stack"]
     services = engine.get("/services")
@@ -121,7 +122,7 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
     }
     networks = engine.get("/networks", filters={"scope": ["swarm"]})
     coming = frozenset(params["to_come"])
-    return lint.Swarm(
+    return Swarm(
         free=free,
         taken_ports=taken["ingress"],
         taken_on_nodes=taken["host"],
@@ -138,7 +139,7 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
             for reference in references_of(image)
         },
         facts={
-            image: lint.Image(platforms.get(image), has_health_check(engine, image))
+            image: Image(platforms.get(image), has_health_check(engine, image))
             for image in filter(references.REFERENCE.fullmatch, images)
         },
         ssh_ports=frozenset(params["ssh_ports"]),

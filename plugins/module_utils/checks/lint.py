@@ -24,9 +24,7 @@ from . import data
 from .capacity import check_room, inventory_nodes
 from .inventory import check_ports
 from .labels import check_labels
-from .lint_facts import Image as Image
-from .lint_facts import Swarm as Swarm
-from .lint_facts import eligible_nodes
+from .lint_facts import Swarm, eligible_nodes
 from .lint_objects import check_networks, check_objects
 from .lint_ports import (
     PORT_ADDRESS_REMEDY,

@@ -16,6 +16,7 @@ RESERVED = ("invocation", "warnings", "deprecations", "exception")
 
 def collect(results_file: Path, timeout: float) -> dict[str, Any]:
     """Wait for the job's result, return it, and remove its file. Return a failure on timeout."""
+    results_file = results_file.expanduser()  # Ansible's default is ~/.ansible_async
     result = {"failed": True, "msg": f"the background job has not ended after {timeout:g} s"}
     for _last in attempts(timeout, 0.2):
         try:

@@ -18,7 +18,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
-from .probe_samples import Sample as Sample
+from .probe_samples import Sample
 from .secure import SCHEME, Ways
 from .smoke import Answer, in_request, judge
 

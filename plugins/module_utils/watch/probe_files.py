@@ -24,6 +24,7 @@ from typing import Any
 from ..engine.lock import begun, ended, exists, runs
 from ..engine.waiting import attempts, wait_until
 from . import probe, probe_chart, probe_samples, secure
+from .probe_samples import Sample
 
 RUN = re.compile(r"\d{8}T\d{6}\.\d{6}Z-\d+")
 KEPT_RUNS = 20
@@ -180,7 +181,7 @@ class ProbeFolder:
 
                 counts = probe_samples.from_first_response(nodes if options.get("new_port") else ())
 
-                def record(sample: probe.Sample) -> None:
+                def record(sample: Sample) -> None:
                     if counts(sample):
                         out.write(json.dumps(asdict(sample)) + "\n")
 
@@ -270,7 +271,7 @@ class ProbeFolder:
         data = data[: data.rfind(b"\n") + 1]
         return data.decode("utf-8"), offset + len(data)
 
-    def read(self) -> tuple[dict[str, Any], list[probe.Sample]]:
+    def read(self) -> tuple[dict[str, Any], list[Sample]]:
         """Return the head and the samples so far. Raises ProbeError if no probe was started."""
         try:
             text = self.samples_file.read_text(encoding="utf-8")
@@ -279,7 +280,7 @@ class ProbeFolder:
         rows = [json.loads(line) for line in text.splitlines(keepends=True) if line[-1] == "\n"]
         if not rows:
             raise ProbeError(f"{self.folder}: the probe has not begun yet.")
-        return rows[0], [probe.Sample(**row) for row in rows[1:]]
+        return rows[0], [Sample(**row) for row in rows[1:]]
 
     def report(self, title: str) -> dict[str, Any]:
         """Write the report as JSON and SVG, and return it. Raises ProbeError."""

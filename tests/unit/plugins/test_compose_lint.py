@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint import (
-    Image,
     Swarm,
     lint,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint_facts import Image
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 

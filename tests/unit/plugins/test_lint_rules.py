@@ -10,13 +10,13 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import cluster_lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint import (
-    Image,
     Swarm,
     judge,
     lint,
     outcome,
     planned,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint_facts import Image
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     Engine,
     EngineError,
