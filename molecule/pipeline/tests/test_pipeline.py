@@ -316,17 +316,15 @@ def test_a_good_commit_is_built_and_released_while_the_worker_is_off(project):
     assert run.code == 0, run.output
     assert project.page() == (200, f"Welcome from shop, version {tag}")
     result = project.result("release")
-    for one in (
-        project.result("build", "site"),
-        result,
-        project.result("prune-previews", "status"),
-    ):
+    for one in (project.result("build", "site"), result):
         assert (one["succeeded"], one["unreachable"]) == (True, ["w1"])
+    status = project.result("prune-previews", "status")  # status.yml connects only to managers
+    assert (status["succeeded"], status["unreachable"]) == (True, [])
     (release,), (probe,) = result["releases"], result["probes"]
     assert (release["tag"], release["verdict"]) == (tag, "converged")
     assert release["services"]["web"]["image"].startswith(f"{project.registry}/acme/shop/shop/web:")
     report = ElementTree.fromstring(project.artifact("release", "rolling_update/junit.xml"))
-    assert (report.get("tests"), report.get("failures")) == ("4", "0")
+    assert (report.get("tests"), report.get("failures")) == ("5", "0")
     assert [case.get("name") for case in report.iterfind(".//testcase[skipped]")] == ["node w1"]
     (event,) = project.notified()
     assert (event["release"], event["succeeded"], event["unreachable"]) == (release, True, ["w1"])
