@@ -15,9 +15,9 @@ from ..plugin_utils import left_out, printing
 from ..plugin_utils.release_summary import summary
 
 SPEC: dict[str, Any] = {
-    **{name: {"type": "dict", "required": True} for name in ("record", "inputs", "summary")},
+    **{name: {"type": "dict", "default": {}} for name in ("record", "summary", "images")},
+    "inputs": {"type": "dict", "required": True},
     "nodes": {"type": "list", "elements": "str", "required": True},
-    "images": {"type": "dict", "default": {}},
     "sources": {"type": "str", "default": ""},
     "lost": {"type": "int", "default": 0},
 }
@@ -73,7 +73,7 @@ def _stale_sources(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) 
     if not changed:
         return []
     return [
-        f"Warning: the sources or build arguments of {', '.join(changed)} differ from what runs. "
-        "A tag is built only once, so release them under a new one: "
+        f"Warning: the sources or build arguments of {', '.join(changed)} have changed since "
+        "the build. A tag is built only once, so release them under a new one: "
         f"ansible-playbook playbooks/rolling_update.yml -e stack={inputs['name']} -e tag=NEW_TAG"
     ]

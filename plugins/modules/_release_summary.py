@@ -18,9 +18,9 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes.controller
 options:
   record:
-    description: What the role C(stack) left as C(stack_record); empty if only images were made.
+    description: The C(stack_record) of the role C(stack). Without it, only warnings are printed.
     type: dict
-    required: true
+    default: {}
   inputs:
     description: What M(monsterstack.swarm.stack_inputs) says of the stack.
     type: dict
@@ -33,7 +33,7 @@ options:
   summary:
     description: Further options of P(monsterstack.swarm.release_summary#filter).
     type: dict
-    required: true
+    default: {}
   images:
     description: The release's images by name.
     type: dict

@@ -119,3 +119,8 @@ def test_changed_sources_under_the_running_tag_are_named(make_stack):
     run = stack.succeed()
     assert (run.changed, stack.inside("cat", "/page")) == (0, "one")
     assert "-e tag=" in run.text
+    broken = service(image="same/web:${TAG:-1}", build="web", command=["false"])
+    write(stack, services={"web": broken})
+    run = stack.run("site.yml")
+    assert (run.code, run.verdicts["web"] == "converged") == (2, False), run.output
+    assert "-e tag=NEW_TAG" in run.text

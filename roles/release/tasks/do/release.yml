@@ -71,6 +71,18 @@
         state: released
       tags: [always]
 
+    # A failed release has no summary, and its fix is often tried under the same tag.
+    - name: Warn of sources that the failed release lacks
+      monsterstack.swarm._release_summary:
+        inputs: "{{ __inputs }}"
+        nodes: "{{ __present }}"
+        images: "{{ stack_plan.request.config.images }}"
+        sources: "{{ images_sources_dir }}"
+      when:
+        - stack_record.outcome.failure | default([]) | length > 0
+        - __release_builds
+      tags: [stack]
+
 - name: Print the summary
   ansible.builtin.import_tasks: summary.yml
   tags: [always]
