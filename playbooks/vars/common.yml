@@ -39,9 +39,8 @@ secret: "{{ lookup('monsterstack.swarm._context', 'own_secrets') }}"
 # The earlier values while rotate_secrets.yml replaces them, also after it was interrupted.
 outgoing_secret: "{{ query('monsterstack.swarm.credential', *__inputs.renewable, folder=credentials_folder, outgoing=true)
   | items2dict(key_name='name') }}"
-# The values that a release stores, and the names of the secrets that stay in Swarm as they are.
+# The values that a release stores.
 __stack_secrets: "{{ lookup('monsterstack.swarm._context', 'secrets') }}"
-__stack_kept: "{{ lookup('monsterstack.swarm._context', 'kept_secrets') }}"
 __secret_key: "{{ secret_key if secret_key is defined
   else lookup('monsterstack.swarm.credential', 'secret_key', folder=credentials_folder, length=64, chars=['hexdigits']) }}"
 # Logins at other registries; the last one with that at an external registry.

@@ -100,7 +100,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         return {"changed": False, "removed": [], "lines": ["registry: no image to remove"]}
     verb = "would remove" if module.check_mode else "removed"
     lines = [f"registry: {verb} {one.repository}:{tag}" for one in dropped for tag in one.tags]
-    total = f"registry: {verb} {len(dropped)} manifests"
+    total = f"registry: {verb} {len(dropped)} manifest{'' if len(dropped) == 1 else 's'}"
     if not module.check_mode:
         before = size_of(storage)
         (storage / UNFINISHED).touch()

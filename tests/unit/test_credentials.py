@@ -135,7 +135,7 @@ class Controller:
         names = "{{ __stack_secrets | monsterstack.swarm.secret_names(__stack, __secret_key) }}"
         tasks = [
             survey_task(),
-            {"ansible.builtin.debug": {"msg": "names={{ __names | combine(__stack_kept) }}"}},
+            {"ansible.builtin.debug": {"msg": "names={{ __names | combine(__kept) }}"}},
             {"ansible.builtin.debug": {"msg": "folder={{ credentials_folder }}"}},
         ]
         play = {
@@ -143,6 +143,7 @@ class Controller:
             "gather_facts": False,
             "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
             "vars": {
+                "__kept": "{{ lookup('monsterstack.swarm._context', 'kept_secrets') }}",
                 "survey_restore": False,
                 "survey_credentials": not ending,
                 "survey_ending": ending,

@@ -54,7 +54,8 @@ def test_the_swarm_does_not_end_with_them(tmp_path):
 def test_a_rollback_takes_secrets_and_tag_from_the_record(tmp_path, key):
     wishes = {"survey_from_record": True, "survey_release": True}
     again = {"name": f"{OURS}.survey", "tasks_from": "inputs.yml"}
-    shown = {"values": "{{ __stack_secrets }}", "kept": "{{ __stack_kept }}"}
+    kept = "{{ lookup('monsterstack.swarm._context', 'kept_secrets') }}"
+    shown = {"values": "{{ __stack_secrets }}", "kept": kept}
     release = {
         "hosts": "swarm_primary",
         "gather_facts": False,

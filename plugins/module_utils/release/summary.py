@@ -38,7 +38,7 @@ def _changes(running: Mapping[str, Any], tag: str, asked: bool, deployed: bool) 
     if asked:
         return f"tag {tag} as requested"
     # With the same tag, a run deploys changed settings, or repairs manual or interrupted changes.
-    return f"kept tag {tag}, {'with the changes above' if deployed else 'which the cluster runs'}"
+    return f"kept tag {tag}, {'with the changes above' if deployed else 'no service changed'}"
 
 
 def _numbers(record: Mapping[str, Any], before: Mapping[str, Any]) -> list[str]:

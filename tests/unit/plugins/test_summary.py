@@ -93,7 +93,7 @@ RESULT: dict[str, Any] = {
 }
 KEPT: dict[str, tuple[dict[str, Any] | None, bool, str]] = {
     "first": (None, False, "first release, tag 1.0"),
-    "kept": ({"tag": "1.0"}, False, "kept tag 1.0, which the cluster runs"),
+    "kept": ({"tag": "1.0"}, False, "kept tag 1.0, no service changed"),
     "asked": ({"tag": "1.0"}, True, "tag 1.0 as requested"),
     "changed": ({"tag": "0.9"}, True, "changed from tag 0.9 to 1.0"),
 }
