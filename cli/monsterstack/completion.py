@@ -46,7 +46,7 @@ def _project_names(variable: str, params: dict[str, Any], project: Project) -> I
     stacks = list(folder.glob("*/"))
     if variable in ("stack", "without"):
         yield from (stack.name for stack in stacks)
-    elif variable in ("service", "services", "recreate", "volume"):
+    elif variable in ("service", "services", "job", "recreate", "volume"):
         chosen = [stack for stack in stacks if stack.name in (params.get("stack") or ())]
         for stack in chosen or stacks:
             for document in _documents(stack):

@@ -1,11 +1,13 @@
 """The live commands and their program for the nodes, with stand-ins for ssh, sudo and Docker."""
 
+import base64
 import contextlib
 import dataclasses
 import http.server
 import json
 import os
 import queue
+import shutil
 import signal
 import socket
 import socketserver
@@ -23,11 +25,12 @@ from monsterstack.live import follow, one_off, ps
 from monsterstack.live.cluster import SERVICE_LABEL, STACK_LABEL
 from monsterstack.live.inventory import Inventory, cache_file
 from monsterstack.live.remote import HEADER
+from monsterstack.live.resolve.action_plugins.connection_settings import is_static
 from monsterstack.live.ssh import Host, LoginError, Session
 from monsterstack.project import Project
 from tests.unit import test_cli
 from tests.unit.test_cli import write
-from tests.unit.test_cli_terminal import MAIN, PATIENCE
+from tests.unit.test_cli_terminal import MAIN, PATIENCE, ROOT
 
 project = test_cli.project  # an autouse fixture
 
@@ -200,6 +203,8 @@ def test_sudo_without_the_right_password_is_not_tried_again(hosts, password):
 
 
 FAILURES = {
+    "forward web 80:x": (2, b"'80:x'"),
+    "run web ls -l": (2, b"web -- ls"),
     "shell wbe": (1, b" web?"),
     "run wbe -- true": (1, b" web?"),
     "ps -s shpo": (1, b" shop?"),
@@ -271,6 +276,20 @@ def test_a_job_is_removed_even_if_the_command_is_killed(start, engine):
     assert engine.deleted.get(timeout=PATIENCE).startswith("/services/shop_web-run-")
 
 
+def test_a_job_that_must_pull_gets_its_registrys_login(start, engine, tmp_path, monkeypatch):
+    def create(request):
+        logins.append(json.loads(base64.urlsafe_b64decode(request.headers["X-Registry-Auth"])))
+        request.wfile.write(b'{"ID": "job"}')
+
+    logins, stored = [], {"other.test": b"other:no", "https://index.docker.io/v1/": b"ops:sesame"}
+    auths = {name: {"auth": base64.b64encode(login).decode()} for name, login in stored.items()}
+    write(tmp_path / ".docker/config.json", json.dumps({"auths": auths}))
+    monkeypatch.setenv("HOME", str(tmp_path))
+    engine.routes |= {"/services/create": create, "/containers/c/logs": print_and_wait}
+    assert start("run web -- true").stdout.readline() == b"started\n"
+    assert [(login["username"], login["password"]) for login in logins] == [("ops", "sesame")]
+
+
 def test_a_job_has_the_secrets_and_gets_no_traffic():
     job = one_off.job_spec(SERVICE | {"EndpointSpec": {"Ports": [80]}}, ["ls"], "n")
     assert job["TaskTemplate"]["ContainerSpec"]["Secrets"] == ["key"]
@@ -314,10 +333,43 @@ def test_the_cache_follows_files_options_and_the_environment(monkeypatch):
     assert len({*files, cache_file(found, Access())} - {None}) == 4
 
 
-@pytest.mark.parametrize("text", ["$ANSIBLE_VAULT;", "#!/bin/sh", "plugin: x", "lookup('file')"])
+@pytest.mark.parametrize("text", ["$ANSIBLE_VAULT;", "#!/bin/sh", "plugin: x"])
 def test_an_encrypted_or_dynamic_inventory_is_not_cached(text):
     write(Project.find().root / "inventory/more", text)
     assert cache_file(Project.find(), Access()) is None
+
+
+ADDRESSES = {
+    "{{ plain }}": True,
+    "{{ lookup('env', 'HOST') }}": True,
+    "{{ ansible_host }}": True,
+    "{{ lookup('file', 'host') }}": False,
+    "{{ nested.hosts[0] }}": False,
+    "{{ hidden }}": False,
+    "{{ hostvars.m2.plain }}": False,
+}
+
+
+@pytest.mark.parametrize("address", ADDRESSES)
+def test_only_the_variables_that_a_setting_uses_prevent_caching(address):
+    others = {"plain": "a", "hidden": "b", "nested": {"hosts": ["{{ q('pipe', 'host') }}"]}}
+    assert is_static({"ansible_host": address, **others}, {"hidden"}) == ADDRESSES[address]
+
+
+@pytest.mark.waits
+@pytest.mark.parametrize("secret", ["token", "ansible_port", "inline"])
+def test_the_example_project_is_cached_unless_a_setting_is_encrypted(secret, tmp_path, monkeypatch):
+    def encrypted(text):
+        return VaultLib().encrypt(text, VaultSecret(b"sesame")).decode()
+
+    root = shutil.copytree(ROOT / "examples/project", tmp_path / "example")
+    monkeypatch.chdir(root)
+    write(root / ".vault-password", "sesame")
+    write(root / "inventory/hosts.yml", "managers: {hosts: {m1: {ansible_host: m1.invalid}}}")
+    inline = f"ansible_ssh_extra_args: !vault {json.dumps(encrypted('-4'))}"
+    text = inline if secret == "inline" else encrypted(f"{secret}: 2222")
+    write(root / "inventory/group_vars/all/vault.yml", text)
+    assert Inventory.load(Project.find(), Access()).cache.exists() == (secret == "token")
 
 
 @pytest.mark.waits

@@ -119,9 +119,15 @@ class LiveCommand(click.Command):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         after_dashes = len(args) - args.index("--") - 1 if "--" in args else 0
-        remaining = super().parse_args(ctx, args)
+        usage = f"Put -- before the command: {ctx.command_path} web -- ls -l"
+        try:
+            remaining = super().parse_args(ctx, args)
+        except click.NoSuchOption as problem:
+            if self.callback is run and not after_dashes:
+                raise click.UsageError(f"{problem.format_message()} {usage}", ctx) from problem
+            raise
         if not ctx.resilient_parsing and len(ctx.params.get("cmd", ())) > after_dashes:
-            ctx.fail(f"Put -- before the command: {ctx.command_path} web -- ls -l")
+            ctx.fail(usage)
         return remaining
 
 
@@ -150,8 +156,12 @@ def forward(**params: Any) -> None:
     from .forward import forward as serve
 
     local, colon, remote = params["ports"].rpartition(":")
-    port = click.IntRange(1, 65535)(remote)
-    local_port = click.IntRange(0, 65535)(local) if colon else port
+    try:
+        port = click.IntRange(1, 65535)(remote)
+        local_port = click.IntRange(0, 65535)(local) if colon else port
+    except click.BadParameter as problem:
+        text = f"{params['ports']!r} is not PORT or LOCAL:PORT, such as 5432 or 15432:5432."
+        raise click.UsageError(text) from problem
     serve(_cluster(params), params["service"], params["node"], local_port, port)
 
 

@@ -21,20 +21,23 @@ from ..project import Project
 from .ssh import Host
 
 CACHE_SECONDS = 3600
-# An inventory with a vault, a script, a plugin or a lookup other than `env` is never cached.
-UNCACHEABLE = re.compile(
-    rb"""\$ANSIBLE_VAULT|\A#!|\bplugin["']?\s*:"""
-    rb"""|\b(lookup|query|q)\s*\((?!\s*["'](ansible\.builtin\.)?env["'])"""
-)
+# An inventory with a script or a plugin is never cached.
+DYNAMIC = re.compile(rb"""\A#!|\bplugin["']?\s*:""")
+VAULT = b"$ANSIBLE_VAULT"
+VARIABLE_FOLDERS = ("group_vars", "host_vars")
 SHELL_STATE = ("_", "PWD", "OLDPWD", "SHLVL", "COLUMNS", "LINES")
 
 
 @dataclass(frozen=True)
 class Inventory:
-    """The nodes, the stacks that a command may mean, and the cache's file, if there is one."""
+    """The nodes, the stacks that a command may mean, and the cache's file, if there is one.
+
+    `is_static` is true if no setting comes from a vault or a lookup.
+    """
 
     hosts: list[Host]
     stacks: list[str]
+    is_static: bool
     cache: Path | None = None
 
     @classmethod
@@ -45,7 +48,8 @@ class Inventory:
                 return cls._parse(cache.read_text(), cache)
         text = _resolve(project, access)
         inventory = cls._parse(text, cache)
-        if cache and not any(host.ssh_password or host.sudo_password for host in inventory.hosts):
+        has_password = any(host.ssh_password or host.sudo_password for host in inventory.hosts)
+        if cache and inventory.is_static and not has_password:
             with contextlib.suppress(OSError):  # the home folder may be read-only
                 _store(cache, text)
         return inventory
@@ -53,7 +57,8 @@ class Inventory:
     @classmethod
     def _parse(cls, text: str, cache: Path | None) -> Inventory:
         rows = [json.loads(line) for line in text.splitlines()]
-        return cls([Host(**row["host"]) for row in rows], rows[0]["stacks"], cache)
+        is_static = all(row.get("is_static") for row in rows)
+        return cls([Host(**row["host"]) for row in rows], rows[0]["stacks"], is_static, cache)
 
     def last_node(self, service: str) -> str:
         """Return the node on which a service was last found, or ""."""
@@ -72,21 +77,31 @@ def cache_file(project: Project, access: Access) -> Path | None:
     """Return a file named after all that the settings depend on, or None if that is unknown."""
     environment = sorted(pair for pair in os.environ.items() if pair[0] not in SHELL_STATE)
     parts = [repr((project.root, access.arguments(project), environment)).encode()]
-    parts += map(os.fsencode, access.values("-e"))
+    if (inputs := _read_inputs(project, access)) is None:
+        return None
+    for file, content in inputs.items():
+        parts += [bytes(file), content]
+    folder = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    return folder / "monsterstack/connections" / hashlib.sha256(b"\0".join(parts)).hexdigest()
+
+
+def _read_inputs(project: Project, access: Access) -> dict[Path, bytes] | None:
+    """Return the files that define the inventory, or None if they do not determine it."""
     sources = [Path(path).expanduser() for path in access.values("-i")]
     sources = sources or project.paths("inventory", ",")
-    beside = [source.parent / name for source in sources for name in ("group_vars", "host_vars")]
+    beside = [source.parent / name for source in sources for name in VARIABLE_FOLDERS]
     extras = [Path(extra[1:]).expanduser() for extra in access.values("-e") if extra[0] == "@"]
+    inputs = {}
     try:
         for source in filter(None, [project.config, *sources, *beside, *extras]):
             for file in _files(source):
-                parts += [bytes(file.resolve()), file.read_bytes()]
+                content = inputs[file.resolve()] = file.read_bytes()
+                has_hosts = file not in extras and set(VARIABLE_FOLDERS).isdisjoint(file.parts)
+                if has_hosts and (b"\0" in content or VAULT in content or DYNAMIC.search(content)):
+                    return None
     except OSError:
         return None
-    if any(b"\0" in part or UNCACHEABLE.search(part) for part in parts[1:]):
-        return None
-    folder = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    return folder / "monsterstack/connections" / hashlib.sha256(b"\0".join(parts)).hexdigest()
+    return inputs
 
 
 def _files(source: Path) -> Iterator[Path]:
@@ -113,6 +128,8 @@ def _resolve(project: Project, access: Access) -> str:
     """Return one line of JSON for each node. A pipe keeps the passwords off the disk."""
     import tempfile  # a cached run starts faster without it
 
+    inputs = _read_inputs(project, access) or {}
+    vaults = [str(file) for file, content in inputs.items() if content.startswith(VAULT)]
     reader, writer = os.pipe()
     play = Path(__file__).with_name("resolve") / "settings.yml"
     with open(reader) as pipe, tempfile.TemporaryFile("w+") as output:
@@ -126,6 +143,7 @@ def _resolve(project: Project, access: Access) -> str:
                 "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
                 "ANSIBLE_RUN_TAGS": "all",
                 "MONSTERSTACK_SETTINGS_FD": str(writer),
+                "MONSTERSTACK_VAULT_FILES": json.dumps(vaults),
             },
             stdin=subprocess.DEVNULL,
             stdout=output,

@@ -8,6 +8,8 @@ from collections.abc import Sequence
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
+
 from .cluster import Api, Cluster, first_result
 from .execute import print_output
 from .ssh import NodeError, Session
@@ -21,8 +23,10 @@ def run(cluster: Cluster, service: str, command: Sequence[str]) -> int:
     manager, services = cluster.manager()
     original = cluster.select(services, service)[service]
     tasks = manager.get("/tasks", filters={"service": [original["ID"]]})
-    spec = job_spec(original["Spec"], command, choose_node(tasks, manager.get("/nodes")))
-    container = _await_start(manager, manager.call("create_service", spec=spec))
+    node = choose_node(tasks, manager.get("/nodes"))
+    spec = job_spec(original["Spec"], command, node)
+    headers = {} if node else _login_header(cluster, spec["TaskTemplate"]["ContainerSpec"]["Image"])
+    container = _await_start(manager, manager.call("create_service", spec=spec, headers=headers))
     path = f"/containers/{container}/json"
     if not (found := first_result(cluster.hosts(), lambda session: session.get(path), 0)):
         raise NodeError("The task has started on a node that does not respond, and is stopped.")
@@ -80,6 +84,20 @@ def job_spec(service: Api, command: Sequence[str], node: str | None) -> Api:
             "LogDriver": {"Name": "json-file"},
         },
     }
+
+
+def _login_header(cluster: Cluster, image: str) -> dict[str, str]:
+    """Return the header with the login that a release has stored on one of the managers."""
+
+    def read_login(session: Session) -> dict[str, str] | None:
+        config = {"auths": session.call("stored_logins")}
+        return references.login_for(references.registry_of(image), config, lambda *_helper: None)
+
+    managers = [host for host in cluster.hosts() if host.is_manager]
+    if not (found := first_result(managers, read_login)):
+        return {}
+    found[0].close()
+    return references.login_header(found[1])
 
 
 def _await_start(manager: Session, job: str) -> str:

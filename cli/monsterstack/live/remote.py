@@ -60,12 +60,13 @@ def read_frames(stream: IO[bytes]) -> Iterator[tuple[int, bytes]]:
 
 @contextlib.contextmanager
 def engine_stream(
-    method: str, target: str, body: Any = None, seconds: float | None = None
+    method: str, target: str, body: Any = None, seconds: float | None = None, **headers: str
 ) -> Iterator[tuple[socket.socket, BufferedReader]]:
     """Send a request, and yield the socket and the response's body."""
     payload = b"" if body is None else json.dumps(body).encode()
+    extra = "".join(f"{name}: {value}\r\n" for name, value in headers.items())
     head = (
-        f"{method} {target} HTTP/1.0\r\nHost: docker\r\n"
+        f"{method} {target} HTTP/1.0\r\nHost: docker\r\n{extra}"
         f"Content-Type: application/json\r\nContent-Length: {len(payload)}\r\n\r\n"
     )
     path = os.environ.get("DOCKER_HOST", "").partition("unix://")[2] or "/var/run/docker.sock"
@@ -84,8 +85,8 @@ def engine_stream(
         yield wire, response
 
 
-def engine(method: str, target: str, body: Any = None) -> Any:
-    with engine_stream(method, target, body, ENGINE_SECONDS) as (_wire, response):
+def engine(method: str, target: str, body: Any = None, **headers: str) -> Any:
+    with engine_stream(method, target, body, ENGINE_SECONDS, **headers) as (_wire, response):
         return json.loads(response.read() or "null")
 
 
@@ -194,12 +195,19 @@ class Operations:
         self._send(Frame.STARTED)
         self._relay(self._input.makefile("rb"), framed=False)
 
-    def create_service(self, spec: dict[str, Any]) -> str:
+    def stored_logins(self) -> Any:
+        """Return the registry logins of the Docker client's configuration file."""
+        path = os.path.expanduser("~/.docker/config.json")
+        with contextlib.suppress(OSError, ValueError), open(path, "rb") as config:
+            return json.load(config).get("auths")
+        return None
+
+    def create_service(self, spec: dict[str, Any], headers: dict[str, str]) -> str:
         """Create a service that exists as long as this connection, and return its ID."""
         with self._creating:
             # A request that times out may still create the service.
             self._cleanups.append(lambda: engine("DELETE", f"/services/{spec['Name']}"))
-            return str(engine("POST", "/services/create", spec)["ID"])
+            return str(engine("POST", "/services/create", spec, **headers)["ID"])
 
     def output(self, container: str) -> int:
         """Send all output of a container, and return its exit code."""

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 import os
+import re
+from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible.errors import AnsibleActionFail
+from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import stacks
@@ -16,6 +18,34 @@ SSH_OPTIONS = (
     "ssh_executable", "ssh_args", "ssh_common_args", "ssh_extra_args", "control_path_dir",
 )  # fmt: skip
 SUDO_OPTIONS = ("become_exe", "become_flags", "become_user", "become_pass")
+# The variables from which the settings are evaluated.
+SETTING = re.compile(
+    r"stacks?$|ansible_(ssh_|become|sudo|host|port|user|password|private_key|connection|timeout"
+    r"|control_path|python_interpreter)"
+)
+# A lookup other than `env`, or access to variables whose names the template does not show.
+OPAQUE = re.compile(
+    r"""\b(lookup|query|q)\s*\((?!\s*["'](ansible\.builtin\.)?env["'])|\b(hostvars|vars)\b"""
+)
+
+
+def is_static(variables: Mapping[str, Any], encrypted: Collection[str]) -> bool:
+    """Return whether the settings, and all variables that they name, need no vault or lookup."""
+    used = set(filter(SETTING.match, variables))
+    pending = [variables[name] for name in used]
+    while pending:
+        value = pending.pop()
+        if isinstance(value, Mapping | list):
+            pending += value.values() if isinstance(value, Mapping) else value
+        elif not isinstance(value, str | int | float | None):  # such as a value with !vault
+            return False
+        elif isinstance(value, str) and "{" in value:
+            if OPAQUE.search(value):
+                return False
+            named = {word for word in re.findall(r"\w+", value) if word in variables} - used
+            used |= named
+            pending += [variables[name] for name in named]
+    return used.isdisjoint(encrypted)
 
 
 class ActionModule(ActionBase):
@@ -29,6 +59,7 @@ class ActionModule(ActionBase):
         listed = [stack.name for stack in stacks.read_stacks(args["stacks"])[0]]
         settings = {
             "stacks": stacks.without_edge(listed) or [args["stack"]],
+            "is_static": self._is_static(task_vars),
             "host": {
                 "name": task_vars["inventory_hostname"],
                 "is_manager": "managers" in task_vars["group_names"],
@@ -41,3 +72,11 @@ class ActionModule(ActionBase):
             # A password from a file or a prompt may be bytes.
             print(json.dumps(settings, default=os.fsdecode), file=pipe)
         return {"changed": False}
+
+    def _is_static(self, variables: Mapping[str, Any]) -> bool:
+        files = json.loads(os.environ["MONSTERSTACK_VAULT_FILES"])
+        try:
+            encrypted = {name for file in files for name in self._loader.load_from_file(file) or ()}
+        except AnsibleError:  # the vault of other hosts may have another password
+            return False
+        return is_static(variables, encrypted)
