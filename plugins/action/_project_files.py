@@ -11,6 +11,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils import printing, project
+from ..plugin_utils.subcommands import Invocation
 
 SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
@@ -23,10 +24,11 @@ NEXT = (
     "2. Set ansible_user and domain in inventory/group_vars/all/cluster.yml.",
     "3. Run: ansible-playbook monsterstack.swarm.site",
 )
+SHORT_FORM = "   With the monsterstack command (see README.md): monsterstack apply"
 
 
 class ActionModule(ActionBase):
-    """Runs on the controller."""
+    """Write a project's missing files on the controller."""
 
     _requires_connection = False
 
@@ -53,6 +55,8 @@ class ActionModule(ActionBase):
         lines = [f"{'would create' if dry else 'created'} {name}" for name in created]
         lines += [f"kept {name}" for name in kept]
         lines += [f"The project {folder} has the stack {stack}.", *NEXT] if not dry else []
+        if not dry and not Invocation.current():
+            lines.append(SHORT_FORM)
         printing.say(self._display, lines)
         # An existing .gitignore is kept, so it may let the password into the repository.
         if ".gitignore" in kept:
