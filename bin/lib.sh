@@ -147,6 +147,14 @@ _build_venv() (
     touch "$1/complete"
 )
 
+# install_command FOLDER: writes a launcher of the command monsterstack for the active Python
+# environment. The command runs from this clone, so edits apply at once.
+install_command() {
+  printf '#!/usr/bin/env bash\nPYTHONPATH=%q exec %q -P -m monsterstack "$@"\n' \
+    "$PROJECT_DIR/cli:$PROJECT_DIR/collections" "$VIRTUAL_ENV/bin/python" >"$1/monsterstack"
+  chmod +x "$1/monsterstack"
+}
+
 # ensure_conda NAME==VERSION…: installs these programs from conda-forge, for what Debian does not
 # have, and puts them last in PATH, so that their dependencies hide nothing. Safe for two callers at once.
 ensure_conda() {

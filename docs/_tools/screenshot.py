@@ -11,7 +11,7 @@ from app.tests.test_browser import become, browser
 
 ROOT = Path(__file__).resolve().parents[2]
 # The top of the page, in CSS pixels.
-SIZE = {"width": 1200, "height": 676, "deviceScaleFactor": 1, "mobile": False}
+SIZE = {"width": 1200, "height": 694, "deviceScaleFactor": 1, "mobile": False}
 
 
 def main() -> None:
