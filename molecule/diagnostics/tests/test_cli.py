@@ -29,7 +29,14 @@ def stack():
         until(lambda: cluster().containers("clitest_web"), 180, "a task of web")
         yield
     finally:
-        manager.run("docker stack rm clitest")
+        # The doctor's tests come next, and would report what is left.
+        until(is_removed, 120, "the stack is removed")
+
+
+def is_removed():
+    cluster().managers[0].run("docker stack rm clitest")
+    left = "docker ps -aq --filter label=com.docker.stack.namespace=clitest"
+    return not any(node.run(left) for node in cluster().nodes)
 
 
 def start(command, *words):
@@ -57,11 +64,12 @@ def test_logs_have_each_line_once_through_an_update():
         cluster().managers[0].run("docker service update -d --env-add AGE=new clitest_count")
         terminal.expect(r"new-1 3\.")
         terminal.expect(r"new-2 3\.")
+        text = terminal.text  # Ctrl-C makes a terminal discard unread output
         terminal.type("\x03")
         assert terminal.wait() == 130
     assert len(set(re.findall(r"\x1b\[[39]\dm", terminal.text))) > 1
     for task in ("old-1", "old-2", "new-1", "new-2"):
-        numbers = list(map(int, re.findall(rf"{task} (\d+)\.", terminal.text)))
+        numbers = list(map(int, re.findall(rf"{task} (\d+)\.", text)))
         assert numbers == list(range(1, len(numbers) + 1))
 
 
