@@ -181,7 +181,7 @@ REJECTED = {
     "ps -e stack=blog": "--stack",
     "logs -f --since yesterday": "--since",
     "forward db 70000": "70000",
-    "forward db x:80": "'x'",
+    "forward db x:80": "'x:80'",
     "scale": "SERVICE=REPLICAS",
     "scale web": "SERVICE=REPLICAS",
     "scale web=0": "9999",

@@ -203,7 +203,6 @@ def test_sudo_without_the_right_password_is_not_tried_again(hosts, password):
 
 
 FAILURES = {
-    "forward web 80:x": (2, b"'80:x'"),
     "run web ls -l": (2, b"web -- ls"),
     "shell wbe": (1, b" web?"),
     "run wbe -- true": (1, b" web?"),

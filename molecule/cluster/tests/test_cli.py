@@ -36,7 +36,7 @@ DOCKERFILE = """
 FROM {base} AS base
 RUN mkdir /bare && cp -rL --parents /usr/bin/cat /usr/bin/python3 \
     $(ldd /usr/bin/python3 | grep -o '/[^ ]*') /usr/lib/python3.*/*.py \
-    /usr/lib/python3.*/encodings /usr/lib/python3.*/collections /bare
+    /usr/lib/python3.*/encodings /usr/lib/python3.*/collections /usr/lib/python3.*/re /bare
 FROM scratch
 COPY --from=base /bare /
 """
