@@ -403,6 +403,8 @@ def boot(
         environment = {"LAB_KERNEL": str(kernel.program)}
         if kernel.preload:
             environment["LD_PRELOAD"] = str(kernel.preload)
+        core = plan.core_of(lab, node, sorted(os.sched_getaffinity(0)))
+        command = ["taskset", "--cpu-list", str(core), *command]
         _spawn(lab, command, console(lab, node), environment=environment)
 
 

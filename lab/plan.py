@@ -303,6 +303,21 @@ class Boot:
     uml_dir: Path
 
 
+def core_of(lab: Lab, node: Node, cores: list[int]) -> int:
+    """Return the host core to which a machine is pinned.
+
+    A machine's kernel and programs are host processes that take turns at each system call, and
+    waking another core for that is slow. The first machine builds and deploys, so it counts twice.
+    """
+    loads = [0] * len(cores)
+    chosen = 0
+    for position in range(lab.nodes.index(node) + 1):
+        chosen = loads.index(min(loads))
+        loads[chosen] += 1 if position else 2
+    # Labs on different networks begin at different cores.
+    return cores[(chosen + lab.gateway.packed[2]) % len(cores)]
+
+
 def kernel_command(lab: Lab, node: Node, boot: Boot) -> list[str]:
     """The command line of a machine's process.
 

@@ -316,3 +316,10 @@ def test_compiler_only_where_it_is_needed(
 def test_missing_packages_are_named_with_the_command_that_lists_them() -> None:
     with pytest.raises(LabError, match=r"no-such-package.*bin/lab packages --build"):
         host.check_packages(["e2fsprogs", "no-such-package"])
+
+
+@pytest.mark.parametrize(
+    ("cores", "expected"), [([5], [5, 5, 5]), ([0, 1], [1, 0, 0]), ([0, 2, 4, 6], [2, 4, 6])]
+)
+def test_the_first_machine_is_the_last_to_share_its_core(lab, cores, expected):
+    assert [plan.core_of(lab, node, cores) for node in lab.nodes] == expected
