@@ -54,6 +54,7 @@ nav:
       - probe.md
       - hooks.md
       - services.md
+      - jobs.md
       - locks.md
   - Cluster:
       - nodes.md

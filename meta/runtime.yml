@@ -7,6 +7,7 @@ action_groups:
     - _registry_prune
     - _release_finish
     - _release_plan
+    - _scheduled_jobs
     - _stack_data
     - _stack_obstacles
     - _stack_spread
@@ -104,6 +105,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm.service_spread
     _stack_obstacles:
       action_plugin: monsterstack.swarm.service_spread
+    _scheduled_jobs:
+      action_plugin: monsterstack.swarm._print_failure
     _stack_data:
       action_plugin: monsterstack.swarm._print_failure
     _volume_copy:

@@ -39,3 +39,13 @@
         tasks_from: remove.yml
       vars:
         volume_backup_host_info: "{{ survey_host }}"
+
+- name: Remove the timer of scheduled jobs from the removed node
+  hosts: "{{ 'leaves_jobs' if 'leaves_jobs' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Remove the timer and its registry logins
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.scheduled_jobs
+        tasks_from: remove.yml

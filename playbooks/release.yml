@@ -69,6 +69,29 @@
         name: monsterstack.swarm.release
         rolespec_validate: false  # a task of its own, for inputs that only these playbooks give
 
+# After every release, because any of them can bring the first schedule.
+- name: Set up the scheduled jobs
+  hosts: "{{ hostvars | monsterstack.swarm._job_hosts(groups) or 'all:!all'
+    if hostvars is defined and release_do | default('release') != 'lint' else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tags: [stack]
+  tasks:
+    - name: Install the timer on the managers
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.scheduled_jobs
+        tasks_from: "{{ 'main' if inventory_hostname in __managers else 'remove' }}.yml"
+        rolespec_validate: false
+      vars:
+        scheduled_jobs_host_info: "{{ survey_host }}"
+        scheduled_jobs_logins: "{{ __registries_tried + ([__own_login] if __run.managed_registry else []) }}"
+        __own_login:
+          address: "{{ __run.registry }}"
+          username: "{{ registry_user | default('swarm') }}"
+          password: "{{ registry_password if registry_password is defined
+            else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder) }}"
+
 # After a good release. An image that a container still uses goes after a later one.
 - name: Remove images that no release names any more
   # --syntax-check and --list-tasks have no hostvars.

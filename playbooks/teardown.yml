@@ -63,6 +63,12 @@
         tasks_from: leave.yml
       when: __leaves and __has_address
 
+    - name: Remove the timer of scheduled jobs
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.scheduled_jobs
+        tasks_from: remove.yml
+      when: __leaves and survey_host.job_timer | default(none) is not none
+
     - name: Leave the swarm
       community.docker.docker_swarm:
         state: absent

@@ -39,6 +39,7 @@ playbooks:
   stats.yml: shows CPU, memory and I/O of every task on all nodes, against its limits
   logs.yml: shows a stack's logs from all nodes, in time order
   exec.yml: runs a command in a running task of a service, on any node
+  jobs.yml: lists the scheduled jobs, shows the logs of one, or runs it now
   doctor.yml: diagnoses the cluster and suggests a remedy for each problem
   audit.yml: checks the nodes against the CIS Docker Benchmark
   volume_backup.yml: runs the scheduled backup or a restore drill now, or lists the snapshots
@@ -61,6 +62,7 @@ of_all_stacks:
   - export_credentials.yml
   - help.yml
   - init.yml
+  - jobs.yml
   - locks.yml
   - maintenance.yml
   - node_remove.yml
@@ -112,6 +114,10 @@ commands:
   exec.yml:
     required: [service, cmd]
     explains: {service: the service, cmd: the program and its arguments; use sh -c for pipes and variables}
+  jobs.yml:
+    optional: [do, job]
+    explains: {do: "list (the default), logs or run"}
+    suggests: {do: [list, logs, run]}
   volume_backup.yml:
     name: volume backup
     optional: [do]
@@ -332,8 +338,13 @@ words:
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
   do:
     kind: text
-    help: the operation on each node, one of reboot, restart, upgrade, engine, nothing, or a task file; for volume_backup.yml backup, list, drill or prune
-    playbooks: [maintenance.yml, volume_backup.yml]
+    help: the operation on each node, one of reboot, restart, upgrade, engine, nothing, or a task file;
+      for volume_backup.yml backup, list, drill or prune; for jobs.yml list, logs or run
+    playbooks: [jobs.yml, maintenance.yml, volume_backup.yml]
+  job:
+    kind: text
+    help: the scheduled service, with or without its stack's name
+    playbooks: [jobs.yml]
   dead:
     kind: bool
     asks: true

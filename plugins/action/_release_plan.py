@@ -175,7 +175,9 @@ def _plan_from_facts(
     if not standing:
         return None
     config, comparison = request.config, decode(Comparison, standing)
-    digest = given_sha256(text, config.before, config.volumes, config.ignored_rules)
+    digest = given_sha256(
+        text, config.before, config.volumes, config.ignored_rules, config.schedule
+    )
     relay_moves = comparison.relay_nodes not in ("", (config.edge or {}).get("nodes"))
     if relay_moves or comparison.given_sha256 != digest:
         return None

@@ -103,6 +103,7 @@ class ActionModule(ActionBase):
             compose_variable=None if inputs["unread"] else "__compose_draft",
             services_named={
                 f"{file}: before": inputs["before"],
+                f"{file}: schedule": list(inputs.get("schedule") or ()),
                 f"{file}: routes": list(inputs["routes"] or ()),
                 f"{file}: backup": [
                     one["service"].removeprefix(prefix) for one in inputs["backup"]
@@ -312,6 +313,8 @@ class ActionModule(ActionBase):
         for name in run.named_nodes if flag(values, "survey_remove") else ():
             if hosts.facts(name).get("backups"):
                 groups.setdefault(name, []).append("leaves_backups")
+            if hosts.facts(name).get("job_timer") is not None:
+                groups.setdefault(name, []).append("leaves_jobs")
         for name in work.get("turns", ()):
             locked.setdefault(name, []).append("wants_turn")
         stacks = list(context.stacks) if run.several_stacks else []

@@ -115,6 +115,8 @@ def comparison_options(engine: Engine, request: ReleaseRequest, text: str) -> co
         edge=config.edge,
         move=move,
         restores=bool(config.recorded),
+        schedule=config.schedule,
+        is_preview=config.is_preview,
     )
 
 

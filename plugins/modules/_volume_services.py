@@ -65,7 +65,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain, restores
+from ..module_utils.cluster import drain, job_runs, restores
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
@@ -82,7 +82,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         return wait(complaint, time.monotonic() + module.params["timeout"], renewal.keep)
 
     def exiting() -> str:
-        names = {one["ID"]: drain.name_of(one) for one in named}
+        names = {one["ID"]: drain.name_of(one) for one in named} | runs
         left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), names)
         return ", ".join(sorted({names[task["ServiceID"]] for task in left}))
 
@@ -98,6 +98,9 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     if module.check_mode:
         return {"changed": bool(changes), "services": list(changes), "lines": lines}
     specs = {name: update(engine, f"/services/{name}", one) for name, one in changes.items()}
+    runs = job_runs.cancel(
+        engine, services, module.params["services"] if state == "stopped" else ()
+    )
     if state == "stopped" and (left := until(exiting)):
         raise ServiceError(f"{left}: still running after {module.params['timeout']} s.")
     for name, spec in specs.items():

@@ -299,6 +299,16 @@ backups:
     - Null without scheduled backups.
   returned: always
   type: dict
+job_timer:
+  description: Whether the timer of scheduled jobs runs; null if it is not installed.
+  returned: always
+  type: bool
+  version_added: 0.2.0
+has_schedules:
+  description: Whether a service of any stack is a scheduled job.
+  returned: with O(services=true) on a manager
+  type: bool
+  version_added: 0.2.0
 files:
   description:
     - SHA-256 of each file that the roles write, by path.
@@ -371,6 +381,7 @@ HOSTS_TEMPLATES = {
     "dnf": "/etc/cloud/templates/hosts.redhat.tmpl",
 }
 FIREWALL_UNIT = Path("/etc/systemd/system/monsterstack-swarm-firewall.service")
+JOB_TIMER = Path("/etc/systemd/system/swarm-jobs.timer")
 # The files that the roles keep on a host, apart from daemon.json.
 WRITTEN_BY_ROLES = (
     "/etc/docker/certs.d/*/ca.crt",
@@ -384,6 +395,8 @@ WRITTEN_BY_ROLES = (
     "/etc/swarm-backup/config.json",
     "/etc/swarm-backup/installed",
     "/etc/swarm-backup/stacks/*.json",
+    "/usr/local/lib/swarm-jobs/installed",
+    "/usr/local/lib/swarm-jobs/logins.json",
     host.SYSCTL_FILE,
     host.UNCHECKED_FILE,
     idle.PROGRAM,
@@ -469,6 +482,13 @@ def firewall_state(module: AnsibleModule) -> dict[str, bool]:
     return {"loaded": loaded, "enabled": wants.exists()}
 
 
+def job_timer_runs() -> bool | None:
+    """Return whether the timer of scheduled jobs runs, or None if it is not installed."""
+    if not JOB_TIMER.exists():
+        return None
+    return commands.run(["systemctl", "is-active", JOB_TIMER.name])[0] == 0
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -528,6 +548,7 @@ def main() -> None:
             "restic": module.get_bin_path("restic") is not None,
         },
         backups=backups.look(),
+        job_timer=job_timer_runs(),
         files=file_hashes(),
         exposed=exposed(),
         hosts=host_parsers.parse_hosts(read("/etc/hosts") or ""),

@@ -114,6 +114,7 @@ from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.model import mounts
 from ..module_utils.model.api import Api
+from ..module_utils.model.schedule import RUN_STACK, labels_of
 from ..module_utils.release import history
 
 PAUSE = 0.25  # seconds between two attempts
@@ -182,7 +183,7 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     stack, timeout = module.params["stack"], module.params["timeout"]
     services, pages, others = [], [], []
     for service in engine.get("/services"):
-        if (service["Spec"].get("Labels") or {}).get(STACK_LABEL) == stack:
+        if stack in map(labels_of(service).get, (STACK_LABEL, RUN_STACK)):
             services.append(service)
         elif is_maintenance_page(stack, service):
             pages.append(service)

@@ -68,7 +68,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain
+from ..module_utils.cluster import drain, job_runs
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
@@ -107,10 +107,14 @@ def run(module: AnsibleModule, engine: Engine) -> None:
                 update(engine, f"/services/{service['ID']}", wanted)
     if stops and not module.check_mode:
         renewal = Renewal(engine, module.params["lock_owner"])
+        names = [drain.name_of(service) for service in services.values()]
+        runs = job_runs.cancel(engine, engine.get("/services"), names)
+        lines += [f"{name}: its run was ended" for name in runs.values()]
+        ending |= runs
 
         def complaint() -> str:
-            snapshot = Snapshot.read(engine, stack_filter(stack))
-            there = drain.still_there(snapshot.tasks, snapshot.nodes, ending)
+            # No filter finds the tasks of a removed service.
+            there = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), ending)
             left = {ending[task["ServiceID"]] for task in there}
             return f"{', '.join(sorted(left))}: still ending" if left else ""
 

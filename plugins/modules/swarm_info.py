@@ -91,6 +91,15 @@ locks:
   returned: always
   type: list
   elements: dict
+jobs:
+  description:
+    - The scheduled jobs, with C(name), C(schedule), the C(next) and the C(last) run as text, the
+      recent C(runs), and the doctor's C(findings).
+    - Their runs are not among RV(services) and RV(tasks).
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.2.0
 certificates:
   description:
     - What the stack C(edge) shows to visitors, by C(host) and C(node), with C(not_before) and
@@ -119,15 +128,18 @@ drift:
 import contextlib
 import time
 from collections.abc import Iterable, Mapping
+from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.checks import neighbours
+from ..module_utils.cluster import job_runs, job_state
 from ..module_utils.engine import host, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.frames import demultiplex
-from ..module_utils.watch import drift, edge, status
+from ..module_utils.model.schedule import is_run
+from ..module_utils.watch import drift, edge, scheduled_jobs, status
 
 
 def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:
@@ -146,12 +158,18 @@ def read_swarm(engine: Engine, with_neighbours: bool = False) -> dict[str, Any]:
     info = (engine.get("/info").get("Swarm")) or {}
     if not info.get("ControlAvailable"):
         raise EngineError(0, info.get("Error") or status.NO_MANAGER)
-    services = engine.get("/services", status="true")
+    with_runs = engine.get("/services", status="true")
+    services = [service for service in with_runs if not is_run(service)]
     names = {service["ID"]: service["Spec"]["Name"] for service in services}
     nodes, tasks = engine.get("/nodes"), engine.get("/tasks")
     live = status.live_nodes(nodes)
     networks = engine.get("/networks", filters={"driver": ["overlay"]})
     spec = (info.get("Cluster") or {}).get("Spec") or {}
+    locks, configs, now = lock.find_all(engine), engine.get("/configs"), time.time()
+    rows = scheduled_jobs.unscheduled(services)
+    for job in job_state.find_jobs(with_runs, configs, locks, now):
+        job_runs.evaluate(job, tasks, nodes, now)
+        rows.append(scheduled_jobs.row(job, now))
     found: dict[str, Any] = {
         "node_id": info.get("NodeID") or "",
         "certificate_seconds": ((spec.get("CAConfig") or {}).get("NodeCertExpiry") or 0) // 10**9,
@@ -159,8 +177,9 @@ def read_swarm(engine: Engine, with_neighbours: bool = False) -> dict[str, Any]:
         "services": status.summarise_services(services, tasks, live),
         "tasks": status.summarise_tasks(tasks, names, live),
         "networks": sorted(map(status.summarise_network, networks), key=lambda one: one["name"]),
-        "locks": [one.describe(time.time()) for one in lock.find_all(engine)],
-        "releases": status.summarise_releases(engine.get("/configs")),
+        "locks": [held.describe(now) for held in locks],
+        "jobs": [asdict(row) for row in rows],
+        "releases": status.summarise_releases(configs),
     }
     if with_neighbours:
         findings = neighbours.check_running(services, networks)
@@ -202,6 +221,7 @@ def main() -> None:
         "tasks": [],
         "networks": [],
         "locks": [],
+        "jobs": [],
         "certificates": [],
     }
     try:

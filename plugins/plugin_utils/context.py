@@ -28,7 +28,7 @@ from ..module_utils.cluster.context import (
     cluster_context,
     endpoint,
 )
-from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.compose import ComposeError, parse
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.references import parse_reference
 from ..module_utils.model.registries import OWN_PORT, image_in, read_logins
@@ -47,6 +47,7 @@ from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.config import StackConfig
 from ..module_utils.release.images import path_in_registry
 from ..module_utils.release.inputs import needs_login
+from ..module_utils.release.schedules import without_replicas
 from . import plain_stacks, stack_inputs
 from .documents import complete_stack, compose_document
 from .stack_files import asked_stack, defined, listed_stacks
@@ -198,6 +199,7 @@ class Context:
         # Earlier releases may be from before a change to a hosted registry.
         addresses = [own, f"{own}:443", f"{REGISTRY_HOST}:{OWN_PORT}"]
         addresses = [*(login["address"] for login in logins), *addresses]
+        asked = asked_stack(values.raw, DEFAULT_STACK, values.templar)
         # All other fields have the same name in the inputs.
         return replace(
             decode(StackConfig, {**inputs, "release_tag": inputs["tag"]}),
@@ -206,6 +208,8 @@ class Context:
             configs=self.plain.get("configs", {}),
             secrets_kept=self.kept_secrets,
             cluster=self.for_template,
+            schedule=inputs.get("schedule") or {},
+            is_preview=asked.name != asked.folder,
             recorded=inputs["recorded"]["number"] if recorded else 0,
             lint_rules=inputs["lint"],
             lint_remarks=[] if recorded else inputs["remarks"],
@@ -235,6 +239,13 @@ class Context:
     @cached_property
     def draft(self) -> Any:
         """The future stack file, still without digests and the full names of secrets."""
+        document = self._rendered()
+        if names := self.inputs.get("schedule"):
+            with contextlib.suppress(ComposeError):  # preflight reports it, and unknown names
+                return without_replicas(document, parse(document).services.keys() & set(names))
+        return document
+
+    def _rendered(self) -> Any:
         inputs, cluster = self.inputs, self.cluster
         if self.plain:
             return complete_stack(

@@ -24,6 +24,7 @@ from ..module_utils.model.definition import ENV, FILE, VARIABLE, check_evaluated
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.stack_file import TEMPLATE
+from ..module_utils.release import schedules
 from ..module_utils.release.codec import encode
 from ..module_utils.release.config import StackConfig
 from ..module_utils.release.from_record import from_record
@@ -294,6 +295,9 @@ def _resolve_stack(
         described.tagged,
     )
     findings = [*wrong, *described.findings, *check_tags({"tag": inputs.tag})]
+    findings += schedules.check_definition(
+        f"{stack['file']}: {VARIABLE}.schedule", definition.get("schedule") or {}
+    )
     for part, given in inventory.items():
         known = described.definition.get(part) or {}
         findings += check_overrides(inventory_variable(name, part), given, known)

@@ -238,6 +238,8 @@ def read_specs(text: str) -> Specs:
         taken = any(key.startswith(f"{name}/") for key in found)
         found |= _keys(f"{name} {node['ID']}" if taken else name, node["Spec"])
     for service in services[0] if services else []:
+        if "monsterstack.swarm.job.run" in (service["Spec"].get("Labels") or {}):
+            continue  # timers create and remove the runs of scheduled jobs
         found |= _keys(f"service {service['Spec']['Name']}", service["Spec"])
     return found
 

@@ -409,6 +409,33 @@ tests:
               summary: The last backup on w2 failed.
               command: ansible-playbook playbooks/doctor.yml
 
+  - name: one job fails and one does not start, while m2 reports an old state
+    interval: 1m
+    input_series:
+      - {series: 'swarm_jobs_checked_timestamp_seconds{node="m1"}', values: 60+60x20}
+      - {series: 'swarm_jobs_checked_timestamp_seconds{node="m2"}', values: 1x20}
+      - {series: 'swarm_job_failed{node="m1", name="shop_mail"}', values: 1x20}
+      - {series: 'swarm_job_failed{node="m1", name="shop_report"}', values: 0x20}
+      - {series: 'swarm_job_failed{node="m2", name="shop_report"}', values: 1x20}
+      - {series: 'swarm_job_next_run_timestamp_seconds{node="m1", name="shop_mail"}', values: 120+60x20}
+      - {series: 'swarm_job_next_run_timestamp_seconds{node="m1", name="shop_report"}', values: 60x20}
+      - {series: 'swarm_job_next_run_timestamp_seconds{node="m2", name="shop_removed"}', values: 60x20}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ScheduledJobFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, name: shop_mail}
+            exp_annotations:
+              summary: The last run of shop_mail failed, timed out or was missed.
+              command: ansible-playbook playbooks/jobs.yml -e do=logs -e job=shop_mail
+      - eval_time: 20m
+        alertname: ScheduledJobOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, name: shop_report}
+            exp_annotations:
+              summary: A run of shop_report is due and has not started.
+              command: ansible-playbook playbooks/doctor.yml
+
   - name: a release stops the database for five minutes
     interval: 1m
     input_series:

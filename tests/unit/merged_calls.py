@@ -50,13 +50,19 @@ def stand_in(name, owner, function, args, result=lambda given: given):
         setattr(owner, function, lambda _engine, *more: result(answer(name, args(*more))))
 
 
+def compare_arguments(options, _docker):
+    # The options for schedules are recorded only where they are set.
+    given = {"state": "read", **codec.encode(options)}
+    return {key: given[key] for key in given if given[key] or key not in ("schedule", "is_preview")}
+
+
 RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"
 stand_in(RELEASE, comparison, "read", lambda given, *_more: {"state": "read", **given})
 stand_in(
     RELEASE,
     comparison,
     "compare",
-    lambda options, _docker: {"state": "read", **codec.encode(options)},
+    compare_arguments,
     lambda given: (codec.decode(comparison.Comparison, given), {}),
 )
 stand_in(RELEASE, records, "record", lambda given, _dry: {"state": "recorded", **given})

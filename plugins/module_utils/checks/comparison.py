@@ -15,10 +15,11 @@ from itertools import takewhile
 from typing import Any
 
 from ..engine import rehearsal, stack_client
-from ..engine.client import Engine, stack_filter
+from ..engine.client import Engine, short_name, stack_filter
 from ..model import compose, references, relay, start_order
 from ..model.api import Api
 from ..model.compose import ComposeError
+from ..model.schedule import is_cronjob, labels_of
 from ..release import (
     changes,
     deferred,
@@ -28,6 +29,7 @@ from ..release import (
     jobs,
     obstacles,
     restarts,
+    schedules,
     spec_diff,
     spread,
     timing,
@@ -76,6 +78,8 @@ class Options:
     edge: Api | None = None  # the fields of relay.Edge
     move: Move = Move.SAFE  # which services may leave the network `edge`
     restores: bool = False  # the text is a recorded release
+    schedule: Api = field(default_factory=dict)  # as in definition.yml
+    is_preview: bool = False
 
 
 @dataclass(frozen=True)
@@ -180,9 +184,12 @@ def _recorded_release(
 def _compare_text(view: _StackView, docker: str) -> Comparison:
     stack, options = view.stack, view.options
     text, volume_options, ignored = options.compose_text or "", options.volumes, options.ignore
-    given_sha256 = history.given_sha256(text, options.jobs, volume_options, ignored)
+    given_sha256 = history.given_sha256(
+        text, options.jobs, volume_options, ignored, options.schedule
+    )
     given, warnings = stack_client.normalised(docker, text)
     written = given = jobs.with_conditions(given, text)
+    given = _with_schedules(view, given)
     if volume_options is not None:
         given = volumes.pinned(
             stack, volumes.prepared(stack, given, volume_options, ignored), view.cluster
@@ -227,6 +234,15 @@ def _compare_text(view: _StackView, docker: str) -> Comparison:
         data_questions=questions,
         plan_lines=comparison.plan_lines + isolated.lines + deferral.lines(stack),
         steps=isolated.steps + comparison.steps,
+    )
+
+
+def _with_schedules(view: _StackView, given: Api) -> dict[str, Any]:
+    options = view.options
+    if options.restores:
+        return schedules.restored(given)
+    return schedules.scheduled(
+        view.engine, given, options.schedule, options.is_preview, options.jobs
     )
 
 
@@ -353,8 +369,16 @@ def _obstacles(view: _StackView, document: Api, entries: Changes) -> obstacles.O
 
 
 def _waiting(view: _StackView, entries: Changes) -> list[str]:
-    """Return the unchanged services that have a task without a node."""
-    waiting = verdict.unscheduled_services(view.stack, view.snapshot)
+    """Return the unchanged services that a deployment must leave out.
+
+    They have a task without a node, or swarm-cronjob may have scaled them up for a run.
+    """
+    waiting = list(verdict.unscheduled_services(view.stack, view.snapshot))
+    waiting += [
+        short_name(view.stack, service["Spec"]["Name"])
+        for service in view.snapshot.services
+        if is_cronjob(labels_of(service))
+    ]
     return [name for name in waiting if entries.get(name, {}).get("action") == "unchanged"]
 
 

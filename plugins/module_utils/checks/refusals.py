@@ -15,6 +15,7 @@ from ..model.compose import ComposeError, seconds
 from ..model.definition import FILE
 from ..model.routes import is_network
 from ..model.stack_file import TEMPLATE
+from ..model.text import did_you_mean
 
 WORKS = ("reboot", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")
@@ -39,13 +40,11 @@ class Stack:
 
     @property
     def scalable(self) -> list[str]:
-        """The services whose settings have a number of replicas."""
+        """The services whose settings have a number of replicas, without the scheduled ones."""
         settings = [*(self.definition.get("settings") or {}).items(), *self.settings.items()]
-        return list(
-            dict.fromkeys(
-                name for name, one in settings if isinstance(one, Mapping) and "replicas" in one
-            )
-        )
+        names = [name for name, own in settings if isinstance(own, Mapping) and "replicas" in own]
+        scheduled = self.definition.get("schedule") or ()
+        return [name for name in dict.fromkeys(names) if name not in scheduled]
 
 
 @dataclass(frozen=True)
@@ -264,6 +263,16 @@ def _volume_move(asked: Asked) -> list[str]:
     return []
 
 
+def _jobs(asked: Asked) -> list[str]:
+    operation, known = asked.typed.get("do", "list"), ("list", "logs", "run")
+    if operation not in known:
+        remedy = did_you_mean(operation, known) or "Use list, logs or run."
+        return [f"do={operation}: there is no such operation. {remedy}"]
+    if operation != "list" and "job" not in asked.typed:
+        return [f"Name the job: ansible-playbook playbooks/jobs.yml -e do={operation} -e job=NAME"]
+    return []
+
+
 def _volume_backup(asked: Asked) -> list[str]:
     job = asked.typed.get("do", "backup")
     if job in ("backup", "list", "drill", "prune"):
@@ -300,6 +309,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "exec": _exec,
     "help": _help,
     "init": _init,
+    "jobs": _jobs,
     "logs": _logs,
     "maintenance": _maintenance,
     "maintenance_page": _maintenance_page,

@@ -74,9 +74,11 @@ def _read_services(
     Raises EngineError.
     """
     from ..engine import lock
+    from ..model import schedule
     from ..release.ports import published
 
     services, tasks = client.get("/services"), client.get("/tasks")
+    services = [service for service in services if not schedule.is_run(service)]
     secrets = client.get("/secrets")
     by_stack: dict[str, list[dict[str, Any]]] = {}
     for entry in services:
@@ -87,6 +89,7 @@ def _read_services(
         "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
         "reserved": host.summarise_reserved(tasks, services),
         "bound_labels": host.bound_labels(services, tasks),
+        "has_schedules": any(schedule.LABEL in schedule.labels_of(entry) for entry in services),
         "locks": [entry.name for entry in lock.find_all(client)],
         "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
         "releases": _read_releases(client, stacks, secrets) if stacks else {},

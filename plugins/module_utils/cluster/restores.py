@@ -16,6 +16,7 @@ from typing import Any
 
 from ..model import mounts, stopped
 from ..model.api import Api
+from ..model.schedule import is_run
 from . import drain
 
 # The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
@@ -112,6 +113,8 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
     """Build the result `volumes` of the module volume_backup_info, from the engine's lists."""
     found: dict[str, dict[str, Any]] = {}
     for service in services:
+        if is_run(service):
+            continue  # its scheduled service has the same mounts
         spec = released(stopped.started(service["Spec"]))
         eligible = [node.node_id for node in drain.places({"Spec": spec}, nodes)]
         entries = spec["TaskTemplate"].get("ContainerSpec", {}).get("Mounts") or ()

@@ -37,6 +37,19 @@ def update(
     return spec
 
 
+def update_if_unchanged(
+    engine: Engine, path: str, read: Mapping[str, Any], spec: Mapping[str, Any]
+) -> bool:
+    """Write a spec, or return False if the object changed after `read`. Raises EngineError."""
+    try:
+        engine.post(f"{path}/update", spec, version=str(read["Version"]["Index"]))
+    except EngineError as error:
+        if "out of sequence" in str(error):
+            return False
+        raise
+    return True
+
+
 def same_node(node: Mapping[str, Any], wanted: str) -> bool:
     """Whether a node has this ID or host name."""
     return wanted in (node["ID"], (node.get("Description") or {}).get("Hostname"))

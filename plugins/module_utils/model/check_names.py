@@ -81,6 +81,7 @@ CHECKS: dict[str, Check] = {
             "shared-storage": "shared storage that a node cannot write to",
             "registry-login": "a registry that rejects the inventory's login or does not respond",
             "backup-status": "a scheduled backup that failed or is overdue",
+            "scheduled-jobs": "a scheduled job whose last run failed or was missed",
         },
     ),
     **_checks(

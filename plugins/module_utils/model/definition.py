@@ -220,6 +220,21 @@ SCHEMA = Key(
             "change, for example a database migration",
             each=TEXT,
         ),
+        "schedule": Key(
+            "dictionary",
+            "services of the stack file that run at set times: [scheduled jobs](jobs.md)",
+            each=Key(
+                "dictionary",
+                keys={
+                    "when": Key(
+                        "text", "a cron expression or a systemd calendar event", required=True
+                    ),
+                    "timezone": Key("text", "its time zone, such as Europe/Paris (default: UTC)"),
+                    "timeout": Key("value", "how long a run may take, such as 10m (default: 1h)"),
+                    "previews": Key("truth", "whether further instances of the stack run it too"),
+                },
+            ),
+        ),
         "routes": Key(
             "list",
             "what the stack `edge` routes here: [HTTPS for your stacks](edge.md)",
@@ -421,7 +436,7 @@ def check_evaluated(file: str, definition: Mapping[str, Any]) -> dict[str, list[
         where, key = f"{file}: {VARIABLE}.{name}", SCHEMA.keys[name]
         if name == "routes" and value is not None:
             found[name] = _check(where, key, value, evaluated=True) or _check_routes(where, value)
-        elif name == "backup" and value:
+        elif name in ("backup", "schedule") and value:
             found[name] = _check(where, key, value, evaluated=True)
         elif value and key.kind in ("list", "dictionary") and not name.endswith("secrets"):
             found[name] = _check(where, Key(key.kind), value, evaluated=True)

@@ -9,6 +9,7 @@ from typing import Any, Literal, TypedDict
 
 from ..model import compose
 from ..model.api import Api
+from ..model.schedule import is_cronjob
 from .history import (
     Record,
     config_hashes,
@@ -54,6 +55,8 @@ def entries_of(
     for name, service in compose.parse(document).services.items():
         actual = running.get(name)
         wanted_replicas = service.replicas if service.mode == "replicated" else None
+        if wanted_replicas and is_cronjob(service.labels):
+            wanted_replicas = 0  # as history.running_state reports it
         reasons: list[str] = []
         differs = drift(name, actual, record) if actual else []
         if actual:

@@ -32,6 +32,8 @@ class StackConfig:
     secrets_kept: dict[str, str] = field(default_factory=dict)
     cluster: dict[str, Any] = field(default_factory=dict)
     volumes: dict[str, Any] = field(default_factory=dict)
+    schedule: dict[str, Any] = field(default_factory=dict)
+    is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
 
     # Validation.

@@ -16,6 +16,7 @@ from ..model import compose, stopped
 from ..model.api import Api
 from ..model.references import familiar, parse_reference
 from ..model.rules import IGNORED, MOVES
+from ..model.schedule import is_cronjob
 
 Record = dict[str, Any]
 
@@ -36,12 +37,17 @@ def sha256(value: Any) -> str:
 
 
 def given_sha256(
-    text: str, jobs: Iterable[str] = (), volumes: Api | None = None, ignored: Iterable[str] = ()
+    text: str,
+    jobs: Iterable[str] = (),
+    volumes: Api | None = None,
+    ignored: Iterable[str] = (),
+    schedule: Api | None = None,
 ) -> str:
-    """Hash a compose file's text, jobs and volume settings, to detect changes without Docker's
-    client. `ignored` are lint rules."""
+    """Hash a compose file's text, jobs, volume settings and schedule, to detect changes without
+    Docker's client. `ignored` are lint rules."""
     moving = sorted(rule for rule in ignored if rule in MOVES)
-    return sha256([text, sorted(jobs), *([volumes or {}, moving] if volumes or moving else [])])
+    parts = [text, sorted(jobs), *([volumes or {}, moving] if volumes or moving else [])]
+    return sha256([*parts, schedule] if schedule else parts)
 
 
 def spec_hash(spec: Api) -> str:
@@ -71,6 +77,8 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
         reference = parse_reference(image)
         mode = spec.get("Mode") or {"Replicated": {"Replicas": 1}}
         kind = next(iter(mode))
+        if kind == "Replicated" and is_cronjob(spec.get("Labels") or {}):
+            mode = {kind: {"Replicas": 0}}  # swarm-cronjob scales it, which is no drift
         state[short_name(stack, spec["Name"])] = {
             "image": image,
             "tag": reference.tag,

@@ -13,10 +13,11 @@ from typing import Any
 
 from ..engine.client import epoch
 from ..engine.lock import held_by
+from ..model.findings import Level
 from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
 from ..model.text import table_lines
-from . import edge
+from . import edge, scheduled_jobs
 from .status import NO_PLACE, has_no_place, nodes_by_zone
 
 Data = dict[str, Any]
@@ -100,6 +101,11 @@ def make_view(
     problems += [
         {"level": one["level"], "text": one["problem"]} for one in backups if one["problem"]
     ]
+    jobs = status.get("jobs") or []
+    problems += [
+        {"level": "bad" if finding.level is Level.ERROR else "warn", "text": str(finding)}
+        for finding in scheduled_jobs.findings_of(jobs)
+    ]
     return {
         "seen_by": seen_by,
         "when": time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(now)),
@@ -110,6 +116,7 @@ def make_view(
         "stacks": [{"name": name, "services": found} for name, found in stacks.items()],
         "certificates": certificates,
         "backups": list(backups),
+        "jobs": jobs,
         "drift": drift,
         "events": _events(status, names, now),
     }
@@ -404,6 +411,7 @@ def table(view: Data) -> str:
         _section(["NODE", "ZONE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "TASKS"], nodes),
         _section(["SERVICE", "TASKS", "TAG", "IMAGE", "PORTS", "UPDATE"], services),
         _section(["HTTPS", "EXPIRES", "SERVED BY"], certificates),
+        scheduled_jobs.table(view["jobs"]),
         _section(["VOLUME", "LAST BACKUP"], backups),
         _section(["WHEN", "SUBJECT", "RESULT", "DETAILS"], events),
     ]  # fmt: skip

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The filter _job_hosts."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _job_hosts
+author: the monsterstack.swarm contributors
+version_added: 0.2.0
+short_description: "[PRIVATE] The hosts for the role scheduled_jobs"
+description:
+  - Private to the playbooks.
+positional: groups
+options:
+  _input:
+    description: The variable C(hostvars), after a release.
+    type: dict
+    required: true
+  groups:
+    description: The variable C(groups).
+    type: dict
+    required: true
+"""
+
+RETURN = r"""
+_value:
+  description: The reachable managers, and workers that have the timer. Empty without schedules.
+  type: list
+  elements: str
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..module_utils.model.addresses import HOST_INFO
+from ..module_utils.model.api import Api
+from ..module_utils.model.schedule import LABEL
+
+
+def job_hosts(hostvars: Mapping[str, Api], groups: Mapping[str, Sequence[str]]) -> list[str]:
+    releasers = groups.get("several_stacks") or groups.get("swarm_primary") or ()
+    if not any(_has_schedules(hostvars[name]) for name in releasers):
+        return []
+    managers = [name for name in groups["managers"] if "engine" in _facts(hostvars[name])]
+    workers = groups.get("workers", ())
+    demoted = [name for name in workers if _facts(hostvars[name]).get("job_timer") is not None]
+    return managers + demoted
+
+
+def _facts(host: Api) -> Api:
+    return host.get(HOST_INFO) or {}
+
+
+def _has_schedules(host: Api) -> bool:
+    """Return whether the cluster had a schedule before this host's release, or has one now."""
+    services = ((host.get("stack_plan") or {}).get("compose") or {}).get("services") or {}
+    labels = ((body.get("deploy") or {}).get("labels") or () for body in services.values())
+    return bool(_facts(host).get("has_schedules")) or any(LABEL in own for own in labels)
+
+
+class FilterModule:
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_job_hosts": job_hosts}

@@ -1,0 +1,117 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The program that a timer starts on every manager once a minute: it ends and starts runs.
+
+The role scheduled_jobs installs this file with those that it imports.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from ..engine.client import Engine, EngineError
+from ..engine.next_run import next_run
+from ..model.api import Api
+from ..model.schedule import RUN_NUMBER, ScheduleError, labels_of
+from . import job_runs
+from .job_state import ConflictError, Job, Result, read_jobs, save
+
+METRICS = Path("/var/local/swarm-jobs.prom")
+LATEST_START = 3600  # seconds after its time; a run that cannot start by then is missed
+LOG = logging.getLogger(__name__)
+
+Step = Callable[[Engine, Job, Sequence[Api], Sequence[Api], float], None]
+
+
+def settle(
+    engine: Engine, job: Job, tasks: Sequence[Api], nodes: Sequence[Api], now: float
+) -> None:
+    """Finish the job's run if it has ended or timed out, and remove what is no longer needed."""
+    run, service = job.state.active, job.run_service
+    if service and not (run and run.number <= int(labels_of(service)[RUN_NUMBER])):
+        job_runs.delete(engine, f"/services/{service['ID']}")
+    job_runs.evaluate(job, tasks, nodes, now)
+    if run and not job.state.active:
+        job_runs.finish(engine, job, run)
+        LOG.info("%s: run %s %s", job.name, run.number, run.result.value)
+    kept = {job.log_name(known) for known in job.state.runs}
+    obsolete = [log for log in job.logs if log["Spec"]["Name"] not in kept]
+    if job.config and not (job.schedule or run or job.is_locked):
+        obsolete = [*job.logs, job.config]
+    for config in obsolete:
+        job_runs.delete(engine, f"/configs/{config['ID']}")
+
+
+def start_if_due(
+    engine: Engine, job: Job, tasks: Sequence[Api], nodes: Sequence[Api], now: float
+) -> None:
+    """Start, skip or postpone the run that is due. Of several due runs, only one starts."""
+    state, schedule = job.state, job.schedule
+    # The lock may be a teardown's, which would leave a new config behind.
+    if not schedule or (job.is_locked and not job.config):
+        return
+    state.due, state.schedule = job.due(), str(schedule)
+    if 0 < state.due <= now and (job.pause or state.active):
+        state.due = next_run(schedule, now)
+        if state.active:
+            state.active.skipped += 1
+    is_stopping = job_runs.is_stopping(job, tasks, nodes)
+    obstacle = job.obstacle or ("the previous run is still stopping" if is_stopping else "")
+    if 0 < state.due < now - LATEST_START:
+        state.add(state.due, Result.MISSED, obstacle or "no manager could start it")
+        state.due = next_run(schedule, now - LATEST_START)
+    if not 0 < state.due <= now or obstacle or not job.spec:
+        save(engine, job)
+        return
+    upcoming = next_run(schedule, now)
+    if next_run(schedule, state.due) != upcoming:
+        state.add(state.due, Result.MISSED, "it could not start before the next run was due")
+    state.due = upcoming
+    run = job_runs.start(engine, job, schedule, job.spec, now)
+    LOG.info("%s: run %s started", job.name, run.number)
+
+
+def for_each_job(engine: Engine, step: Step, now: float) -> list[Job]:
+    """Apply a step to a fresh reading of all jobs. One job's error does not stop the others."""
+    jobs = read_jobs(engine, now)
+    has_runs = any(job.run_service or any(run.service_id for run in job.state.runs) for job in jobs)
+    tasks, nodes = (engine.get("/tasks"), engine.get("/nodes")) if has_runs else ([], [])
+    for job in jobs:
+        try:
+            step(engine, job, tasks, nodes, now)
+        except ConflictError:
+            continue
+        except (EngineError, ScheduleError) as error:
+            LOG.error("%s: %s", job.name, error)
+    return jobs
+
+
+def metrics(jobs: Sequence[Job], now: float) -> str:
+    """Return the jobs' state in Prometheus's text format."""
+    lines = [f"swarm_jobs_checked_timestamp_seconds {now:.0f}"]
+    for job in jobs:
+        if not job.pause:
+            labels = f'{{name="{job.name}"}}'
+            lines.append(f"swarm_job_failed{labels} {int(bool(job.state.failure))}")
+            lines.append(f"swarm_job_next_run_timestamp_seconds{labels} {job.state.due}")
+    return "".join(f"{line}\n" for line in sorted(lines))
+
+
+def main() -> None:
+    logging.basicConfig(level=logging.INFO, format="%(message)s")
+    engine = Engine()
+    try:
+        if jobs := for_each_job(engine, settle, time.time()):
+            jobs = for_each_job(engine, start_if_due, time.time())
+    except EngineError as error:
+        raise SystemExit(f"The jobs cannot be read: {error}") from None
+    partial = METRICS.with_suffix(".partial")
+    partial.write_text(metrics(jobs, time.time()), encoding="utf-8")
+    partial.replace(METRICS)
+
+
+if __name__ == "__main__":
+    main()

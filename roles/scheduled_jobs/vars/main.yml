@@ -1,0 +1,32 @@
+---
+__scheduled_jobs_folder: /usr/local/lib/swarm-jobs
+__scheduled_jobs_units: [swarm-jobs.service, swarm-jobs.timer]
+# The program and everything that it imports from plugins/module_utils. A test imports it with only these files.
+__scheduled_jobs_sources:
+  - cluster/job_runner.py
+  - cluster/job_runs.py
+  - cluster/job_state.py
+  - engine/client.py
+  - engine/commands.py
+  - engine/frames.py
+  - engine/lock.py
+  - engine/next_run.py
+  - engine/specs.py
+  - model/api.py
+  - model/compose.py
+  - model/findings.py
+  - model/references.py
+  - model/rules.py
+  - model/schedule.py
+  - model/stack_yaml.py
+  - model/start_order.py
+  - model/stopped.py
+  - model/text.py
+  - release/codec.py
+  - release/history.py
+__scheduled_jobs_origins: "{{ [role_path ~ '/../../plugins/module_utils/'] | product(__scheduled_jobs_sources) | map('join') | list
+  + [role_path ~ '/files/'] | product(__scheduled_jobs_units) | map('join') | list }}"
+__scheduled_jobs_unit_files: "{{ ['/etc/systemd/system/'] | product(__scheduled_jobs_units) | map('join') | list }}"
+__scheduled_jobs_program_files: "{{ [__scheduled_jobs_folder ~ '/swarm_jobs/'] | product(__scheduled_jobs_sources) | map('join') | list }}"
+__scheduled_jobs_texts: "{{ query('ansible.builtin.file', *__scheduled_jobs_origins, rstrip=false) }}"
+__scheduled_jobs_digest: "{{ __scheduled_jobs_texts | join | hash('sha256') }}"
