@@ -10,7 +10,7 @@ from tests.machines import shop
 from tests.machines.cluster import cluster, until
 from tests.machines.doctor import Doctor
 from tests.machines.life import leader, listed
-from tests.machines.storage import image, pins
+from tests.machines.storage import image, pins, service
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("ha")]
 
@@ -50,7 +50,9 @@ class Cron:
 
     def write(self, version, tick):
         labels = {"swarm.cronjob.enable": "true", "swarm.cronjob.schedule": "0 * * * * *"}
+        yearly = {"labels": {**labels, "swarm.cronjob.schedule": "0 3 1 7 *"}}
         services = {
+            "scaled": service(deploy=yearly),
             "tick": self.job("tick", version, "true"),
             "long": self.job("long", version, "sleep 3000", labels=labels),
             "slow": self.job("slow", version, "sleep 3000"),
@@ -119,6 +121,9 @@ def only_failed_runs_are_reported(cron):
 
 def a_run_survives_a_release_and_a_rollback(cron):
     container = cron.container("long")
+    cron.home.run("docker service scale -d cron_scaled=1")  # as swarm-cronjob starts a run
+    until(lambda: cluster().containers("cron_scaled"), 60, "its task")
+    scaled = cluster().containers("cron_scaled")
     cron.write("second", YEARLY)
     cron.stack.succeed("rolling_update.yml", tag="1")
     assert "Europe/Paris" in cron.stack.succeed(JOBS, job="tick").output
@@ -128,6 +133,7 @@ def a_run_survives_a_release_and_a_rollback(cron):
     cron.stack.succeed("playbooks/rollback.yml", release="previous")
     until(lambda: cron.runs("tick"), 90, "the earlier schedule")
     assert cron.home.run(f"docker exec {container} cat /run/secrets/version") == "first"
+    assert cluster().containers("cron_scaled") == scaled
 
 
 def the_leaders_power_loss_repeats_no_run(cron):

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison, refusals
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.next_run import next_run
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.schedule import (
@@ -159,3 +159,17 @@ def test_a_wrong_name_is_rejected_before_any_host_is_contacted(tmp_path, schedul
     done = ansible_playbook("-i", tmp_path / "hosts", "site.yml", "-e", variables)
     assert done.returncode == 2, done.stdout
     assert f"Did you mean {nearest}?" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("typed", "errors"),
+    [
+        ({}, 0),
+        ({"do": "run", "job": "mail"}, 0),
+        ({"do": "run"}, 1),
+        ({"do": "log", "job": "a"}, 1),
+    ],
+    ids=str,
+)
+def test_the_extra_variables_of_jobs_yml(typed, errors):
+    assert len(refusals.RULES["jobs"](refusals.Asked(typed, refusals.Stack("shop")))) == errors
