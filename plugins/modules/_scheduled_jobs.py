@@ -94,7 +94,8 @@ def choose(jobs: Sequence[Job], name: str) -> Job:
         full = [job.name for job in jobs]
         hint = did_you_mean(name, full + [short_name(job.stack, job.name) for job in jobs])
         hint = hint or f"Scheduled jobs: {', '.join(full) or 'none'}."
-        raise JobError(f"There is no scheduled job {name}. {hint}")
+        problem = f"There is no scheduled job {name}." if name else "Name a job with -e job=NAME."
+        raise JobError(f"{problem} {hint}")
     return found[0]
 
 

@@ -268,8 +268,6 @@ def _jobs(asked: Asked) -> list[str]:
     if operation not in known:
         remedy = did_you_mean(operation, known) or "Use list, logs or run."
         return [f"do={operation}: there is no such operation. {remedy}"]
-    if operation != "list" and "job" not in asked.typed:
-        return [f"Name the job: ansible-playbook playbooks/jobs.yml -e do={operation} -e job=NAME"]
     return []
 
 

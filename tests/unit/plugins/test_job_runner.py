@@ -239,6 +239,8 @@ def test_five_logs_are_kept(swarm):
     assert _scheduled_jobs.respond(swarm, "logs", "", "mail", False).lines.count("  | sent") == 5
     with pytest.raises(_scheduled_jobs.JobError, match="Did you mean mail"):
         _scheduled_jobs.respond(swarm, "logs", "", "mial", False)
+    with pytest.raises(_scheduled_jobs.JobError, match="shop_mail"):
+        _scheduled_jobs.respond(swarm, "run", "", "", False)
 
 
 @pytest.mark.parametrize(("image", "sent"), [("r.test/a/mail", True), ("other.test/mail", False)])

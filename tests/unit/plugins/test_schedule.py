@@ -166,7 +166,6 @@ def test_a_wrong_name_is_rejected_before_any_host_is_contacted(tmp_path, schedul
     [
         ({}, 0),
         ({"do": "run", "job": "mail"}, 0),
-        ({"do": "run"}, 1),
         ({"do": "log", "job": "a"}, 1),
     ],
     ids=str,
