@@ -39,8 +39,11 @@ from ..module_utils.model.schedule import LABEL
 
 
 def job_hosts(hostvars: Mapping[str, Api], groups: Mapping[str, Sequence[str]]) -> list[str]:
-    releasers = groups.get("several_stacks") or groups.get("swarm_primary") or ()
-    if not any(_has_schedules(hostvars[name]) for name in releasers):
+    primary = groups.get("swarm_primary") or ()
+    releasers = groups.get("several_stacks") or primary
+    # A stack's host has its facts as a template, which cannot be evaluated through hostvars.
+    had_schedules = any(_facts(hostvars[name]).get("has_schedules") for name in primary)
+    if not had_schedules and not any(_released_schedule(hostvars[name]) for name in releasers):
         return []
     managers = [name for name in groups["managers"] if "engine" in _facts(hostvars[name])]
     workers = groups.get("workers", ())
@@ -52,11 +55,11 @@ def _facts(host: Api) -> Api:
     return host.get(HOST_INFO) or {}
 
 
-def _has_schedules(host: Api) -> bool:
-    """Return whether the cluster had a schedule before this host's release, or has one now."""
+def _released_schedule(host: Api) -> bool:
+    """Return whether this host's release has a scheduled service."""
     services = ((host.get("stack_plan") or {}).get("compose") or {}).get("services") or {}
     labels = ((body.get("deploy") or {}).get("labels") or () for body in services.values())
-    return bool(_facts(host).get("has_schedules")) or any(LABEL in own for own in labels)
+    return any(LABEL in own for own in labels)
 
 
 class FilterModule:
