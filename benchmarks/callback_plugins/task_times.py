@@ -29,7 +29,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # ansible-core has no
 
     def __init__(self) -> None:
         super().__init__()
-        self._path = Path(os.environ["TASK_TIMES"])
+        self._path = Path(os.environ.get("TASK_TIMES", os.devnull))
         self._path.write_text("wall\tmain\tforks\thosts\tskipped\ttask\n", encoding="utf-8")
         self._begin("(start)")
 

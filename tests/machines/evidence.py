@@ -32,13 +32,18 @@ def masked(text: str, secrets: Iterable[str]) -> str:
     return text
 
 
+def _may_be_secret(file: Path) -> bool:
+    return file.stat().st_size < 65536 and file.suffix not in (".py", ".pyc", ".md")
+
+
 def keep(cluster: Cluster, folder: Path, seconds: float, report: str = "") -> None:
     """Writes each node's journal of so many seconds, the load, and the test's report."""
     folder.mkdir(parents=True, exist_ok=True)
     load = [f"{file}\n{file.read_text()}" for file in map(Path, LOAD) if file.exists()]
     (folder / "load.txt").write_text("".join(load))
+    # The pipeline suite keeps programs and images there too, whose lines take minutes to mask.
     files = [file for file in cluster.credentials.rglob("*") if file.is_file()]
-    secrets = [file.read_text(errors="replace") for file in files]
+    secrets = [file.read_text(errors="replace") for file in files if _may_be_secret(file)]
     if report:  # pytest prints it only when all tests have run
         (folder / "report.txt").write_text(masked(report, secrets))
 
