@@ -84,7 +84,8 @@ def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), 
     }
     host = {"ansible_host": "127.0.0.1", "secret_key": "k" * 64, "stack_who": "ann", **inventory}
     host["stack_dir"] = str(tmp_path / "manager")
-    options = ("-e", f"stacks_dir={shop.parent} stack=shop", *options)
+    chosen = "" if "stacks" in inventory else " stack=shop"
+    options = ("-e", f"stacks_dir={shop.parent}{chosen}", *options)
     return Stage(tmp_path / "stage", answers).play(playbook, *options, hosts={"m1": host})
 
 
@@ -131,6 +132,16 @@ def test_a_release_is_as_recorded(tmp_path, name):
     ]
     found = {"plan": printed_plan(done.output), "result": result, "calls": calls}
     assert_as_recorded(name, found, tmp_path)
+
+
+def test_a_release_of_several_stacks_runs_to_its_end(tmp_path):
+    (tmp_path / "stacks/blog").mkdir(parents=True)
+    (tmp_path / "stacks/blog/stack.yml").write_text("services: {web: {image: 'web:1'}}")
+    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    survey["vars"] = {**AS_SITE[0]["vars"], "survey_stacks": True}
+    done = release(tmp_path, [survey, each_stack, AS_SITE[1]], stacks=["shop", "blog"])
+    assert done.code == 0, done.output
+    assert sorted(call["args"]["name"] for call in done.of("docker_stack")) == ["blog", "shop"]
 
 
 INPUTS = [
