@@ -72,17 +72,20 @@ def check_kernels(
 
 def check_engines(hosts: Sequence[InventoryHost], encrypted: bool) -> list[Finding]:
     """Report engines with known bugs. One that would break the cluster may not join it."""
-    findings = []
+    groups: dict[tuple[str, bool], list[str]] = {}
     for host in hosts:
-        version = engine_version(host)
+        groups.setdefault((engine_version(host), _is_member(host)), []).append(host.name)
+    findings = []
+    for (version, is_member), names in groups.items():
+        where = ", ".join(names)
         for bug in bugs_of(version, encrypted and len(hosts) > 1):
-            text = f"with its Docker Engine {version} {bug.problem} ({bug.source})"
-            if _is_member(host):
+            text = f"with Docker Engine {version} {bug.problem} ({bug.source})"
+            if is_member:
                 remedy = "Upgrade it: ansible-playbook playbooks/maintenance.yml -e do=upgrade"
-                findings.append(warning(host.name, text, remedy))
+                findings.append(warning(where, text, remedy))
             else:
                 remedy = "Install another version there, or remove the engine and run site.yml."
-                findings.append((error if bug.blocks else warning)(host.name, text, remedy))
+                findings.append((error if bug.blocks else warning)(where, text, remedy))
     return named("engine-version", findings)
 
 

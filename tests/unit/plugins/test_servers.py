@@ -391,3 +391,13 @@ def test_who_waits_for_peers_after_a_restart(name, state, others, expected):
     nodes = [{"id": "id-m1", "status": "ready"}, *({"id": "w", "status": one} for one in others)]
     facts = machine(name, "c1", nodes if name == "m1" else [], state=state)
     assert host.expects_peers(facts["swarm"]) is expected
+
+
+def test_nodes_with_the_same_engine_bug_share_one_finding():
+    hosts = []
+    for name, version in (("m1", "29.8.0"), ("w1", "28.5.2"), ("w2", "29.8.0")):
+        facts = info(name)
+        facts["engine"]["version"] = version
+        hosts.append(InventoryHost(name, "workers", info=facts))
+    found = servers.check_engines(hosts, encrypted=True)
+    assert [(one.where, one.rule) for one in found] == [("m1, w2", "engine-version")]
