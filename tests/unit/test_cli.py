@@ -316,6 +316,7 @@ COMPLETIONS = {
     "deploy --probe-from m": ["manager"],
     "logs -s shop ": ["web", "worker"],
     "shell wi": ["wiki"],
+    "jobs run wi": ["wiki"],
     "forward web 80 --node ": ["m1", "w1"],
     "exec wi": ["wiki"],
     "scale web=1 wo": ["worker="],
