@@ -396,8 +396,7 @@ def test_who_waits_for_peers_after_a_restart(name, state, others, expected):
 def test_nodes_with_the_same_engine_bug_share_one_finding():
     hosts = []
     for name, version in (("m1", "29.8.0"), ("w1", "28.5.2"), ("w2", "29.8.0")):
-        facts = info(name)
-        facts["engine"]["version"] = version
+        facts = {**info(name), "engine": {"version": version}}
         hosts.append(InventoryHost(name, "workers", info=facts))
     found = servers.check_engines(hosts, encrypted=True)
-    assert [(one.where, one.rule) for one in found] == [("m1, w2", "engine-version")]
+    assert [(one.where, one.level) for one in found] == [("m1, w2", "warning")]
