@@ -67,7 +67,8 @@ def start_if_due(
         save(engine, job)
         return
     upcoming = next_run(schedule, now)
-    if next_run(schedule, state.due) != upcoming:
+    # A new job has missed nothing yet: the release may just have installed the timers.
+    if job.config and next_run(schedule, state.due) != upcoming:
         state.add(state.due, Result.MISSED, "it could not start before the next run was due")
     state.due = upcoming
     run = job_runs.start(engine, job, schedule, job.spec, now)

@@ -173,10 +173,17 @@ def test_a_failure_is_reported_until_a_run_succeeds(swarm):
 )
 def test_after_an_outage(when, minute, results):
     swarm = Swarm(Schedule(f"@every {when}"))
+    swarm.tick(1)
     swarm.now = START + 60 * minute
     assert swarm.levels() == ["error"]
     swarm.tick(minute, minute + 1)
     assert swarm.results() == results
+
+
+def test_nothing_is_missed_while_the_timers_are_installed():
+    swarm = Swarm(Schedule("@every 1m"))
+    swarm.tick(2)
+    assert swarm.results() == ["running"]
 
 
 def test_a_run_waits_for_the_lock(swarm, monkeypatch):
