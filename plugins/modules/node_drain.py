@@ -132,6 +132,7 @@ from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import same_node, update
 from ..module_utils.model import quorum
 from ..module_utils.model.nodes import MAINTENANCE, node_name
+from ..module_utils.model.schedule import is_run
 from ..module_utils.release import timing
 from ..module_utils.release.services import roll, wait
 from ..module_utils.release.snapshot import Snapshot
@@ -347,7 +348,7 @@ def not_back(engine: Engine, node_id: str) -> str:
     here = [
         drain.name_of(service)
         for service in snapshot.services
-        if drain.only_here(service, node, snapshot.nodes)
+        if drain.only_here(service, node, snapshot.nodes) and not is_run(service)
     ]
     # Ignore tasks on other nodes, whose failures would otherwise abort every maintenance.
     own = [task for task in snapshot.tasks if task.get("NodeID") == node_id]

@@ -28,6 +28,7 @@ from ..model.placement import (
     read_constraints,
     satisfies,
 )
+from ..model.schedule import is_run
 from ..release.convergence import evaluate_strength
 from ..release.snapshot import GONE, Snapshot
 
@@ -40,7 +41,8 @@ class Move:
 
     `how`: roll (to other nodes, start-first, before the drain), drain (stopped here, then started
     elsewhere), stays (no other node may have it: it is down as long as this one), ends (one task
-    per node: the one here ends), job (a job's task ends and starts again elsewhere).
+    per node: the one here ends), job (a job's task ends and starts again elsewhere), run (a
+    scheduled job's run ends for good).
     """
 
     service: str
@@ -60,6 +62,7 @@ class Move:
             "stays": f"{self.service}: can run only on this node, and is down meanwhile",
             "ends": f"{self.service}: one task per node, the one here ends",
             "job": f"{self.service}: a job, which is stopped and started again elsewhere",
+            "run": f"{self.service}: a run of a scheduled job, which is stopped and not repeated",
         }[self.how] + (beside if self.forgotten else "")
 
 
@@ -261,6 +264,8 @@ def plan_moves(snapshot: Snapshot, node: Api, unreached: Collection[str] = ()) -
 
 def _kind(service: Api, node: Api, nodes: Sequence[Api], here: int, elsewhere: int) -> str | None:
     mode = mode_of(service)
+    if is_run(service):
+        return "run" if here else None
     if mode.endswith("Job"):
         return "job" if here else None
     if mode == "Global":

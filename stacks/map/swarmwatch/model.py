@@ -18,6 +18,7 @@ from .engine import Api
 # Labels that the collection writes; a test compares them with its own.
 STACK = "com.docker.stack.namespace"
 MAINTENANCE = "monsterstack.swarm.maintenance"
+RUN = "monsterstack.swarm.job.run"
 STOPPED = "monsterstack.swarm.stopped"
 RELEASE = "monsterstack.swarm.release"
 LOCK = "monsterstack.swarm.lock"
@@ -154,6 +155,7 @@ class Service:
     limit_memory: int
     reserved_cpus: float
     reserved_memory: int
+    is_run: bool = False  # of a scheduled job, which has alerts of its own
 
     @property
     def is_job(self) -> bool:
@@ -175,6 +177,7 @@ def read_service(service: Api) -> Service:
         replicas=(options or {}).get("Replicas", 1) if mode == "Replicated" else None,
         image=container.get("Image", ""),
         stopped=STOPPED in labels,
+        is_run=RUN in labels,
         restarts=(template.get("RestartPolicy") or {}).get("Condition") != "none",
         update_state=update.get("State") or "none",
         update_started=epoch(update.get("StartedAt")),

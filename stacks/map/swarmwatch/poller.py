@@ -90,7 +90,8 @@ class Poller:
     def _read(self, before: Cluster | None) -> Cluster:
         now, get = self._clock(), self._engine.list
         nodes = {node.id: node for node in get("/nodes", model.read_node)}
-        services = {one.id: one for one in get("/services", model.read_service)}
+        listed = get("/services", model.read_service)
+        services = {service.id: service for service in listed if not service.is_run}
         wanted = get("/tasks", model.read_task, {"desired-state": model.WANTED})
         history = self._history(now, before, wanted, set(services))
         # A task that was stopped between the two requests is in both; the later one is right.
