@@ -9,7 +9,8 @@ stack_definition:
     alertmanager: [docker.io/prom/alertmanager:v0.28.1]
     node-exporter: [docker.io/prom/node-exporter:v1.9.1]
     grafana: [docker.io/grafana/grafana:12.3.1]
-  profiles: "{{ [] if stack_env.GRAFANA == 'false' else ['grafana'] }}"
+  profiles: "{{ ([] if stack_env.GRAFANA == 'false' else ['grafana'])
+    + {'true': ['watchdog'], 'false': []}[stack_env.WATCHDOG] | mandatory('Set WATCHDOG in monitoring_env to true or false.') }}"
   # The programs validate their new configuration before a running service changes.
   before: "{{ ['check-rules', 'check-receivers'] + ([] if stack_env.GRAFANA == 'false' else ['check-dashboards']) }}"
   # Prometheus scrapes the services of other stacks in this network.
@@ -26,6 +27,7 @@ stack_definition:
       endings: [.json]
       services: [grafana, check-dashboards]
       target: /etc/grafana/dashboards/Custom
+    - {folder: watchdog, endings: [.yml], services: [watchdog], target: /etc/prometheus}
 
   secrets:
     prometheus_password: "{{ lookup('monsterstack.swarm.credential', 'prometheus_password', folder=credentials_folder) }}"

@@ -81,6 +81,60 @@ services:
       labels:
         monsterstack.swarm.deferred: deploy.resources.limits.cpus deploy.resources.limits.pids
 
+  # The watchdog reports only what the services above cannot: their own failure. So no alert is sent twice.
+  # It keeps no data, and moves if its own node dies. definition.yml mounts its configuration.
+  watchdog:
+    <<: *confined
+    image: ${PROMETHEUS_IMAGE}
+    profiles: [watchdog]
+    command:
+      - --config.file=/etc/prometheus/prometheus.yml
+      - --web.config.file=/run/secrets/web
+      - --web.external-url=https://prometheus.${DOMAIN}
+      - --storage.tsdb.path=/tmp/data
+      - --storage.tsdb.retention.time=2h
+    user: "65534:65534"
+    secrets: [web, prometheus_password]
+    volumes:
+      - {type: tmpfs, target: /tmp}
+      - {type: tmpfs, target: /prometheus}  # in place of the image's anonymous volume
+    networks: [inside, engine]
+    healthcheck:
+      <<: *health
+      test: [CMD-SHELL, "wget -O /dev/null http://127.0.0.1:9090/-/healthy 2>&1 | grep -q ' 401 '"]
+    deploy:
+      placement: &elsewhere {constraints: [node.labels.monitoring.data != true]}
+      update_config: {<<: *update, order: start-first}
+      resources:
+        limits: {cpus: "0.50", memory: 256M, pids: 500}
+
+  watchdog-alertmanager:
+    <<: *confined
+    image: ${ALERTMANAGER_IMAGE}
+    profiles: [watchdog]
+    command:
+      - --config.file=/run/secrets/alertmanager
+      - --web.config.file=/run/secrets/web
+      - --web.external-url=https://alertmanager.${DOMAIN}
+      - --storage.path=/tmp/data
+      - --cluster.listen-address=
+    user: "65534:65534"
+    configs:
+      - {source: messages, target: /etc/alertmanager/messages.tmpl}
+    secrets: [web, alertmanager]
+    volumes:
+      - {type: tmpfs, target: /tmp}
+      - {type: tmpfs, target: /alertmanager}  # in place of the image's anonymous volume
+    networks: [inside]
+    healthcheck:
+      <<: *health
+      test: [CMD-SHELL, "wget -O /dev/null http://127.0.0.1:9093/-/healthy 2>&1 | grep -q ' 401 '"]
+    deploy:
+      placement: *elsewhere
+      update_config: {<<: *update, order: start-first}
+      resources:
+        limits: {cpus: "0.50", memory: 128M, pids: 500}
+
   grafana:
     <<: *confined
     image: ${GRAFANA_IMAGE}

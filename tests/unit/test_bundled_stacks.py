@@ -21,10 +21,16 @@ def lint(tmp_path, stack, **variables):
     ("stack", "variables"),
     [
         ("monitoring", {"stacks": ["monitoring"]}),
-        ("monitoring", {"stacks": ["edge", "monitoring"], "monitoring_env": {"GRAFANA": False}}),
+        (
+            "monitoring",
+            {
+                "stacks": ["edge", "monitoring"],
+                "monitoring_env": {"GRAFANA": False, "WATCHDOG": True},
+            },
+        ),
         ("portainer", {"stacks": ["portainer"]}),
     ],
-    ids=["monitoring alone", "with the edge and without Grafana", "portainer"],
+    ids=["monitoring alone", "with the edge and the watchdog, without Grafana", "portainer"],
 )
 def test_they_have_no_error_and_no_warning(tmp_path, stack, variables):
     done = lint(tmp_path, stack, **variables)
@@ -35,8 +41,12 @@ def test_they_have_no_error_and_no_warning(tmp_path, stack, variables):
 
 @pytest.mark.parametrize(
     ("values", "named"),
-    [({"RETENSION": "1d"}, "monitoring_env.RETENTION"), ({"RULES_DIR": "no/such"}, "no/such")],
-    ids=["misspelt", "missing folder"],
+    [
+        ({"RETENSION": "1d"}, "monitoring_env.RETENTION"),
+        ({"RULES_DIR": "no/such"}, "no/such"),
+        ({"WATCHDOG": "ture"}, "WATCHDOG"),
+    ],
+    ids=["misspelt", "missing folder", "no boolean"],
 )
 def test_a_wrong_value_is_rejected_by_name(tmp_path, values, named):
     done = lint(tmp_path, "monitoring", monitoring_env=values)

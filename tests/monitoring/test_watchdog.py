@@ -1,0 +1,57 @@
+"""The watchdog of stacks/monitoring, run by the real Prometheus and Alertmanager on loopback."""
+
+import queue
+import socket
+import subprocess
+from http.server import ThreadingHTTPServer
+
+from tests.monitoring.test_receivers import Web, alertmanager, configuration, serving
+from tests.monitoring.test_rules import HERE, STACK, SWARM, Docker, node, promtool
+
+
+def test_the_cases_pass():
+    promtool("test", "rules", HERE / "watchdog.yml")
+
+
+def test_it_reports_the_monitoring_node_but_no_other_or_drained_node(tmp_path, monkeypatch):
+    home, drained, other = (node(name, "down") for name in ("home", "drained", "other"))
+    home["Spec"]["Labels"] = drained["Spec"]["Labels"] = {"monitoring.data": "true"}
+    drained["Spec"]["Availability"] = "drain"
+    monkeypatch.setitem(SWARM, "nodes", [home, drained, other])
+    inbox = queue.Queue()
+    with (
+        serving(ThreadingHTTPServer, Web, inbox) as web,
+        serving(ThreadingHTTPServer, Docker, None) as docker,
+        alertmanager(
+            configuration(
+                tmp_path, monitoring_receivers={"webhook_configs": [{"url": f"http://{web}"}]}
+            )
+        ) as url,
+        socket.socket() as dead,
+    ):
+        dead.bind(("127.0.0.1", 0))
+        (tmp_path / "prometheus_password").write_text("secret")
+        replacements = {
+            "monitoring_watchdog-alertmanager:9093": url.removeprefix("http://"),
+            "monitoring_socket:2375": docker,
+            "monitoring_prometheus:9090": f"127.0.0.1:{dead.getsockname()[1]}",
+            "monitoring_alertmanager:9093": f"127.0.0.1:{dead.getsockname()[1]}",
+            "/run/secrets": str(tmp_path),
+            ": 10s": ": 1s",
+        }
+        for file in (STACK / "watchdog").iterdir():
+            text = file.read_text()
+            for old, new in replacements.items():
+                text = text.replace(old, new)
+            (tmp_path / file.name).write_text(text)
+        flags = [f"--config.file={tmp_path}/prometheus.yml", f"--storage.tsdb.path={tmp_path}/data"]
+        with subprocess.Popen(
+            ["prometheus", "--web.listen-address=127.0.0.1:0", *flags]
+        ) as process:
+            try:
+                _path, message = inbox.get(timeout=120)
+            finally:
+                process.kill()
+    assert [alert["labels"] for alert in message["alerts"]] == [
+        {"alertname": "NodeDown", "node": "home", "severity": "critical"}
+    ]
