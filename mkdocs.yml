@@ -58,6 +58,8 @@ nav:
       - locks.md
   - Cluster:
       - nodes.md
+      - patching.md
+      - node-failure.md
       - bastion.md
       - credentials.md
       - security.md

@@ -11,6 +11,7 @@ action_groups:
     - _stack_data
     - _stack_obstacles
     - _stack_spread
+    - _standby_images
     - _task_cause_info
     - _task_stats_info
     - _volume_backup_info
@@ -53,6 +54,14 @@ action_groups:
 # prints its events. service_spread also renews the run's locks, and prints the lines of the result.
 plugin_routing:
   modules:
+    _auto_updates:
+      action_plugin: monsterstack.swarm._print_failure
+    _patches:
+      action_plugin: monsterstack.swarm._print_failure
+    _patches_info:
+      action_plugin: monsterstack.swarm._print_failure
+    _standby_images:
+      action_plugin: monsterstack.swarm._print_failure
     cis_checks:
       action_plugin: monsterstack.swarm._print_failure
     engine_start:

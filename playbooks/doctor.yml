@@ -22,6 +22,7 @@
       monsterstack.swarm.swarm_info:
         drift: true
         neighbours: true
+        topology: true
       register: __swarm_status
       # An unresponsive engine would only time out again.
       when: inventory_hostname in __managers and survey_host.engine.running
@@ -46,6 +47,10 @@
         swarm_host_info: "{{ survey_host }}"
         swarm_managers: "{{ __managers }}"
         swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
+
+    - name: List the pending package updates
+      monsterstack.swarm._patches_info:
+      register: __pending_patches
 
 - name: Report the findings
   hosts: localhost

@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/maintenance.yml -e do=reboot [-e node=w1,w2]: one node after the other,
-# without work on it. do: reboot, restart, upgrade, engine, nothing, or a file of tasks of your own.
+# without work on it. do: reboot, patch, restart, upgrade, engine, nothing, or a file of tasks of your own.
 - name: Run preflight
   ansible.builtin.import_playbook: survey.yml
   vars:
@@ -16,6 +16,8 @@
   any_errors_fatal: true  # no node is drained if another one cannot be upgraded
   vars_files: [vars/common.yml]
   vars:
+    # These operations skip the nodes that do not need them, which a file of the role docker_engine decides.
+    __selections: {engine: changes.yml, upgrade: upgrades.yml, patch: patches.yml}
     __wanted: "{{ inventory_hostname in (__run.named_nodes or __present) }}"
     # Work on it was begun and never ended: packages may be new already, and the programs that run old.
     __begun: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | selectattr('id', 'equalto',
@@ -25,19 +27,19 @@
     - name: Select the nodes with new engine settings or packages
       ansible.builtin.include_role:
         name: monsterstack.swarm.docker_engine
-        tasks_from: "{{ 'upgrades' if do == 'upgrade' else 'changes' }}.yml"
+        tasks_from: "{{ __selections[do] | default('changes.yml') }}"
       vars:
         docker_engine_host: "{{ survey_host }}"
         docker_engine_mtu: "{{ __cluster.mtu }}"
         docker_engine_changes_group: wants_turn
         docker_engine_take_over: true
-      when: do in ['engine', 'upgrade'] and __wanted
+      when: do in __selections and __wanted
 
     - name: Select the nodes for other or unfinished maintenance
       ansible.builtin.group_by:
         key: wants_turn
       changed_when: false
-      when: __wanted and (do not in ['engine', 'upgrade'] or __begun)
+      when: __wanted and (do not in __selections or __begun)
 
 - name: Maintain one node at a time
   ansible.builtin.import_playbook: in_turn.yml

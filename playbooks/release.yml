@@ -107,3 +107,25 @@
       monsterstack.swarm.images_absent:
         images: "{{ __old_images[inventory_hostname] }}"
       tags: [stack]
+
+# Tasks can then move while the registry's node is down.
+- name: Pull the images that nodes may have to run
+  hosts: "{{ lookup('ansible.builtin.vars', '__standby_images') | list or 'all:!all' if hostvars is defined else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  vars:
+    __skip_unreachable: true
+    __standby_images: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([]))
+      | map('extract', hostvars, ['release_summary', 'standby_images']) | select('defined') | combine(list_merge='append_rp') }}"
+  tasks:
+    - name: Pull the standby images
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.registry
+        tasks_from: standby.yml
+        apply:
+          tags: [stack]
+      vars:
+        registry_credentials_dir: "{{ credentials_folder }}"
+        registry_standby_images: "{{ __standby_images[inventory_hostname] }}"
+      tags: [stack]

@@ -116,6 +116,15 @@
         - not ansible_check_mode
       tags: [swarm]
 
+    - name: Find the images that new or relabelled nodes may run
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.survey
+        tasks_from: changed_nodes.yml
+        apply:
+          tags: [stack]
+      when: inventory_hostname == survey_plan.primary and survey_host.releases | default({}) | length > 0 and not ansible_check_mode
+      tags: [stack]
+
     - name: Unlock the cluster
       monsterstack.swarm.stack_lock:
         scope: cluster

@@ -48,6 +48,21 @@
         - inventory_hostname == ansible_play_hosts | map('extract', hostvars) | selectattr('__swarm_status.answers')
           | map(attribute='inventory_hostname') | first | default('')
 
+- name: Query the nodes whose updates the inventory manages
+  hosts: managers:workers
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Leave out the other nodes, and unreachable managers
+      ansible.builtin.meta: end_host
+      when: docker_engine_security_updates | default('unmanaged') == 'unmanaged' or __swarm_status.left_out is defined
+
+    - name: List the pending package updates
+      monsterstack.swarm._patches_info:
+      vars:
+        __skip_unreachable: true
+      register: __pending_patches
+
 - name: Show the status
   hosts: localhost
   gather_facts: false

@@ -30,7 +30,7 @@ playbooks:
   probe.yml: sends requests through every node and counts the failures
   volume_move.yml: moves a volume and its services to another node or to the shared storage
   teardown.yml: removes the stack
-  maintenance.yml: drains one node at a time to reboot, upgrade or reconfigure it
+  maintenance.yml: drains one node at a time to reboot, patch, upgrade or reconfigure it
   rebalance.yml: spreads tasks over new or recovered nodes
   node_remove.yml: removes a node
   node_replace.yml: rejoins a reinstalled machine in place of its old node
@@ -104,8 +104,8 @@ commands:
   maintenance.yml:
     required: [do]
     optional: [node]
-    explains: {do: "reboot, restart, upgrade, engine, nothing, or a task file", node: the nodes; by default all}
-    suggests: {do: [reboot, restart, upgrade, engine, nothing]}
+    explains: {do: "reboot, restart, patch, upgrade, engine, nothing, or a task file", node: the nodes; by default all}
+    suggests: {do: [reboot, restart, patch, upgrade, engine, nothing]}
     asks: true
   node_remove.yml: {name: node remove, required: [node], asks: true}
   node_replace.yml: {name: node replace, required: [node], asks: true}
@@ -338,7 +338,7 @@ words:
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
   do:
     kind: text
-    help: the operation on each node, one of reboot, restart, upgrade, engine, nothing, or a task file;
+    help: the operation on each node, one of reboot, restart, patch, upgrade, engine, nothing, or a task file;
       for volume_backup.yml backup, list, drill or prune; for jobs.yml list, logs or run
     playbooks: [jobs.yml, maintenance.yml, volume_backup.yml]
   job:

@@ -10,6 +10,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.model.addresses import HOST_INFO
+from ..module_utils.release import standby
 from ..module_utils.release.images import changed_sources
 from ..plugin_utils import left_out, printing
 from ..plugin_utils.release_summary import summary
@@ -19,6 +20,8 @@ SPEC: dict[str, Any] = {
     "inputs": {"type": "dict", "required": True},
     "nodes": {"type": "list", "elements": "str", "required": True},
     "sources": {"type": "str", "default": ""},
+    "registry": {"type": "str", "default": ""},
+    "standby": {"type": "dict", "default": {}},
     "lost": {"type": "int", "default": 0},
 }
 
@@ -56,6 +59,10 @@ class ActionModule(ActionBase):
         if args["lost"]:
             text = f"The release converged, but {args['lost']} requests failed (fail_on_loss)."
             return printing.refuse(self, text)
+        wanted = record.get("standby", args["standby"])
+        if outcome and args["registry"] and not self._task.check_mode:
+            reachable = {name: host for name, host in facts.items() if name not in went_down}
+            result["standby_images"] = standby.missing(wanted, reachable, args["registry"])
         retired = record.get("retired") or ()
         old = {
             name: [image for image in retired if image in host.get("images", ())]

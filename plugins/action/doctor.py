@@ -6,18 +6,19 @@ from __future__ import annotations
 
 import json
 import time
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.engine.patches import Pending
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.findings import Finding
 from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
 from ..module_utils.model.ports import DATA_PORT
-from ..module_utils.watch import diagnosis, status
+from ..module_utils.watch import diagnosis, status, updates
 from ..module_utils.watch.diagnosis_case import Case, Joined
-from ..plugin_utils import deprecated, printing, reports
+from ..plugin_utils import deprecated, node_loss, printing, reports
 from ..plugin_utils.skip_checks import skip_checks
 
 # The results that the nodes register: kind, variable, and a key that a failed result lacks.
@@ -28,6 +29,7 @@ REGISTERED = (
     ("checkup", "swarm_checkup", "peers"),
     ("checkup", "swarm_checkup_late", "peers"),
     ("status", status.REGISTERED, "answers"),
+    ("updates", updates.REGISTERED, "pending"),
     ("logins", "__registry_logins", "logins"),
     ("storage", "__shared_writes", "writes"),
 )
@@ -95,6 +97,9 @@ class ActionModule(ActionBase):
             # keepalived marks a /128 address as deprecated, so host_info does not list it.
             [cidr.partition("/")[0] for cidr in args["shared"] if not cidr.endswith("/128")],
             storage={name: probe["writes"]["shared"] for name, probe in found["storage"].items()},
+            updates={
+                name: Pending(**result["pending"]) for name, result in found["updates"].items()
+            },
             preflight=[Finding.from_json(data) for data in args["preflight"]],
         )
         paths = args["paths"]
@@ -104,6 +109,9 @@ class ActionModule(ActionBase):
         findings = diagnosis.diagnose(case, skip_checks(self._templar, task_vars))
         report = diagnosis.report(case, findings)
         lines = diagnosis.lines(case, findings)
+        topology = case.status.get("topology")
+        losses = node_loss.estimate(topology, case.name_of) if topology else []
+        report["node_loss"] = [asdict(loss) for loss in losses]
         text = json.dumps(report, indent=1) + "\n"
         if args["report"] and (problem := reports.write(args["report"], text)):
             return printing.refuse(self, [*lines, problem])
@@ -114,4 +122,4 @@ class ActionModule(ActionBase):
             lines.append(f"{errors} error{'s' * (errors > 1)}: the remedies are above{there}.")
             return printing.refuse(self, lines)
         # The report changes no host, so the task is never `changed`.
-        return {**report, **printing.say(self._display, lines)}
+        return {**report, **printing.say(self._display, node_loss.lines(losses) + lines)}

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.watch import backups, status, status_page
+from ..module_utils.watch import backups, status, status_page, updates
 from ..plugin_utils import deprecated, printing, reports
 
 SPEC: dict[str, Any] = {
@@ -62,6 +62,11 @@ class ActionModule(ActionBase):
         listed = next((one for one in asked if "snapshots" in one or "error" in one), None)
         ages = backups.ages(listed, time.time()) if listed else []
         view = status_page.make_view(found[1], found[0], time.time(), newest, ages)
+        view["updates"] = [
+            {"node": name, "summary": result["summary"], **result["pending"]}
+            for name, variables in task_vars["hostvars"].items()
+            if "pending" in (result := variables.get(updates.REGISTERED) or {})
+        ]
         table = status_page.table(view)
         lines = table.splitlines()
         if args["page"]:

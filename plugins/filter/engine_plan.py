@@ -61,6 +61,9 @@ options:
   idle:
     description: The C(timeout) of idle connections, and the text of the C(program) that sets it.
     type: dict
+  updates:
+    description: The mode of automatic updates, V(unmanaged), V(nightly) or V(never).
+    type: str
   firewall:
     description: Whether the firewall is wanted, which needs a package.
     type: bool
@@ -81,7 +84,8 @@ EXAMPLES = r"""
 RETURN = r"""
 _value:
   description:
-    - C(parts) is what this host needs, of V(peers), V(install), V(configure), V(kernel), V(idle).
+    - C(parts) is what this host needs, of V(peers), V(install), V(configure), V(kernel), V(idle),
+      V(updates).
     - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
     - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
       node of a running cluster gets new ones.

@@ -42,6 +42,14 @@ options:
     description: The folder of the sources, to warn of changes that the images do not have.
     type: str
     default: ""
+  registry:
+    description: The address of the cluster's own registry; empty if the registry is external.
+    type: str
+    default: ""
+  standby:
+    description: The stack's standby images by host name, for a run that recorded no release.
+    type: dict
+    default: {}
   lost:
     description: Fail if this number of lost requests is not 0.
     type: int
@@ -63,6 +71,10 @@ lines:
   returned: success
   type: list
   elements: str
+standby_images:
+  description: The images from O(registry) that nodes lack and may have to run, by node.
+  returned: with O(registry), outside check mode
+  type: dict
 old_images:
   description: Images that no release names any more, by the nodes that have some.
   returned: success

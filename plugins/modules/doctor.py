@@ -99,6 +99,14 @@ findings:
   returned: success
   type: list
   elements: dict
+node_loss:
+  description:
+    - For each live C(node), whether its failure C(loses_quorum), and the C(outages) that it causes.
+    - An outage has C(service), C(outcome), C(cause) and C(remedy).
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.2.0
 counts:
   description: How many findings of each level there are.
   returned: success

@@ -215,6 +215,12 @@ images:
   returned: always
   type: list
   elements: str
+digests:
+  description: All images on the host, as C(name@digest). Empty unless O(services=true).
+  returned: always
+  type: list
+  elements: str
+  version_added: 0.2.0
 unmounted:
   description: Mount points of C(/etc/fstab) around the engine's data at which nothing is mounted.
   returned: always
@@ -241,6 +247,14 @@ idle_timeout:
   returned: always
   type: dict
   version_added: 0.2.0
+auto_updates:
+  description:
+    - The C(modes) of C(docker_engine_security_updates) that the host's configuration matches, and
+      whether the program for automatic updates is C(installed) and C(scheduled).
+    - Null without apt or dnf.
+  returned: always
+  type: dict
+  version_added: 0.2.0
 python_libraries:
   description: Which of C(docker), C(yaml) and C(jsondiff) this Python can import.
   returned: always
@@ -258,6 +272,7 @@ releases:
   description:
     - What M(monsterstack.swarm.stack_release) reads of each stack of O(releases), by name, and
       C(standing) for its option of that name.
+    - C(standby) has the images that each node may have to run later, by host name.
   returned: always
   type: dict
 ports:
@@ -360,6 +375,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.engine_facts import read_engine, wait_for_membership
 from ..module_utils.engine import (
+    auto_updates,
     backups,
     commands,
     docker_rules,
@@ -537,6 +553,7 @@ def main() -> None:
         ssh={"ports": host_parsers.ssh_ports(listening_tcp, connection), "connection": connection},
         firewall=firewall_state(module),
         idle_timeout=idle.look(),
+        auto_updates=auto_updates.gather(manager),
         python_libraries={
             name: importlib.util.find_spec(name) is not None
             for name in ("docker", "yaml", "jsondiff")

@@ -28,6 +28,11 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
+  topology:
+    description: Whether to return RV(topology).
+    type: bool
+    default: false
+    version_added: 0.2.0
 seealso:
   - module: monsterstack.swarm.status_report
   - module: monsterstack.swarm.doctor
@@ -86,6 +91,11 @@ neighbours:
   returned: with O(neighbours=true), if the manager answers
   type: list
   elements: dict
+topology:
+  description: The fields of Docker's C(nodes), C(services) and C(tasks) that decide placement.
+  returned: with O(topology=true), if the manager answers
+  type: dict
+  version_added: 0.2.0
 locks:
   description: The locks that deployers have, each as M(monsterstack.swarm.stack_lock) shows it.
   returned: always
@@ -139,7 +149,7 @@ from ..module_utils.engine import host, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.frames import demultiplex
 from ..module_utils.model.schedule import is_run
-from ..module_utils.watch import drift, edge, scheduled_jobs, status
+from ..module_utils.watch import drift, edge, scheduled_jobs, status, topology
 
 
 def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:
@@ -153,7 +163,9 @@ def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> d
     return edge.refusals(demultiplex(b"".join(pieces)).splitlines())
 
 
-def read_swarm(engine: Engine, with_neighbours: bool = False) -> dict[str, Any]:
+def read_swarm(
+    engine: Engine, with_neighbours: bool = False, with_topology: bool = False
+) -> dict[str, Any]:
     """Return the swarm's state. Raises EngineError."""
     info = (engine.get("/info").get("Swarm")) or {}
     if not info.get("ControlAvailable"):
@@ -184,6 +196,8 @@ def read_swarm(engine: Engine, with_neighbours: bool = False) -> dict[str, Any]:
     if with_neighbours:
         findings = neighbours.check_running(services, networks)
         found["neighbours"] = [finding.to_json() for finding in findings]
+    if with_topology:
+        found["topology"] = topology.extract(nodes, services, tasks)
     certificates = edge.look(found)
     valid = not any(one["error"] or edge.is_late(one, time.time()) for one in certificates)
     reasons = {} if valid else read_acme_errors(engine, found["services"])
@@ -209,6 +223,7 @@ def main() -> None:
         argument_spec={
             "drift": {"type": "bool", "default": False},
             "neighbours": {"type": "bool", "default": False},
+            "topology": {"type": "bool", "default": False},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
@@ -227,7 +242,7 @@ def main() -> None:
     try:
         # The timeout is short, because another manager may respond.
         engine = Engine(module.params["docker_host"], within=12)
-        found = read_swarm(engine, module.params["neighbours"])
+        found = read_swarm(engine, module.params["neighbours"], module.params["topology"])
         if module.params["drift"]:
             found |= read_drift(module)
         module.exit_json(changed=False, answers=True, error=None, **found)

@@ -23,11 +23,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     pipelines,
     records,
     staging,
+    standby,
 )
 
 FOLDER = Path(os.environ["STAND_INS"])
 TABLE = json.loads((FOLDER / "answers.json").read_text())
 transient.PAUSE = 0
+standby.read = lambda _engine, _stack: {}  # these tests have no nodes
 
 
 def answer(name, args):

@@ -119,7 +119,10 @@ def test_a_node_is_put_back_after_an_include_that_is_missing(tmp_path: Path) -> 
 
 SLIPS = {
     "of an input": ({"vars": {"node_turn_od": "reboot"}}, "Did you mean node_turn_do?"),
-    "of the work": ({"node_turn_do": "rebot"}, "Give one of engine, nothing, reboot, restart,"),
+    "of the work": (
+        {"node_turn_do": "rebot"},
+        "Give one of engine, nothing, patch, reboot, restart,",
+    ),
 }
 
 

@@ -167,7 +167,10 @@ def test_the_doctor_says_what_is_wrong_once(tmp_path: Path, works: bool) -> None
         }
         for name, info in seen.infos.items()
     }
-    hosts["m1"]["__swarm_status"] = seen.status
+    node = {"ID": seen.infos["w1"]["swarm"]["node_id"], "Spec": {}}
+    topology = {"nodes": [node], "services": [], "tasks": []}
+    hosts["m1"]["__swarm_status"] = seen.status | {"topology": topology}
+    hosts["w1"]["__pending_patches"] = {"pending": {"security": ["ssl"], "lists_days": 0}}
     # Of the inventory's mistakes others speak, and they hide nothing here.
     hosts["m1"]["node_labels"] = {"rack": "{{ nobody_said }}"}
     report = tmp_path / "reports/doctor.json"
@@ -176,6 +179,8 @@ def test_the_doctor_says_what_is_wrong_once(tmp_path: Path, works: bool) -> None
     found = json.loads(report.read_text())
     errors = found["counts"]["error"]
     assert bool(errors) == (not works), found
+    assert found["node_loss"] == [{"node": "w1", "loses_quorum": False, "outages": []}]
+    assert [one["where"] for one in found["findings"] if one["check"] == "host-updates"] == ["w1"]
     assert done.code == (0 if works else 2), done.output
     assert done.output.count("3 of 3 nodes checked, 6 paths between them") == 1, done.output
     for one in found["findings"]:

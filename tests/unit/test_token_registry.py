@@ -19,6 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import h
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines, records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
+    _standby_images,
     image_info,
     images_absent,
     registry_login_info,
@@ -291,3 +292,16 @@ def test_what_an_engine_makes_of_the_hubs_refusals(place: real_registry.Place) -
     assert busy[1] == "rate_limited", busy
     assert misspelt[1] == "unauthorized", misspelt
     assert "denied" in str(misspelt[2])
+
+
+def test_standby_images_are_pulled_once_and_failures_are_returned(place, monkeypatch):
+    engine, name = Engine(place.engine), f"{place.registry}/shop/standby"
+    image = f"{name}@{real_registry.push(place, 'shop/standby', '1', 'ci')}"
+    images, wrong = [f"{name}@sha256:{'0' * 64}", image], {**READS, "password": "wrong"}
+    for free_share, login in (1, READS), (0, wrong):
+        monkeypatch.setattr(_standby_images, "MIN_FREE_SHARE", free_share)
+        assert len(_standby_images.pull_all(engine, images, login)) == 1
+        assert image not in host.managed_images(engine.get("/images/json"))
+    assert len(_standby_images.pull_all(engine, images, READS)) == 1
+    assert image in host.managed_images(engine.get("/images/json"))
+    assert _standby_images.pull_all(engine, [image], wrong) == []

@@ -138,6 +138,7 @@ def test_nodes_hear_each_other_with_one_fork(tmp_path: Path) -> None:
         "addresses": [],
     }
     answers: Answers = {f"{OURS}.host_info": [({}, info)], f"{OURS}.swarm_info": [({}, {})]}
+    answers[f"{OURS}._patches_info"] = [({}, {})]
     stage = Stage(tmp_path, answers, {"node_checkup": HEARING})
     look = play("doctor.yml", "Check every node")
     heard = "{{ inventory_hostname }} heard {{ swarm_checkup_late.heard | join('+') }}."

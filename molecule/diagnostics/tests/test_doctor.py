@@ -19,6 +19,14 @@ def test_a_healthy_cluster():
     assert (doctor.errors, doctor.run.changed) == ([], 0)
     assert doctor.report["checked"] == ["m1", "w1"]
     assert_no_secret(doctor.run.output, "the output of doctor.yml -vvv")
+    losses = {loss["node"]: loss for loss in doctor.report["node_loss"]}
+    assert {name: loss["loses_quorum"] for name, loss in losses.items()} == {
+        "m1": True,
+        "w1": False,
+    }
+    for service in ("registry", STORE):
+        outages = losses[cluster().tasks(service)[0]["Node"]]["outages"]
+        assert (service, "stops") in [(one["service"], one["outcome"]) for one in outages], losses
 
 
 def test_a_firewall_between_two_nodes(undo):

@@ -17,7 +17,7 @@ from ..model.routes import is_network
 from ..model.stack_file import TEMPLATE
 from ..model.text import did_you_mean
 
-WORKS = ("reboot", "restart", "upgrade", "engine", "nothing")
+WORKS = ("reboot", "patch", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")
 
 
@@ -137,7 +137,7 @@ def _maintenance(asked: Asked) -> list[str]:
     if work not in WORKS and not is_file:
         text = f"do={work}: there is no such action. " if work else ""
         text += "Name the action for each node: -e do=reboot, -e do=restart (the engine), "
-        text += "-e do=upgrade (the engine's packages), "
+        text += "-e do=upgrade (the engine's packages), -e do=patch (all other packages), "
         text += "-e do=engine (settings of daemon.json from the inventory), "
         errors.append(f"{text}-e do=nothing, or a file of tasks, -e do=my-tasks.yml.")
     path = Path.cwd().resolve() / Path(work).expanduser()

@@ -49,6 +49,7 @@ RESULTS = (
     "guard_running",
     "recovery_plan",
     "recovery_twins",
+    "survey_changed_nodes",
     "survey_command_line",
     "survey_credentials_plan",
     "survey_fits",

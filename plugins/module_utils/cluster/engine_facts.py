@@ -92,16 +92,20 @@ def _read_services(
         "has_schedules": any(schedule.LABEL in schedule.labels_of(entry) for entry in services),
         "locks": [entry.name for entry in lock.find_all(client)],
         "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
-        "releases": _read_releases(client, stacks, secrets) if stacks else {},
+        "releases": _read_releases(client, stacks, secrets, nodes, tasks) if stacks else {},
     }
 
 
 def _read_releases(
-    client: Engine, stacks: list[str], secrets: list[dict[str, Any]]
+    client: Engine,
+    stacks: list[str],
+    secrets: list[dict[str, Any]],
+    nodes: list[dict[str, Any]],
+    tasks: list[dict[str, Any]],
 ) -> dict[str, Any]:
     """Return each stack's release history and current state. Raises EngineError."""
     # Imported here, so that workers do not spend time compiling these files.
-    from ..release import history, services
+    from ..release import history, services, standby
     from ..release.records import look_at_releases
 
     names = [secret["Spec"]["Name"] for secret in secrets]
@@ -110,6 +114,7 @@ def _read_releases(
         stack: {
             **history.summary(records, running, secrets),
             "standing": services.standing(client, stack, records, running, names),
+            "standby": standby.by_hostname(records, nodes, tasks),
         }
         for stack, (records, _ids, running) in releases.items()
     }
@@ -121,7 +126,7 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
     installed = module.get_bin_path("dockerd", opt_dirs=["/usr/sbin"]) is not None
     result: dict[str, Any] = {"stacks": {}, "reserved": {}, "secrets": [], "bound_labels": {}}
     result["locks"], result["images"], result["tags"], result["releases"] = [], [], [], {}
-    result["sources"], result["container_ports"] = {}, []
+    result["sources"], result["container_ports"], result["digests"] = {}, [], []
     # A manager that just lost its leader can take over 20 s to respond to /info. A hung engine
     # already fails the first request.
     client = Engine(module.params["docker_host"], timeout=45)
@@ -175,6 +180,9 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
             images = client.get("/images/json")
             result["images"] = sorted(host.managed_images(images))
             result["sources"] = references.sources_of(images)
+            result["digests"] = sorted(
+                {name for image in images for name in image.get("RepoDigests") or []}
+            )
             result["tags"] = sorted(
                 {tag for image in images for tag in image.get("RepoTags") or []}
             )

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ..model.addresses import own_addresses
-from . import idle, packages, peer_rules, sysctl
+from . import auto_updates, idle, packages, peer_rules, sysctl
 from .host import SYSCTL_FILE
 from .settings import engine_refusals, engine_settings
 
@@ -18,7 +18,8 @@ from .settings import engine_refusals, engine_settings
 class Wanted:
     """The role's inputs. `settings` are keyword arguments of engine_settings, and `peers` those
     of peer_rules.wanted: without them the host's ufw or firewalld is left alone. `idle` are those
-    of idle.plan: without them the timeout of idle connections is left alone."""
+    of idle.plan: without them the timeout of idle connections is left alone. `updates` is the
+    mode of automatic updates; None leaves their configuration alone."""
 
     packages: Sequence[str] = ()
     python_packages: Sequence[str] = ()
@@ -33,15 +34,17 @@ class Wanted:
     sysctl: Mapping[str, Any] | None = None
     peers: Mapping[str, Any] | None = None
     idle: Mapping[str, Any] | None = None
+    updates: str | None = None
 
 
 @dataclass(frozen=True)
 class Plan:
     """The role's work on one host. `parts` lists the needed steps: peers, install, configure,
-    kernel, idle. `packages` are missing, and `settings` is the desired daemon.json. `kept` means
-    that an engine set up by others keeps its settings, and `restarts` that a running cluster node
-    gets new ones. `install`, `upgrade` and `idle` hold a packages.Packages, a packages.Upgrade and
-    an idle.Plan. `peer_commands` open the host's ufw or firewalld."""
+    kernel, idle, updates. `packages` are missing, and `settings` is the desired daemon.json. `kept`
+    means that an engine set up by others keeps its settings, and `restarts` that a running cluster
+    node gets new ones. `install`, `upgrade`, `idle` and `updates` hold a packages.Packages, a
+    packages.Upgrade, an idle.Plan and an auto_updates.Plan.
+    `peer_commands` open the host's ufw or firewalld."""
 
     parts: list[str]
     packages: list[str]
@@ -54,6 +57,7 @@ class Plan:
     upgrade: dict[str, Any]
     peer_commands: list[list[str]]
     idle: dict[str, Any]
+    updates: dict[str, Any]
 
 
 def make_plan(
@@ -72,6 +76,9 @@ def make_plan(
     install = packages.plan(seen, distribution, request)
     peer_commands = _peer_commands(seen, wanted.peers)
     timeout = idle.plan(seen, **wanted.idle) if wanted.idle else idle.Plan()
+    updates = (
+        auto_updates.Plan() if wanted.updates is None else auto_updates.plan(seen, wanted.updates)
+    )
     kernel = wanted.sysctl_sha256 if wanted.sysctl is None else sysctl.digest(wanted.sysctl)
     written = engine["daemon_json"] or {}
     settings = engine_settings(written, flags=engine["flags"], **wanted.settings)
@@ -88,6 +95,7 @@ def make_plan(
         "configure": configures,
         "kernel": seen.get("sysctl_sha256", files.get(SYSCTL_FILE)) != kernel and not kept,
         "idle": timeout.work,  # also for a kept engine, because this restarts nothing
+        "updates": updates.work,
     }
     return Plan(
         parts=[part for part, is_needed in needed.items() if is_needed],
@@ -96,13 +104,16 @@ def make_plan(
         kept=kept,
         # A dry run shows the change in the configure step instead, unless `take_over` is set.
         restarts=configures and in_cluster and (wanted.take_over or not wanted.dry),
-        refusals=[f"{host}: {text}" for text in [*install.refusals, *timeout.refusals]]
+        refusals=[
+            f"{host}: {text}" for text in [*install.refusals, *timeout.refusals, *updates.refusals]
+        ]
         + (engine_refusals(settings, seen, host) if configures else []),
         distribution=distribution,
         install=asdict(install),
         upgrade=asdict(packages.upgrade(seen, distribution, request)),
         peer_commands=peer_commands,
         idle=asdict(timeout),
+        updates=asdict(updates),
     )
 
 

@@ -67,6 +67,7 @@ CHECKS: dict[str, Check] = {
             "node-paths": "a port or protocol that is blocked between two nodes",
             "node-mtu": "a path that loses large packets",
             "node-disk": "a disk without space or inodes",
+            "host-updates": "nothing; it warns of pending security updates and reboots",
             "firewall-rules": "an engine that has lost its iptables rules",
             "cluster-state": "a node that is down or outside the swarm, or a lost manager",
             "service-tasks": "a service with too few tasks, or an update that stopped half-way",

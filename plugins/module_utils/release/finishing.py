@@ -13,7 +13,7 @@ from typing import Any
 from ..engine import lock
 from ..engine.client import Engine, EngineError
 from ..engine.transient import retried
-from . import cleanup, pipelines, records
+from . import cleanup, pipelines, records, standby
 
 
 @dataclass
@@ -54,4 +54,7 @@ def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
         with suppress(EngineError):  # the task that unlocks tries again
             lock.give_back(engine, stack, call.lock_owner)
             result["unlocked"] = True
+    if call.record and not dry:
+        with suppress(EngineError):  # the next site.yml finds the missing images
+            result["standby"] = standby.read(engine, stack)
     return {**result, "changed": any(done)}

@@ -13,7 +13,7 @@ from typing import Any
 
 from ..model.check_names import named, skipped
 from ..model.findings import Finding, Level
-from . import backups, drift, from_preflight, scheduled_jobs, support
+from . import backups, drift, from_preflight, scheduled_jobs, support, updates
 from .diagnosis_case import Case, Explained
 from .diagnosis_credentials import check_certificates, check_edge, check_logins
 from .diagnosis_network import (
@@ -59,6 +59,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("virtual-ip", check_virtual_ips(case)),
         *named("registry-login", check_logins(case)),
         *named("node-disk", check_capacity(case)),
+        *named("host-updates", updates.findings(case.updates)),
         *named("backup-status", backups.check_nodes(facts)),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),

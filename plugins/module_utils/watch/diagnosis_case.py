@@ -10,6 +10,7 @@ from functools import cached_property
 from typing import Any
 
 from ..checks import servers
+from ..engine.patches import Pending
 from ..engine.versions import is_untested
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
@@ -47,6 +48,7 @@ class Case:
     # Why each node cannot write to the shared storage, or "" if it can.
     storage: Mapping[str, str] = field(default_factory=dict)
     preflight: Sequence[Finding] = ()  # the findings of site.yml's preflight
+    updates: Mapping[str, Pending] = field(default_factory=dict)
 
     @property
     def encrypted(self) -> bool:

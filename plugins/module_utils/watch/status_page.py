@@ -118,6 +118,7 @@ def make_view(
         "backups": list(backups),
         "jobs": jobs,
         "drift": drift,
+        "updates": [],  # the nodes report these, so the caller adds them
         "events": _events(status, names, now),
     }
 
@@ -403,6 +404,7 @@ def table(view: Data) -> str:
         for cert in view["certificates"]
     ]
     backups = [[one["volume"], one["age"]] for one in view["backups"]]
+    updates = [[row["node"], row["summary"]] for row in view["updates"]]
     problems = [f"! {problem['text']}" for problem in view["problems"]]
     parts = [
         [f"{view['when']}, as {view['seen_by']} sees it: "
@@ -410,6 +412,7 @@ def table(view: Data) -> str:
          *problems],
         _section(["NODE", "ZONE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "TASKS"], nodes),
         _section(["SERVICE", "TASKS", "TAG", "IMAGE", "PORTS", "UPDATE"], services),
+        _section(["HOST", "PACKAGES"], updates),
         _section(["HTTPS", "EXPIRES", "SERVED BY"], certificates),
         scheduled_jobs.table(view["jobs"]),
         _section(["VOLUME", "LAST BACKUP"], backups),

@@ -50,6 +50,10 @@ docker_engine_sysctl:
 # the timeout, which leaves the kernel's 900 seconds. A change restarts neither Docker nor a task.
 docker_engine_idle_timeout: 10800
 
+# Automatic security updates: nightly, never, or unmanaged, which keeps the host's own setting. With any value,
+# automatic updates leave the engine's packages and services alone, and never reboot.
+docker_engine_security_updates: unmanaged
+
 # A host firewall with nftables: off, because many hosts have one. When on, it lets in SSH, what
 # Docker publishes, and from the cluster's nodes alone the ports of Swarm and of the registry. New
 # rules are kept only if a new login succeeds under them; else the host takes them back.

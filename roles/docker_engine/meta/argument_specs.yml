@@ -85,6 +85,11 @@ argument_specs:
         type: int
         default: 10800
         description: Seconds for which Swarm's load balancers keep an idle TCP connection, up to 432000; 0 leaves the kernel's 900.
+      docker_engine_security_updates:
+        type: str
+        default: unmanaged
+        choices: [unmanaged, nightly, never]
+        description: Whether security updates are installed automatically. V(unmanaged) keeps the host's own setting.
       docker_engine_firewall:
         type: bool
         default: false

@@ -43,6 +43,10 @@
       ansible.builtin.include_tasks: idle.yml
       when: "'idle' in __docker_engine_plan.parts"
 
+    - name: Configure automatic updates
+      ansible.builtin.include_tasks: auto_updates.yml
+      when: "'updates' in __docker_engine_plan.parts"
+
     - name: Configure the firewall
       ansible.builtin.include_tasks: firewall.yml
       when: __docker_engine_guards

@@ -1,6 +1,6 @@
 ---
 # What is done on the node while it has no work: reboot, restart (the engine), upgrade (its packages),
-# engine (its settings), nothing, or the whole path of a file of tasks.
+# engine (its settings), patch (the host's other packages), nothing, or the whole path of a file of tasks.
 node_turn_do: nothing
 
 # The node's ID in the swarm.

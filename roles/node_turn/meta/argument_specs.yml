@@ -9,7 +9,7 @@ argument_specs:
       node_turn_do:
         type: str
         default: nothing
-        description: C(reboot), C(restart), C(upgrade), C(engine), C(nothing), or the path of a file of tasks.
+        description: C(reboot), C(patch), C(restart), C(upgrade), C(engine), C(nothing), or the path of a file of tasks.
       node_turn_id:
         type: str
         required: true

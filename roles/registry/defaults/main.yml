@@ -70,3 +70,6 @@ registry_lock_wait: 0
 
 # Address of this node, for /etc/hosts: one that the node itself has, also behind NAT.
 registry_node_address: "{{ registry_host_info | monsterstack.swarm.local_address(ansible_host | default(inventory_hostname)) }}"
+
+# With `tasks_from: standby.yml`: the images that this host pulls, as name@digest. The playbook passes them in.
+registry_standby_images: []

@@ -36,6 +36,11 @@ argument_specs:
       registry_password:
         type: str
         description: The password of O(registry_user). By default one is made once and kept in O(registry_credentials_dir), unless O(registry_mode=external).
+      registry_standby_images:
+        type: list
+        elements: str
+        default: []
+        description: The images that C(standby.yml) pulls on this host, as C(name@digest).
       registry_logins:
         type: list
         elements: dict

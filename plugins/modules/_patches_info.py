@@ -1,0 +1,57 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _patches_info
+short_description: "[PRIVATE] List pending package updates and reboots"
+version_added: 0.2.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - Reads the host's package lists without refreshing them. An error is a part of the result.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+"""
+
+EXAMPLES = r"""
+- name: List pending package updates and reboots
+  monsterstack.swarm._patches_info:
+  register: updates
+"""
+
+RETURN = r"""
+pending:
+  description: The fields of C(Pending) in C(module_utils/engine/patches.py).
+  returned: success
+  type: dict
+summary:
+  description: The same as a line of text.
+  returned: success
+  type: str
+"""
+
+from dataclasses import asdict, replace
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.engine import patches
+from ..module_utils.watch import updates
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
+    try:
+        pending = patches.host_manager().pending()
+    except patches.PackageError as error:
+        pending = patches.Pending(error=str(error))
+    pending = replace(pending, reboot=patches.reboot_reason())
+    module.exit_json(changed=False, pending=asdict(pending), summary=updates.summary(pending))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,126 @@
+"""What the doctor says of a node's failure, and which images nodes keep for one."""
+
+import json
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import standby
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import topology
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import node_loss
+from tests.unit.plugins.test_preflight import info
+from tests.unit.stand_ins import OURS, Stage
+from tests.unit.test_wiring import play
+
+
+def node(name, state="ready", availability="active"):
+    manager = name.startswith("m")
+    return {
+        "ID": name,
+        "Spec": {"Role": "manager" if manager else "worker", "Availability": availability},
+        "Status": {"State": state},
+        "Description": {"Hostname": name, "Resources": {"MemoryBytes": 100}},
+        "ManagerStatus": {"Reachability": "reachable"} if manager else None,
+    }
+
+
+def task(place, image="", service="web"):
+    return {
+        "ID": place,
+        "NodeID": place,
+        "ServiceID": service,
+        "DesiredState": "running",
+        "Status": {"State": "running"},
+        "Spec": {"ContainerSpec": {"Image": image, "Env": ["A=t0ken"]}},
+    }
+
+
+def mounting(**options):
+    mount = {
+        "Type": "volume",
+        "Source": "data",
+        "VolumeOptions": {"DriverConfig": {"Options": options}},
+    }
+    return {"ContainerSpec": {"Mounts": [mount], "Env": ["A=t0ken"]}}
+
+
+LOSSES = {
+    "two replicas": (["w1", "w2"], {}, []),
+    "one replica": (["w1"], {}, ["restarts"]),
+    "on the only manager": (["m1"], {}, ["stops"]),
+    "pinned": (["w1"], {"Placement": {"Constraints": ["node.hostname == w1"]}}, ["stops"]),
+    "never restarted": (["w1"], {"RestartPolicy": {"Condition": "none"}}, ["stops"]),
+    "too large": (["w1"], {"Resources": {"Reservations": {"MemoryBytes": 101}}}, ["stops"]),
+    "local volume": (["w1"], mounting(), ["restarts_empty"]),
+    "shared volume": (["w1"], mounting(type="cifs", o="password=t0ken"), ["restarts"]),
+}
+
+
+@pytest.mark.parametrize(("places", "template", "outcomes"), LOSSES.values(), ids=LOSSES)
+def test_each_outage_is_reported_with_a_remedy(places, template, outcomes):
+    reduced = topology.extract(
+        [node("m1"), node("w1"), node("w2"), node("w3", "down")],
+        [{"ID": "web", "Spec": {"Name": "web", "TaskTemplate": template}}],
+        [*map(task, places), task("w1", service="just removed")],
+    )
+    assert "t0ken" not in json.dumps(reduced)
+    losses = node_loss.estimate(reduced, str)
+    assert {loss.node: loss.loses_quorum for loss in losses} == {
+        "m1": True,
+        "w1": False,
+        "w2": False,
+    }
+    outages = [(loss.node, outage) for loss in losses for outage in loss.outages]
+    assert [(name, one.outcome) for name, one in outages] == [(places[0], one) for one in outcomes]
+    assert all(one.remedy in " ".join(node_loss.lines(losses)) for _name, one in outages)
+
+
+def record(number, verdict="converged"):
+    web = {"deploy": {"placement": {"constraints": ["node.role == worker"]}}}
+    images = {"web": f"reg/web:{number}@d{number}", "adopted": "reg/unpinned:1"}
+    return {
+        "number": number,
+        "verdict": verdict,
+        "images": images,
+        "compose": {"services": {"web": web}},
+    }
+
+
+def test_the_last_two_good_releases_go_to_the_nodes_that_may_run_them():
+    records = [record(4, "rolled_back"), record(3), record(2), record(1)]
+    nodes = [node("m1"), node("w1"), node("w2", availability="drain"), node("w3", "down")]
+    assert standby.by_hostname(records, nodes, [task("w1", "reg/web:3@d3")]) == {
+        "w1": ["reg/web@d2"],
+        "w2": ["reg/web@d3", "reg/web@d2"],
+    }
+    assert standby.by_hostname([], nodes, []) == {}
+
+
+def test_only_a_node_that_lacks_an_own_image_pulls_and_a_failure_only_warns(tmp_path):
+    image = "registry.swarm.internal:5443/web@d1"
+    releases = {"portainer": {"standby": {name: [image, "redis@d2"] for name in ("a", "b")}}}
+    outcome = {"verdict": "converged", "services": {}, "stack": "portainer", "deployed": False}
+    summary = {
+        "hosts": "m1",
+        "gather_facts": False,
+        "vars_files": ["vars/common.yml"],
+        "vars": {"stack_record": {"outcome": outcome}, "images_sources_dir": ""},
+        "tasks": [
+            {"add_host": {"name": "m1", "groups": ["swarm_primary"]}},
+            {"import_role": {"name": f"{OURS}.release", "tasks_from": "summary.yml"}},
+        ],
+    }
+    facts = {
+        "m1": {"hostname": "a", "digests": [image], "releases": releases},
+        "w1": {"hostname": "b"},
+    }
+    done = Stage(tmp_path, {f"{OURS}._standby_images": [({}, {"problems": ["no route"]})]}).play(
+        [summary, play("release.yml", "Pull the images that nodes may have to run")],
+        hosts={name: {"survey_host": info(name) | host} for name, host in facts.items()},
+        stacks=["portainer"],
+        registry_password="t0ken",
+    )
+    assert done.code == 0, done.output
+    (call,) = done.of("_standby_images")
+    assert call["host"] == "w1"
+    assert call["args"] == {"images": [image], "username": "swarm", "password": "t0ken"}
+    assert "no route" in done.output
