@@ -168,6 +168,8 @@ def a_stopped_stack_runs_none(cron):
 def test_the_life_of_scheduled_jobs(make_stack, undo):
     cron = Cron(make_stack("cron"))
     undo(cron.home.run, f"rm -rf {FOLDER}; {RUNS} | xargs -r docker service rm")
+    for node in cluster().managers:
+        undo(node.run, "systemctl disable --now swarm-jobs.timer || :")
     undo(cluster().lab, "on", cron.victim.name)
     a_first_schedule_needs_only_a_release(cron)
     a_manual_run_pulls_its_image_and_has_a_timeout(cron)

@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
+    drain,
     job_runner,
     job_runs,
     job_state,
@@ -235,6 +236,13 @@ def test_a_removed_schedule_lets_its_run_end_and_leaves_nothing(swarm):
     swarm.end()
     swarm.tick(21, 22)
     assert job_state.read_jobs(swarm, swarm.now) == []
+
+
+def test_a_drain_does_not_expect_a_run_on_another_node(swarm):
+    swarm.tick(10)
+    tasks = [{**swarm.tasks[0], "DesiredState": "running"}]
+    snapshot = SimpleNamespace(services=[swarm.job().run_service], tasks=tasks, nodes=[swarm.node])
+    assert [move.how for move in drain.plan_moves(snapshot, swarm.node)] == ["run"]
 
 
 def test_five_logs_are_kept(swarm):
