@@ -50,11 +50,20 @@ def _project_names(variable: str, params: dict[str, Any], project: Project) -> I
         chosen = [stack for stack in stacks if stack.name in (params.get("stack") or ())]
         for stack in chosen or stacks:
             for document in _documents(stack):
-                yield from _mapping(document, "volumes" if variable == "volume" else "services")
+                yield from _stack_names(variable, document)
     elif variable in ("node", "survivor", "to"):
         for source in params.get("inventory") or project.paths("inventory", ","):
             for document in _documents(Path(source)):
                 yield from _hosts(document)
+
+
+def _stack_names(variable: str, document: dict[str, Any]) -> list[str]:
+    """Return the variable's possible values in a stack file or a definition.yml."""
+    services = _mapping(document, "services")
+    if variable == "job":
+        labelled = [name for name, body in services.items() if "swarm.cronjob." in str(body)]
+        return [*labelled, *_mapping(document.get("stack_definition"), "schedule")]
+    return list(_mapping(document, "volumes") if variable == "volume" else services)
 
 
 def _documents(source: Path) -> Iterator[dict[str, Any]]:

@@ -15,6 +15,7 @@ from .live import commands as live
 from .playbook_command import PlaybookCommand
 
 SHELLS = {"bash": BashComplete, "zsh": ZshComplete, "fish": FishComplete}
+COMMON = ("init", "apply", "deploy", "rollback", "scale", "status", "doctor", "ps", "logs", "shell")
 
 
 class Commands(click.Group):
@@ -62,9 +63,12 @@ class Commands(click.Group):
         return name, command, rest
 
     def format_commands(self, _ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        rows = [(name, build().get_short_help_str()) for name, build in self._builders.items()]
-        with formatter.section("Commands"):
-            formatter.write_dl(rows)
+        helps = {name: build().get_short_help_str() for name, build in self._builders.items()}
+        common = [(name, helps.pop(name)) for name in COMMON if name in helps]
+        for title, rows in (("Common commands", common), ("Commands", list(helps.items()))):
+            if rows:
+                with formatter.section(title):
+                    formatter.write_dl(rows)
 
 
 @click.command("help", short_help=subcommands()["help.yml"].help)

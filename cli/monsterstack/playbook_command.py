@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
@@ -38,6 +39,10 @@ class PlaybookCommand(click.Command):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         after_dashes = args[args.index("--") + 1 :] if "--" in args else []
         usage = f"Put -- before the command: {ctx.command_path} web -- ls -l"
+        command = self._command
+        takes_only_options = "tag" in command.variables and not _arguments(command)
+        if takes_only_options and args and args[0][:1].isdigit() and not ctx.resilient_parsing:
+            ctx.fail(f"A tag needs its option: {ctx.command_path} --tag {shlex.quote(args[0])}")
         try:
             remaining = super().parse_args(ctx, args)
         except click.NoSuchOption as problem:

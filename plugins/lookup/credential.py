@@ -8,17 +8,13 @@ DOCUMENTATION = r"""
 name: credential
 author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: A secret value that is made once, in a folder of the controller
+short_description: Generate a secret once, and keep it on the controller
 description:
-  - Reads the value from a file of the folder, and makes file and folder where they are missing.
-  - In check mode a missing value is made up and not stored, so a dry run leaves no trace.
-  - The playbooks' variable C(survey_credentials_plan), registered by
-    M(monsterstack.swarm.credentials_plan), says what a running cluster has and this controller does
-    not. Nothing is made for that. What the inventory gives and what stays as it is in Swarm gets a
-    text in its place, which nobody uses. What is missing is an error.
-  - The file of a stack's secret is C(STACK.NAME). The playbooks' variables C(__stack) and
-    C(__instance) say which stack it is, and whether it is a further instance of another one.
-    Without them the file has the name alone, as earlier versions made it.
+  - Returns the value of a file in the folder. A missing file is created with a random value.
+  - In check mode, a missing value is generated but not stored.
+  - In the collection's playbooks, no new value is generated for a secret that the cluster already
+    has. If a release needs that value and this controller lacks it, the lookup fails.
+  - A stack's secret is stored as C(STACK.NAME). Outside those playbooks, the file is C(NAME).
 options:
   _terms:
     description: Names of files in the folder.
@@ -32,14 +28,14 @@ options:
     type: int
     default: 32
   chars:
-    description: What they are taken from, as in P(ansible.builtin.password#lookup).
+    description: The characters to choose from, as in P(ansible.builtin.password#lookup).
     type: list
     elements: str
     default: [ascii_letters, digits]
   outgoing:
     description:
-      - Whether to say instead which of them M(monsterstack.swarm.renewed_secrets) is replacing.
-        Makes nothing.
+      - Return the old values that M(monsterstack.swarm.renewed_secrets) is replacing, and create
+        nothing.
     type: bool
     default: false
 """

@@ -54,6 +54,7 @@ def project(tmp_path, monkeypatch):
     write(root / "inventory/hosts.yml", HOSTS)
     write(root / "stacks/shop/docker-stack.yml", "services: {web: , worker: }\nvolumes: {data: }")
     write(root / "stacks/blog/docker-stack.yml", "services: {wiki: }")
+    write(root / "stacks/blog/definition.yml", "stack_definition: {schedule: {wiki: }}")
     write(root / "stacks/blog/broken.yml", "{")
     root.chmod(0o755)
     for name in [name for name in os.environ if name.startswith("ANSIBLE_")]:
@@ -158,6 +159,7 @@ REJECTED = {
     "deplyo": "'deploy'",
     "node remvoe w1": "'remove'",
     "help rollbak": "'rollback'",
+    "deploy 2.0": "deploy --tag 2.0",
     "deploy --cannary": "--canary",
     "rollback --tag 2": "--tag",
     "deploy --serial 0": "--serial",
@@ -316,7 +318,7 @@ COMPLETIONS = {
     "deploy --probe-from m": ["manager"],
     "logs -s shop ": ["web", "worker"],
     "shell wi": ["wiki"],
-    "jobs run wi": ["wiki"],
+    "jobs run w": ["wiki"],
     "forward web 80 --node ": ["m1", "w1"],
     "exec wi": ["wiki"],
     "scale web=1 wo": ["worker="],

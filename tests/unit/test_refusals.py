@@ -484,7 +484,7 @@ def test_replicas_are_typed_never_inherited(tmp_path: Path) -> None:
 @pytest.mark.fault("C7")
 def test_a_number_is_no_name(tmp_path: Path) -> None:
     done = run(tmp_path, "node_remove.yml", "-e", json.dumps({"node": 5}))
-    refused_first(done, ["node: 5 cannot be its value", "Write a text: in JSON"])
+    refused_first(done, ["node: 5 is not valid", "Write a text: in JSON"])
 
 
 @pytest.mark.fault("C14")

@@ -214,7 +214,7 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
         ],
     ),
     "confirmed": ("teardown", {"confirm": "shop"}, []),
-    "not confirmed": ("teardown", {}, ["This removes the stack shop. If that is meant: -e conf"]),
+    "not confirmed": ("teardown", {}, ["This removes the stack shop. To confirm, add -e conf"]),
     "another stack": ("teardown", {"confirm": "blog"}, ["This removes the stack shop."]),
 }
 

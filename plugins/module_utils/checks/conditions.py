@@ -197,8 +197,8 @@ def check_definition(inputs: Mapping[str, Any]) -> Iterator[Finding]:
     if checks and not (inputs["port"] > 0 or inputs["routes"] or inputs["errors"]):
         text = f"the stack {inputs['name']} has a probe or a smoke test, but neither settings.port "
         remedy = (
-            "Write the published port to settings.port, give the stack a route and list edge under "
-            "`stacks`, or leave out probe and smoke."
+            "Publish a port under `ports` (a template also sets settings.port), give the stack a "
+            "route and list edge under `stacks`, or leave out probe and smoke."
         )
         yield error(file, f"{text}nor a route of the edge to send requests to", remedy)
 

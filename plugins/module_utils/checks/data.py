@@ -26,7 +26,7 @@ from .capacity import demands
 Seen = Mapping[str, Mapping[str, Any]]
 
 ALWAYS_THERE = re.compile(r"/|/(?:dev|proc|run|sys|tmp|etc|var/run)|(?:/var)?/run/docker\.sock")
-MEANT = "If that is meant, add -e force=true: the old data stays where it is."
+MEANT = "To go on anyway, add -e force=true: the old data stays where it is."
 
 
 @dataclass

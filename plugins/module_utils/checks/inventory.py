@@ -155,7 +155,7 @@ def check_host_variables(name: str, variables: Mapping[str, Any]) -> list[Findin
     for variable, most in (("virtual_address_id", 255), ("virtual_address_priority", 254)):
         value = str(variables.get(variable, 1))
         if not (re.fullmatch("[0-9]{1,3}", value) and 0 < int(value) <= most):
-            text, remedy = f"{value} cannot be its value", f"Write a number from 1 to {most}."
+            text, remedy = f"{value} is not valid", f"Write a number from 1 to {most}."
             findings.append(error(f"{name}/{variable}", text, remedy))
     networks = variables.get("docker_engine_published_from")
     if networks and not isinstance(networks, (list, tuple)):

@@ -251,7 +251,7 @@ def _teardown(asked: Asked) -> list[str]:
     name = asked.stack.name
     if asked.typed.get("confirm") == name:
         return []
-    return [f"This removes the stack {name}. If that is meant: -e confirm={name}"]
+    return [f"This removes the stack {name}. To confirm, add -e confirm={name}"]
 
 
 def _volume_move(asked: Asked) -> list[str]:
@@ -267,7 +267,7 @@ def _jobs(asked: Asked) -> list[str]:
     operation, known = asked.typed.get("do", "list"), ("list", "logs", "run")
     if operation not in known:
         remedy = did_you_mean(operation, known) or "Use list, logs or run."
-        return [f"do={operation}: there is no such operation. {remedy}"]
+        return [f"There is no operation {operation!r}. {remedy}"]
     return []
 
 

@@ -89,7 +89,7 @@ def check_words(given: Mapping[str, Any], words: Mapping[str, Word]) -> list[Fin
                 rest = ": without it the run may change more than you intend"
             findings.append(error(name, "it was given without a value", f"Give it one{rest}."))
         elif remedy := _misread(value, word):
-            findings.append(error(name, f"{value!r} cannot be its value", remedy))
+            findings.append(error(name, f"{value!r} is not valid", remedy))
     return findings
 
 
@@ -161,4 +161,4 @@ def explain(words: Mapping[str, Word], playbooks: Mapping[str, str], only: str =
         for name in names:
             usual = f"; default: {words[name].usual}" if words[name].usual else ""
             lines.append(f"{name:{width}}  {words[name].help} ({words[name].value}{usual})")
-    return lines
+    return lines if only else [*lines, "", "For a single playbook, add -e playbook=NAME."]

@@ -291,46 +291,46 @@ WORDS_GIVEN: dict[str, tuple[dict[str, Any], list[str]]] = {
     "a number where a text may stand": ({"release": 3}, []),
     "neither the number nor the text": (
         {"release": "last"},
-        ["error release: 'last' cannot be its value. Write a whole number from 1 up, or previous."],
+        ["error release: 'last' is not valid. Write a whole number from 1 up, or previous."],
     ),
     "all right": ({"canary": "true", "canary_seconds": "30", "serial": 2, "side": "left"}, []),
     "a truth that counts as none": (
         {"canary": "y"},
-        ["error canary: 'y' cannot be its value. Write true or false."],
+        ["error canary: 'y' is not valid. Write true or false."],
     ),
     "a real bool": ({"canary": False}, []),
     "not asked for": ({"tag": "x"}, []),
     "a misspelt bool": (
         {"canary": "ture"},
-        ["error canary: 'ture' cannot be its value. Write true or false."],
+        ["error canary: 'ture' is not valid. Write true or false."],
     ),
     "no number": (
         {"canary_seconds": "soon"},
-        ["error canary_seconds: 'soon' cannot be its value. Write a number from 5 to 3600."],
+        ["error canary_seconds: 'soon' is not valid. Write a number from 5 to 3600."],
     ),
     "too small": (
         {"canary_seconds": 1},
-        ["error canary_seconds: 1 cannot be its value. Write a number from 5 to 3600."],
+        ["error canary_seconds: 1 is not valid. Write a number from 5 to 3600."],
     ),
     "infinite": (
         {"canary_seconds": "inf"},
-        ["error canary_seconds: 'inf' cannot be its value. Write a number from 5 to 3600."],
+        ["error canary_seconds: 'inf' is not valid. Write a number from 5 to 3600."],
     ),
     "not whole": (
         {"serial": "1.5"},
-        ["error serial: '1.5' cannot be its value. Write a whole number from 1 up."],
+        ["error serial: '1.5' is not valid. Write a whole number from 1 up."],
     ),
     "whole, but not for int()": (
         {"serial": "5.0"},
-        ["error serial: '5.0' cannot be its value. Write a whole number from 1 up."],
+        ["error serial: '5.0' is not valid. Write a whole number from 1 up."],
     ),
     "a bool for a number": (
         {"serial": True},
-        ["error serial: True cannot be its value. Write a whole number from 1 up."],
+        ["error serial: True is not valid. Write a whole number from 1 up."],
     ),
     "another text": (
         {"side": "up"},
-        ["error side: 'up' cannot be its value. Write left or right."],
+        ["error side: 'up' is not valid. Write left or right."],
     ),
     "nothing": (
         {"node": "", "canary": None, "archive": " "},
@@ -348,35 +348,35 @@ WORDS_GIVEN: dict[str, tuple[dict[str, Any], list[str]]] = {
     "lines in a path": (
         {"archive": "/a\nb"},
         [
-            "error archive: '/a\\nb' cannot be its value. Write a text of one line, without "
+            "error archive: '/a\\nb' is not valid. Write a text of one line, without "
             "characters that print nothing."
         ],
     ),
     "a list for names": (
         {"node": ["w1"]},
-        ["error node: ['w1'] cannot be its value. Write a text."],
+        ["error node: ['w1'] is not valid. Write a text."],
     ),
     "a pattern of hosts": (
         {"node": "w*"},
         [
-            "error node: 'w*' cannot be its value. Write names, separated by commas: letters, "
+            "error node: 'w*' is not valid. Write names, separated by commas: letters, "
             "digits, '_', '.' and '-'."
         ],
     ),
     "a place outside": (
         {"confirm": "../x"},
         [
-            "error confirm: '../x' cannot be its value. Write a name: letters, digits, '_', '.' "
+            "error confirm: '../x' is not valid. Write a name: letters, digits, '_', '.' "
             "and '-', the first a letter or digit."
         ],
     ),
     "lines after a truth": (
         {"canary": "true\n"},
-        ["error canary: 'true\\n' cannot be its value. Write true or false."],
+        ["error canary: 'true\\n' is not valid. Write true or false."],
     ),
     "digits of another script": (
         {"serial": "\u0663"},
-        ["error serial: '\u0663' cannot be its value. Write a whole number from 1 up."],
+        ["error serial: '\u0663' is not valid. Write a whole number from 1 up."],
     ),
 }
 
