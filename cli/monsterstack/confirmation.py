@@ -38,8 +38,12 @@ def confirmed(request: Request, project: Project, yes: bool) -> Request:
     if not needs_name:
         click.confirm("Continue?", abort=True, err=True)
         return request
-    answer = click.prompt("Type the stack's name to continue", "", show_default=False, err=True)
-    if not answer or (stack and answer != stack):
+    names = [stack] if stack else sorted(folder.name for folder in project.root.glob("stacks/*/"))
+    hint = f" ({' or '.join(names)})" if names else ""
+    answer = click.prompt(f"Type the stack's name{hint}", "", show_default=False, err=True)
+    # Without --stack, only the playbook knows whether another name is the inventory's stack.
+    if answer not in names and (stack or answer.lower() in ("", "y", "yes", "n", "no")):
+        click.echo("That is not the stack's name. Nothing was changed.", err=True)
         raise click.Abort
     return _with_name(request, answer)
 

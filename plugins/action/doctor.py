@@ -119,6 +119,7 @@ class ActionModule(ActionBase):
         fails = paths["fail"] if paths else not (hostvars.used or args["data_port"] is None)
         if (errors := report["counts"]["error"]) and fails:
             there = f", and in {args['report']}" if args["report"] else ""
+            printing.say(self._display, node_loss.lines(losses))
             lines.append(f"{errors} error{'s' * (errors > 1)}: the remedies are above{there}.")
             return printing.refuse(self, lines)
         # The report changes no host, so the task is never `changed`.

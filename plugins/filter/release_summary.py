@@ -71,6 +71,15 @@ options:
     description: Whether this is a dry run, of which no line may say that something was released.
     type: bool
     default: false
+  differs:
+    description: Whether the dry run found changes.
+    type: bool
+    default: true
+  scheduled:
+    description: The services that run on a schedule.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""

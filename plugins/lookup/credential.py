@@ -44,7 +44,7 @@ EXAMPLES = r"""
 - name: The secrets of a stack
   ansible.builtin.set_fact:
     my_secrets:
-      db: "{{ lookup('monsterstack.swarm.credential', 'db', folder='credentials/lab') }}"
+      db: "{{ lookup('monsterstack.swarm.credential', 'db', folder=credentials_folder) }}"
   no_log: true
 """
 

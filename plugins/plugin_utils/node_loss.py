@@ -22,12 +22,13 @@ REMEDIES = {
     "down until another node has started it": "Run it on two nodes, with two or more replicas.",
 }
 SERVICE_REMEDIES = {
-    "registry": "Tasks can still move. New images need the node, or registry_mode: external.",
+    "registry": "Only new images need it. To avoid that, use registry_mode: external.",
     **dict.fromkeys(
         (f"monitoring_{name}" for name in ("prometheus", "alertmanager", "swarm", "grafana")),
         "With WATCHDOG: true in monitoring_env, another node reports this failure.",
     ),
 }
+EDGE_SERVICES = ("proxy", "socket", "files", "pages")
 _VERBS = {"stops": "stops", "restarts_empty": "restarts without data", "restarts": "restarts"}
 
 
@@ -68,13 +69,20 @@ def estimate(topology: Mapping[str, Any], name_of: Callable[[str], str]) -> list
                 effect.service,
                 effect.outcome,
                 effect.text,
-                SERVICE_REMEDIES.get(effect.service) or REMEDIES[effect.text],
+                _remedy(effect.service, effect.text),
             )
             for effect in estimator.effects(node)
             if effect.outcome != "continues"
         ]
         losses.append(NodeLoss(name_of(node.id), estimator.loses_quorum(node), outages))
     return sorted(losses, key=lambda loss: loss.node)
+
+
+def _remedy(service: str, cause: str) -> str:
+    stack, _underscore, name = service.rpartition("_")
+    if name == "edge-relay" or (stack == "edge" and name in EDGE_SERVICES):
+        return "The sites behind the edge need them. Add managers and a virtual IP: docs/edge.md."
+    return SERVICE_REMEDIES.get(service) or REMEDIES[cause]
 
 
 def lines(losses: Sequence[NodeLoss]) -> list[str]:

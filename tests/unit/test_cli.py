@@ -289,6 +289,7 @@ ANSWERS = [
     ("volume backup prune", "n", None),
     ("teardown", "shop", "confirm=shop"),
     ("teardown shop", "y", None),
+    ("teardown", "y", None),
 ]
 
 

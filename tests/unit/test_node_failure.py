@@ -74,6 +74,16 @@ def test_each_outage_is_reported_with_a_remedy(places, template, outcomes):
     assert all(one.remedy in " ".join(node_loss.lines(losses)) for _name, one in outages)
 
 
+@pytest.mark.parametrize(
+    ("service", "page"),
+    [("edge_proxy", "edge.md"), ("my_shop_edge-relay", "edge.md"), ("shop_proxy", "nodes.md")],
+)
+def test_the_edge_has_its_own_remedy(service, page):
+    services = [{"ID": "web", "Spec": {"Name": service, "TaskTemplate": {}}}]
+    reduced = topology.extract([node("m1"), node("w1")], services, [task("m1")])
+    assert page in node_loss.estimate(reduced, str)[0].outages[0].remedy
+
+
 def record(number, verdict="converged"):
     web = {"deploy": {"placement": {"constraints": ["node.role == worker"]}}}
     images = {"web": f"reg/web:{number}@d{number}", "adopted": "reg/unpinned:1"}

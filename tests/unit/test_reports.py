@@ -180,6 +180,7 @@ def test_the_doctor_says_what_is_wrong_once(tmp_path: Path, works: bool) -> None
     errors = found["counts"]["error"]
     assert bool(errors) == (not works), found
     assert found["node_loss"] == [{"node": "w1", "loses_quorum": False, "outages": []}]
+    assert done.output.count("\nIf w1 dies") == 1, done.output
     assert [one["where"] for one in found["findings"] if one["check"] == "host-updates"] == ["w1"]
     assert done.code == (0 if works else 2), done.output
     assert done.output.count("3 of 3 nodes checked, 6 paths between them") == 1, done.output

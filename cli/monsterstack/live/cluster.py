@@ -70,7 +70,8 @@ class Cluster:
         prefix = f"{self.stack}_"
         siblings = [other.removeprefix(prefix) for other in names if other.startswith(prefix)]
         meant = closest(service, siblings) if siblings else closest(name, names)
-        hint = f"Did you mean {meant}?" if meant else f"'{PROGRAM} ps' shows what runs."
+        others = f"'{PROGRAM} ps' shows what runs. '{PROGRAM} run' starts a one-off task."
+        hint = f"Did you mean {meant}?" if meant else others
         where = f"{node} runs no task" if node else "No responding node runs a task"
         raise click.ClickException(f"{where} of {name}. {hint}")
 

@@ -252,7 +252,8 @@ def room_lines(
         free = room_for_one_more(checked, nodes, name)
         where = f"free on {', '.join(free)}" if free else "free nowhere"
         count = f"{more} more task{'s' if more > 1 else ''} for a while"
-        lines.append(f"{name}: start-first needs {count}, {each} each: {where}")
+        size = f", {each} each" if service.cpus or service.memory else ""
+        lines.append(f"{name}: start-first needs {count}{size}: {where}")
     return lines
 
 

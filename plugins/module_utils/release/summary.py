@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from typing import Any
 
 from ..model.addresses import HOST_INFO, reached_at, with_port
@@ -96,11 +96,14 @@ def release_summary(
     deployed: bool = False,
     files: Mapping[str, Any] | None = None,
     passwords: Mapping[str, str] | None = None,
+    differs: bool = True,
+    scheduled: Container[str] = (),
 ) -> list[str]:
     """Return a run's last lines: services with placement and digests, addresses, and kept values. A
     dry run describes what runs now. `deployed` means that the run changed and listed services.
     `files` is stack_inputs' result for a plain stack file, whose port need not serve HTTP.
-    `passwords` says where each secret of the stack's links is stored."""
+    `passwords` says where each secret of the stack's links is stored. `differs` means that a dry
+    run found changes, and `scheduled` names the services that run on a schedule."""
     files, nodes = files or {}, list(nodes)
     zones: dict[str, str] = {}
     addresses: list[str] = []
@@ -115,7 +118,7 @@ def release_summary(
         # What runs may be a mix, after a release that was interrupted.
         good = (running.get("current") or {}).get("tag")
         now = f"the last good release is {good}" if good else "there is no good release yet"
-        ended = f"a dry run changed nothing, {now}"
+        ended = f"dry run, {'the stack' if differs else 'nothing'} would change; {now}"
     else:
         ended = f"{result['verdict']} ({_changes(running, tag, asked, deployed)})"
     lines = [f"stack {stack}, release {tag}: {ended}"]
@@ -123,10 +126,10 @@ def release_summary(
         # rebalance.yml leaves a stop-first service alone.
         movable = service.get("eligible_nodes", len(zones)) > 1 and service.get("start_first", True)
         digest = str(service.get("digest") or "")[:19]
-        lines.append(
-            f"  {name} {service['running']}/{service['desired']}  {digest}  "
-            f"{_places(service['nodes'], zones)}"
-        )
+        replicas = f"{service['running']}/{service['desired']}"
+        if name in scheduled and not service["desired"]:
+            replicas = "(scheduled job)"
+        lines.append(f"  {name} {replicas}  {digest}  {_places(service['nodes'], zones)}")
         if service["verdict"] != "converged":
             lines.append(f"    {service['verdict']}: {service['message']}")
         elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and movable:
@@ -138,8 +141,8 @@ def release_summary(
     has = "would have" if dry else "has"
     for name, entry in sorted((scale or {}).items()):
         lines.append(
-            f"  {name} {has} {entry['replicas']} replicas by scale.yml; the inventory has "
-            f"{entry['instead_of']}, and applies again when that number changes"
+            f"  {name} {has} {entry['replicas']} replicas by scale.yml, until the configured "
+            f"count ({entry['instead_of']}) changes"
         )
     if not cluster.get("workers"):
         lines.append("  no workers: services for workers run on the managers")
@@ -150,8 +153,8 @@ def release_summary(
         lines.append(f"  made from {used}; not read: {other}")
     if files.get("files") and files.get("recorded") and not dry:
         lines.append(
-            "  the stack's files are unchanged, and the next site.yml releases them: revert the "
-            "bad change there too"
+            "  if the bad change is in the stack's files, revert it there too: the next site.yml "
+            "releases them"
         )
     where = "on every node"
     if hosts := (result.get("ports") or {}).get(str(port)):

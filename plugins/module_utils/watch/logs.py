@@ -88,6 +88,9 @@ def merged(
     services = sorted({name for result in responses.values() for name in result["services"]})
     if service and service not in services:
         rows = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
+        rows.append(
+            "For a scheduled job: ansible-playbook playbooks/jobs.yml -e do=logs -e job=NAME"
+        )
     elif not lines:
         rows = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
     notes = [f"{name}: {note}" for name, result in responses.items() for note in result["notes"]]

@@ -156,7 +156,7 @@ def test_release_summary_says_what_ended_on_one_node(nodes: list[str], said: boo
 def test_a_dry_run_claims_no_release(current: dict[str, str] | None, text: str) -> None:
     running = {"current": current}
     lines = release_summary(RESULT, "shop", "1.0", True, running, HOSTS, HOSTS, 80, {}, dry=True)
-    assert lines[0] == f"stack shop, release 1.0: a dry run changed nothing, {text}"
+    assert lines[0] == f"stack shop, release 1.0: dry run, the stack would change; {text}"
     assert not any("converged" in line or "changed from" in line for line in lines)
 
 
@@ -171,7 +171,7 @@ def test_release_summary_says_what_was_scaled() -> None:
     scale = {"web": {"replicas": 6, "instead_of": 3}}
     cluster = {"workers": True, "zones": True}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale)
-    assert any("web has 6 replicas by scale.yml; the inventory has 3" in line for line in lines)
+    assert any("web has 6 replicas" in line and "(3)" in line for line in lines)
     dry = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale, True)
     assert any("web would have 6 replicas" in line for line in dry)
 
@@ -242,3 +242,12 @@ def test_a_rollback_names_the_release_that_it_restored(recorded, count):
     more = {"deployed": True, "files": {"recorded": recorded}}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, HOSTS, 80, {}, **more)
     assert lines.count("  rolled back to number 4") == count
+
+
+def test_a_dry_run_without_changes_names_its_scheduled_jobs():
+    job = {"running": 0, "desired": 0, "nodes": [], "verdict": "converged"}
+    result = {**RESULT, "services": {"mail": job, "off": job}}
+    options = {"dry": True, "differs": False, "scheduled": ["mail"]}
+    lines = release_summary(result, "shop", "1", False, {}, HOSTS, ["m1"], 80, {}, **options)
+    assert "nothing would change" in lines[0]
+    assert [line.strip() for line in lines[1:3]] == ["mail (scheduled job)", "off 0/0"]
