@@ -6,7 +6,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 
-from lab import monitoring
+from lab import monitoring, postgres
 from lab.container import Container
 from lab.plan import LabError
 from lab.recipes import HERE
@@ -195,6 +195,7 @@ CONTAINERS = (
     # As an image on top of python:slim is: without the curl of the tutorial's health check.
     replace(_PYTHON, name=_PAGE.name, tag="slim", command=("python3", "-m", "http.server", "5000")),
     *monitoring.CONTAINERS,
+    postgres.BASE,
 )
 
 

@@ -22,11 +22,26 @@ def free_ports(count: int) -> list[int]:
         return [one.getsockname()[1] for one in sockets]
 
 
-@contextlib.contextmanager
-def server(folder: Path, address: str = "127.0.0.1", port: int = 0) -> Iterator[str]:
-    """Its URL. Only S3 listens on `address`; the rest of SeaweedFS stays on loopback."""
+def program() -> str:
     install = "source bin/lib.sh && ensure_conda seaweedfs==4.18 && command -v weed"
-    weed = subprocess.check_output(["bash", "-c", install], cwd=PROJECT, text=True).strip()
+    return subprocess.check_output(["bash", "-c", install], cwd=PROJECT, text=True).strip()
+
+
+def certificate(file: Path, address: str) -> str:
+    """Write a key and a self-signed certificate into one file, and return the certificate."""
+    command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-keyout", str(file)]
+    command += ["-subj", "/CN=s3", "-addext", f"subjectAltName=IP:{address}"]
+    text = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    file.write_text(file.read_text() + text)
+    return text
+
+
+@contextlib.contextmanager
+def server(folder: Path, address: str = "127.0.0.1", port: int = 0, tls: Path | None = None) -> Iterator[str]:
+    """Its URL. Only S3 listens on `address`; the rest of SeaweedFS stays on loopback.
+
+    `tls` is a file with a key and its certificate.
+    """
     key, secret = LOGIN.values()
     account = {"name": key, "credentials": [{"accessKey": key, "secretKey": secret}]}
     folder.mkdir(parents=True, exist_ok=True)
@@ -40,10 +55,11 @@ def server(folder: Path, address: str = "127.0.0.1", port: int = 0) -> Iterator[
         {"s3.port": port} if port else {}
     )
     command = [
-        *(weed, "server", "-s3", f"-dir={folder}", f"-s3.config={folder / 's3.json'}"),
+        *(program(), "server", "-s3", f"-dir={folder}", f"-s3.config={folder / 's3.json'}"),
         *("-ip=127.0.0.1", f"-s3.ip.bind={address}", "-s3.port.iceberg=0"),
         *("-master.telemetry=false", "-master.volumeSizeLimitMB=512", "-volume.max=100"),
         *(f"-{name}={number}" for name, number in ports.items()),
+        *((f"-s3.key.file={tls}", f"-s3.cert.file={tls}") if tls else ()),
     ]
     with (folder / "log").open("w") as log:
         process = subprocess.Popen(command, stdout=log, stderr=log, cwd=folder)
@@ -56,7 +72,13 @@ def server(folder: Path, address: str = "127.0.0.1", port: int = 0) -> Iterator[
             assert process.poll() is None, (folder / "log").read_text()[-2000:]
             assert time.monotonic() < end, (folder / "log").read_text()[-2000:]
             time.sleep(0.2)
-        yield f"http://{address}:{ports['s3.port']}"
+        yield f"{'https' if tls else 'http'}://{address}:{ports['s3.port']}"
     finally:
         process.kill()
         process.wait()
+
+
+def create_bucket(url: str, tls: Path) -> None:
+    command = ["curl", "-fsS", "--noproxy", "*", "--retry", "5", "--cacert", str(tls), "-X", "PUT"]
+    command += ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", ":".join(LOGIN.values()), url]
+    subprocess.run(command, check=True)

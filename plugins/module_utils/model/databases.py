@@ -1,0 +1,179 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `databases` of a definition.yml adds to a stack: secrets, and a proxy to the primary.
+
+Each stack has its own proxy, so that the services of different stacks share no network.
+"""
+
+from __future__ import annotations
+
+import hmac
+import re
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from . import start_order
+from .findings import Finding, error
+from .stack_schema import as_list, as_mapping, networks_of
+from .text import did_you_mean
+
+POSTGRES = "postgres"  # the stack, its shared network and its node label
+MEMBER = "postgres_member"
+PROXY = "postgres-proxy"  # the service, and the key of the network to it
+MEMBERS_NETWORK = "postgres-members"  # the key of the shared network
+PROXY_IMAGE = "docker.io/library/haproxy:3.2-alpine"
+PORT = 5432
+# PostgreSQL allows 63 characters, and a restore appends 16 to the database that it replaces.
+LONGEST_NAME = 47
+
+# Swarm withdraws a task's name before it stops the task, so addresses are held. HAProxy counts a
+# new address as up until its first check, so connections stick to the server that has them.
+PROXY_CONFIGURATION = f"""\
+global
+  maxconn 2000
+  nbthread 1
+resolvers docker
+  parse-resolv-conf
+  hold obsolete 60s
+  hold nx 60s
+listen primary
+  bind :{PORT}
+  mode tcp
+  timeout connect 3s
+  timeout check 5s
+  timeout client 24d
+  timeout server 24d
+  retries 3
+  option redispatch 1
+  option tcpka
+  clitcpka-idle 10s
+  clitcpka-intvl 5s
+  clitcpka-cnt 3
+  option httpchk OPTIONS /primary
+  stick-table type integer size 1
+  stick on int(1)
+  default-server resolvers docker resolve-prefer ipv4 init-addr none
+  default-server check port 8008 inter 2s fastinter 500ms downinter 1s rise 1 fall 3
+  server-template member 9 tasks.{MEMBER}:{PORT} on-marked-down shutdown-sessions"""
+
+Databases = Mapping[str, Mapping[str, Any]]
+
+
+def full_name(stack: str, name: str) -> str:
+    """Return the name of a database and its role. It is unique, because `name` has no `_`."""
+    return f"{stack}_{name}"
+
+
+def secret_names(names: Iterable[str]) -> list[str]:
+    return [f"{name}_{part}" for name in names for part in ("url", "password")]
+
+
+def secret_values(stack: str, names: Iterable[str], key: str) -> dict[str, str]:
+    """Return the secrets by short name. Every controller derives the same ones from `key`."""
+    values = {}
+    for name in names:
+        database = full_name(stack, name)
+        password = hmac.new(key.encode(), f"database {database}".encode(), "sha512").hexdigest()[:48]
+        values[f"{name}_password"] = password
+        values[f"{name}_url"] = f"postgresql://{database}:{password}@{PROXY}:{PORT}/{database}"
+    return values
+
+
+def check_names(
+    where: str, stack: str, names: Iterable[Any], secrets: Collection[str]
+) -> list[Finding]:
+    """Return the errors in the databases' names. `secrets` are the definition's own."""
+    findings = []
+    for name in names:
+        place, database = f"{where}.{name}", full_name(stack, name)
+        if not isinstance(name, str) or not re.fullmatch(r"[a-z][a-z0-9]*", name):
+            remedy = "Use lower-case letters and digits, such as main."
+            findings.append(error(place, "it is not a name for a database", remedy))
+        elif len(database) > LONGEST_NAME or database.startswith("pg_"):
+            text = f"{database} is longer than {LONGEST_NAME} characters, or begins with pg_"
+            findings.append(error(place, text, "Rename the database or the stack."))
+        elif taken := sorted(set(secret_names([name])) & set(secrets)):
+            text = f"the stack has a secret {taken[0]} already"
+            findings.append(error(place, text, "Rename the database or that secret."))
+    return findings
+
+
+def check_document(
+    where: str, document: Mapping[str, Any], databases: Databases, resting: Collection[str]
+) -> list[Finding]:
+    """Return the conflicts with a stack file. `resting` are services that a profile leaves out."""
+    services = as_mapping(document.get("services"))
+    used = {*services, *as_mapping(document.get("networks")), *as_mapping(document.get("secrets"))}
+    findings = [
+        error(where, f"it needs the name {name}, which the stack file has", "Rename it there.")
+        for name in (PROXY, MEMBERS_NETWORK, *secret_names(databases))
+        if name in used
+    ]
+    for name, database in databases.items():
+        for service in database["services"]:
+            if service not in services and service not in resting:
+                remedy = did_you_mean(service, services) or f"Use {', '.join(services)}."
+                text = f"the stack has no service {service}"
+                findings.append(error(f"{where}.{name}.services", text, remedy))
+    return findings
+
+
+def connected(document: Mapping[str, Any], databases: Databases) -> dict[str, Any]:
+    """Return a stack file whose services have their databases' secrets, and wait for the proxy."""
+    services, conditions = dict(document["services"]), dict(document.get(start_order.KEY) or {})
+    healthy = {"condition": start_order.Condition.HEALTHY.value, "required": True}
+    for service, body in document["services"].items():
+        if names := [name for name, entry in databases.items() if service in entry["services"]]:
+            networks = networks_of(body.get("networks")) or {"default": None}
+            services[service] = {
+                **body,
+                "networks": {**networks, PROXY: None},
+                "secrets": [*as_list(body.get("secrets")), *secret_names(names)],
+                "depends_on": [*as_list(body.get("depends_on")), PROXY],
+            }
+            conditions[service] = {**conditions.get(service, {}), PROXY: healthy}
+    return {
+        **document,
+        start_order.KEY: conditions,
+        "services": {**services, PROXY: proxy_service()},
+        "networks": {
+            **as_mapping(document.get("networks")),
+            PROXY: {"driver": "overlay", "internal": True, "driver_opts": {"encrypted": "true"}},
+            MEMBERS_NETWORK: {"external": True, "name": POSTGRES},
+        },
+        "secrets": {
+            **as_mapping(document.get("secrets")),
+            **{name: {"external": True} for name in secret_names(databases)},
+        },
+    }
+
+
+def proxy_service() -> dict[str, Any]:
+    rollout = {"order": "start-first", "monitor": "30s"}
+    return {
+        "image": PROXY_IMAGE,
+        "entrypoint": ["sh", "-ec"],
+        "command": ['echo "$CONFIG" >/dev/shm/proxy.cfg; exec haproxy -db -f /dev/shm/proxy.cfg'],
+        "environment": {"CONFIG": PROXY_CONFIGURATION},
+        "user": "65532:65532",
+        "read_only": True,
+        "cap_drop": ["ALL"],
+        "networks": {PROXY: None, MEMBERS_NETWORK: None},
+        "stop_signal": "SIGUSR1",  # HAProxy lets its open connections finish
+        "stop_grace_period": "10s",
+        "healthcheck": {
+            # The image may have no network client, so the check looks for a listening socket.
+            "test": ["CMD", "grep", "-q", f":{PORT:04X} 00000000:0000 0A", "/proc/net/tcp"],
+            "interval": "10s",
+            "timeout": "8s",
+            "retries": 2,
+            "start_period": "30s",  # the first check comes after 5 s, when the primary is known
+        },
+        "deploy": {
+            "mode": "global",
+            "placement": {"constraints": [f"node.labels.{POSTGRES} == true"]},
+            "update_config": {**rollout, "failure_action": "rollback"},
+            "rollback_config": dict(rollout),
+            "resources": {"limits": {"cpus": "1", "memory": "128M", "pids": 64}},
+        },
+    }

@@ -1,0 +1,18 @@
+---
+# docker-stack.yml says what runs, and .env lists the values that an inventory can set with postgres_env.
+stack_definition:
+  settings: {port: 0}
+  strict_env: true
+  files: "{{ ['docker-stack.yml'] + (['repository-path.yml'] if stack_env.REPOSITORY.startswith('/') else [])
+    + (['monitored.yml'] if 'monitoring' in stacks | default([]) + stacks | default([]) | map(attribute='name', default='') else []) }}"
+  before: [check]
+  # Only the members and the applications' proxies are in it.
+  shared_networks: [postgres]
+  secrets:
+    # It encrypts the backups. The internal passwords and etcd's certificates are derived from it.
+    cluster_key: "{{ lookup('monsterstack.swarm.credential', 'cluster_key', folder=credentials_folder, length=48) }}"
+  derived_secrets:
+    settings: "{{ {'parameters': postgres_parameters | default({}, true), 'login': postgres_repository_login | default({}, true)} | to_json }}"
+  lint:
+    ignore:
+      health-missing: Swarm resolves only healthy tasks, and etcd needs the names of its peers to become healthy

@@ -1,0 +1,9 @@
+ARG DEBIAN_IMAGE=docker.io/library/debian:13-slim
+
+FROM ${DEBIAN_IMAGE}
+COPY . /srv/
+# A new tag installs Debian's current packages.
+ARG VERSION
+RUN sh /srv/install.sh
+USER 999:999
+ENTRYPOINT ["tini", "--", "pgcluster"]

@@ -1,0 +1,42 @@
+#!/bin/sh
+# Turns Debian into the stack's image.
+set -eu
+
+if ! xargs dpkg --status </srv/packages.txt >/dev/null 2>&1; then
+  mkdir -p /etc/postgresql-common/createcluster.d
+  echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf
+  apt-get update
+  DEBIAN_FRONTEND=noninteractive xargs apt-get install --yes --no-install-recommends </srv/packages.txt
+  rm -rf /var/lib/apt/lists/*
+fi
+
+# Volumes outlive images, so the user's numbers are fixed.
+groupmod --non-unique --gid 999 postgres
+usermod --non-unique --uid 999 --gid 999 --home /tmp postgres
+install -d -o 999 -g 999 -m 700 /data
+install -d /repository
+
+# The root file system is read-only, so the programs' usual paths lead to /tmp.
+rm -rf /etc/pgbackrest /run/postgresql
+ln -sf /tmp/pgbackrest.conf /etc/pgbackrest.conf
+ln -s /tmp /run/postgresql
+ln -s /usr/lib/postgresql/*/bin/* /usr/local/bin/
+
+cat >/usr/local/bin/pgcluster <<'END'
+#!/bin/sh
+cd /srv && exec python3 -m pgcluster "$@"
+END
+
+# PostgreSQL takes any exit code up to 125 for the end of the archive. An outage of the repository
+# must stop a recovery, and not complete it with a part of the data.
+cat >/usr/local/bin/fetch-wal <<'END'
+#!/bin/sh
+pgbackrest --stanza=postgres --pg1-path="$PWD" archive-get "$@"
+status=$?
+[ "$status" -le 1 ] || status=200
+exit "$status"
+END
+
+chmod 755 /usr/local/bin/pgcluster /usr/local/bin/fetch-wal
+python3 -m compileall -q --invalidation-mode unchecked-hash /srv/pgcluster
+chmod -R a+rX /srv

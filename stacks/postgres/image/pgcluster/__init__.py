@@ -1,0 +1,1 @@
+"""Starts and administers the members of the stack postgres."""

@@ -1,0 +1,44 @@
+"""pgcluster member | etcd | check, or one of COMMANDS with JSON on standard input and output."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+from dataclasses import asdict
+
+from . import etcd, member, repository
+from .commands import COMMANDS, Request
+from .settings import Settings, check_parameters
+from .system import ClusterError
+
+
+def main(command: str) -> int:
+    os.umask(0o077)
+    match command:
+        case "member":
+            return member.serve(Settings.read())
+        case "finish-bootstrap":
+            member.finish_bootstrap()
+        case "etcd":
+            etcd.serve()
+        case "promote-etcd":
+            etcd.promote()
+        case "check":
+            settings = Settings.read()
+            check_parameters(settings.parameters)
+            if settings.repository:
+                repository.check(settings)
+        case name if name in COMMANDS:
+            request = Request(**json.loads(sys.stdin.read() or "{}"))
+            print(json.dumps(asdict(COMMANDS[name](Settings.read(), request))))
+        case _:
+            raise ClusterError(f"Give one of these commands: {', '.join(COMMANDS)}.")
+    return 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main(sys.argv[1] if sys.argv[1:] else ""))
+    except ClusterError as error:
+        sys.exit(str(error))

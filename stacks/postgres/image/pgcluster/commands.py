@@ -1,0 +1,163 @@
+"""The operations that the playbooks request. All but a backup work on any member."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from . import databases, duties, journal, patroni, recovery, repository, restore, sql, switchover
+from .settings import Settings
+from .status import Finding, Status
+from .system import ClusterError
+
+
+@dataclass(frozen=True)
+class Request:
+    """With `dry`, a command validates and predicts. `passwords` are by database."""
+
+    dry: bool = False
+    database: str = ""
+    stack: str = ""
+    node: str = ""
+    time: str = ""
+    release: int = 0
+    passwords: dict[str, str] = field(default_factory=dict, repr=False)
+
+    def did(self, verb: str) -> str:
+        return f"would be {verb}" if self.dry else verb
+
+
+@dataclass(frozen=True)
+class Response:
+    changed: bool
+    lines: list[str]
+    findings: list[Finding] = field(default_factory=list)
+    status: Status | None = None
+
+
+def _status(settings: Settings, _request: Request) -> Response:
+    status = Status.read(settings)
+    return Response(False, status.lines(), status.findings(), status)
+
+
+def _list(settings: Settings, _request: Request) -> Response:
+    lines = []
+    with sql.on_primary() as primary:
+        for name in sorted(databases.names(primary)):
+            size = primary.value("SELECT pg_size_pretty(pg_database_size(%s))", name)
+            lines.append(f"{name}: {size}")
+            for release, at, _lsn in journal.restore_points(primary, name)[-10:]:
+                lines.append(f"  before release {release}: {at:%Y-%m-%dT%H:%M:%S.%fZ}")
+    if settings.repository and (backups := repository.backups()):
+        lines.append(f"A restore can go back to {backups[0].first_target}.")
+    return Response(False, lines or ["There are no databases."])
+
+
+def _provide(settings: Settings, request: Request) -> Response:
+    """Create a stack's databases, and set their restore points if a `release` is given."""
+    lines = []
+    with sql.on_primary() as primary:
+        for name, password in request.passwords.items():
+            if databases.provide(primary, name, password):
+                lines.append(f"database {name}: created")
+            if request.release and settings.repository:
+                journal.set_restore_point(primary, name, request.release)
+                lines.append(f"database {name}: restore point before release {request.release}")
+    return Response(bool(lines), lines)
+
+
+def _drop(_settings: Settings, request: Request) -> Response:
+    """Drop one `database`, or all databases and copies of a `stack`."""
+    with sql.on_primary() as primary:
+        if request.stack:
+            found = [n for n in databases.names(primary) if n.rpartition("_")[0] == request.stack]
+        else:
+            databases.check_name(request.database, allow_copy=True)
+            found = [name for name in databases.names(primary) if name == request.database]
+        for name in () if request.dry else found:
+            databases.lock(primary, name)
+            databases.drop(primary, name)
+    lines = [f"database {name}: {request.did('dropped')}" for name in found]
+    return Response(bool(found), lines or ["There is no such database."])
+
+
+def _restore(settings: Settings, request: Request) -> Response:
+    name = request.database
+    databases.check_name(name)
+    repository.require(settings)
+    with sql.on_primary() as primary:
+        if request.release:
+            target = restore.target_before(primary, name, request.release)
+        else:
+            target = restore.target_at(primary, request.time)
+        lines = [f"database {name}: {request.did('restored')} to {target.at.isoformat()}"]
+        if request.dry:
+            recovery.check_target(target)
+        elif kept := restore.restore(primary, name, target):
+            lines.append(f"The replaced database is kept as {kept}.")
+    return Response(True, lines)
+
+
+def _backup(settings: Settings, request: Request) -> Response:
+    repository.require(settings)
+    if not patroni.passes("/primary"):
+        raise ClusterError(f"{settings.node} is not the primary now. Run the backup again.")
+    if not request.dry:
+        with sql.on_primary() as primary:
+            duties.back_up(primary)
+    return Response(True, [f"all databases: {request.did('backed up')}"])
+
+
+def _drill(settings: Settings, request: Request) -> Response:
+    repository.require(settings)
+    with sql.on_primary() as primary:
+        names = databases.names(primary) if request.dry else recovery.drill(primary)
+    return Response(False, [f"{request.did('restored and read')}: {', '.join(names) or 'nothing'}"])
+
+
+def _switchover(_settings: Settings, request: Request) -> Response:
+    response = _move_primary(patroni.primary().name, request)
+    if not response.changed:
+        raise ClusterError("No replica can take over. status.yml shows the members.")
+    return response
+
+
+def _leave(_settings: Settings, request: Request) -> Response:
+    """Prepare for the drain of a `node`."""
+    switchover.check_dispensable(request.node)
+    return _move_primary(request.node, request)
+
+
+def _move_primary(node: str, request: Request) -> Response:
+    replica = switchover.successor(node) if request.dry else switchover.move_primary_from(node)
+    if replica is None:
+        return Response(False, [])
+    return Response(True, [f"primary: {request.did('moved')} from {node} to {replica.name}"])
+
+
+def _resync(_settings: Settings, request: Request) -> Response:
+    """Replace the data of a replica that cannot catch up with a new copy of the primary's."""
+    if not patroni.passes("/primary", patroni.primary().host):
+        raise ClusterError("No primary runs, so every replica keeps its data.")
+    member = next((member for member in patroni.members() if member.name == request.node), None)
+    if member is None:
+        raise ClusterError(f"node: no member runs on {request.node}. status.yml shows the members.")
+    if member.in_service:
+        return Response(False, [f"{member.name} is in service, and needs no new copy."])
+    if not request.dry:
+        patroni.request("POST", "/reinitialize", {"force": True}, member.host)
+    return Response(True, [f"{member.name}: new copy {request.did('started')}"])
+
+
+COMMANDS: dict[str, Callable[[Settings, Request], Response]] = {
+    "status": _status,
+    "list": _list,
+    "provide": _provide,
+    "drop": _drop,
+    "restore": _restore,
+    "backup": _backup,
+    "drill": _drill,
+    "switchover": _switchover,
+    "leave": _leave,
+    "resync": _resync,
+}

@@ -1,0 +1,64 @@
+"""Create and drop the applications' databases. Each belongs to a role of the same name."""
+
+from __future__ import annotations
+
+import re
+
+from .sql import Session, quoted
+from .system import ClusterError
+
+# STACK_NAME. The underscore excludes PostgreSQL's own databases and roles.
+_NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]*_[a-z][a-z0-9]*"
+# A restore names its copies DATABASE~SUFFIX.
+COPY = "~"
+
+
+def check_name(name: str, allow_copy: bool = False) -> None:
+    if not re.fullmatch(_NAME + (rf"({COPY}\w+)?" if allow_copy else ""), name):
+        raise ClusterError(f"{name} is not the database of a stack. Their names are STACK_NAME.")
+
+
+def names(session: Session) -> list[str]:
+    return [row[0] for row in session.run("SELECT datname FROM pg_database WHERE oid >= 16384")]
+
+
+def has_role(session: Session, name: str) -> bool:
+    return bool(session.run("SELECT 1 FROM pg_roles WHERE rolname = %s", name))
+
+
+def lock(session: Session, name: str) -> None:
+    """Reserve a database and its copies until the session ends."""
+    if not session.value("SELECT pg_try_advisory_lock(hashtext(%s))", name.partition(COPY)[0]):
+        raise ClusterError(f"Another command, such as a restore, works on {name}. Wait for it.")
+
+
+def set_login(session: Session, name: str, password: str) -> None:
+    verb = "ALTER" if has_role(session, name) else "CREATE"
+    session.run(f"{verb} ROLE {quoted(name)} LOGIN PASSWORD %s", password)
+
+
+def create(session: Session, name: str, owner: str) -> None:
+    session.run(f"CREATE DATABASE {quoted(name)} OWNER {quoted(owner)} TEMPLATE template0")
+
+
+def provide(session: Session, name: str, password: str) -> bool:
+    """Set a role's password and create its database. Return whether the database is new."""
+    check_name(name)
+    lock(session, name)
+    set_login(session, name, password)
+    if name in names(session):
+        return False
+    create(session, name, owner=name)
+    return True
+
+
+def with_copies(session: Session, name: str) -> list[str]:
+    return sorted(found for found in names(session) if name in (found, found.partition(COPY)[0]))
+
+
+def drop(session: Session, name: str) -> None:
+    """Drop a database or a copy, and the role with the last of them."""
+    owner = name.partition(COPY)[0]
+    session.run(f"DROP DATABASE IF EXISTS {quoted(name)} WITH (FORCE)")
+    if not with_copies(session, owner):
+        session.run(f"DROP ROLE IF EXISTS {quoted(owner)}")

@@ -1,0 +1,65 @@
+"""A member's periodic work. Patroni alone decides who the primary is."""
+
+from __future__ import annotations
+
+import json
+import time
+
+from . import etcd, journal, patroni, recovery, repository
+from .journal import Chore
+from .patroni import Role
+from .repository import DAY
+from .settings import Settings
+from .sql import Session
+from .system import RUNTIME, VOTERS, locked, log
+
+RETRY_SECONDS = 300
+
+
+def reconcile(settings: Settings) -> None:
+    """Record the cluster's size, and on the primary update the configuration in etcd."""
+    size = len(etcd.voters())
+    if not VOTERS.exists() or VOTERS.read_text() != str(size):
+        VOTERS.write_text(str(size))
+    if not patroni.passes("/primary"):
+        return
+    current = json.loads(patroni.request("GET", "/config"))
+    wanted = patroni.shared_configuration(settings)
+    # From the first synchronous replica on, a commit always needs two disks.
+    has_replica = any(member.role is Role.SYNCHRONOUS for member in patroni.members())
+    was_strict = current.get("synchronous_mode_strict", False)
+    wanted["synchronous_mode_strict"] = size > 1 and (has_replica or was_strict)
+    if any(current.get(key) != value for key, value in wanted.items()):
+        patroni.request("PATCH", "/config", wanted)
+
+
+def back_up(primary: Session) -> None:
+    """Back up and record the result. A backup that is under way finishes first."""
+    with locked("backup"), journal.recording(primary, Chore.BACKUP):
+        repository.back_up(time.time())
+
+
+class BackupSchedule:
+    """Backs up daily, and at once on a new primary: the old one may have left a gap in the WAL."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._drill_seconds = settings.drill_days * DAY
+        self._next_backup = 0.0
+        self._timeline = 0
+
+    def run_due(self) -> None:
+        if not patroni.passes("/primary"):
+            return
+        with Session(str(RUNTIME)) as primary:
+            timeline = primary.value("SELECT timeline_id FROM pg_control_checkpoint()")
+            if timeline != self._timeline or time.time() >= self._next_backup:
+                self._timeline, self._next_backup = timeline, time.time() + RETRY_SECONDS
+                back_up(primary)
+                self._next_backup = time.time() + DAY
+                log("the backup is complete")
+                self._drill_if_due(primary)
+
+    def _drill_if_due(self, primary: Session) -> None:
+        last = journal.last_result(primary, Chore.DRILL)
+        if self._drill_seconds and (last.error or last.age is None or last.age > self._drill_seconds):
+            log(f"the drill has read {len(recovery.drill(primary))} databases")

@@ -1,0 +1,126 @@
+"""The main process of a member: it runs Patroni, the periodic work and the metrics."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shlex
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from . import duties, journal, metrics, patroni, recovery, repository, switchover, system, tls
+from .settings import Settings
+from .sql import Session
+from .system import CREATE_POSTGRES, PGDATA, RUNTIME, ClusterError, log
+
+CONFIGURATION = RUNTIME / "patroni.yml"
+HEALTHY = RUNTIME / "healthy"
+
+
+def _bootstrap(settings: Settings) -> dict[str, Any]:
+    """Return how Patroni creates the cluster: from the repository if that has a backup."""
+    section = {
+        "dcs": patroni.shared_configuration(settings),
+        "post_bootstrap": "pgcluster finish-bootstrap",
+    }
+    if settings.repository and repository.backups():
+        log("restoring the cluster from the repository")
+        command = shlex.join([*repository.RESTORE, repository.FETCH_WAL])
+        method = {"command": command, "no_params": True, "keep_existing_recovery_conf": True}
+        return {**section, "method": "repository", "repository": method}
+    # The builtin collation never changes with the C library, so a new image cannot break indexes.
+    locale = [{"encoding": "UTF8"}, {"locale-provider": "builtin"}, {"locale": "C.UTF-8"}]
+    return {**section, "initdb": [*locale, "data-checksums"]}
+
+
+def finish_bootstrap() -> None:
+    with Session(str(RUNTIME)) as primary:
+        journal.create_tables(primary)
+    system.remove_durably(CREATE_POSTGRES)
+
+
+def _clear_interrupted_work() -> None:
+    recovery.remove_scratch()
+    # Patroni would promote a half-recovered server. pg_control is the last file of a copy.
+    if CREATE_POSTGRES.exists() or not (PGDATA / "global/pg_control").exists():
+        system.set_aside(PGDATA)
+
+
+class _Health:
+    """Healthy means that the member was in service once, and that Patroni's loop still runs.
+
+    A restart would not help a member that has only lost its peers.
+    """
+
+    def __init__(self, address: str) -> None:
+        self._address = address
+        self._was_in_service = False
+
+    def update(self) -> None:
+        if not self._was_in_service:
+            with contextlib.suppress(ClusterError):
+                self._was_in_service = self._is_in_service()
+        if self._was_in_service and patroni.passes("/liveness"):
+            HEALTHY.touch()
+        else:
+            HEALTHY.unlink(missing_ok=True)
+
+    def _is_in_service(self) -> bool:
+        if CREATE_POSTGRES.exists():
+            return False
+        if patroni.passes("/primary"):
+            return True
+        # etcd may still have the entry of this node's previous task, so the primary is asked too.
+        statement = (
+            "SELECT 1 FROM pg_stat_replication "
+            "WHERE client_addr = %s AND state = 'streaming' AND sync_state = 'quorum'"
+        )
+        with Session(patroni.primary().host) as primary:
+            return bool(primary.run(statement, self._address)) and patroni.passes("/quorum")
+
+
+def _repeat(seconds: float, work: Callable[[], None]) -> None:
+    def loop() -> None:
+        while True:
+            time.sleep(seconds)
+            try:
+                work()
+            except Exception as error:  # no failure may end the backups for good
+                log(f"{type(error).__name__}: {error}")
+
+    threading.Thread(target=loop, daemon=True).start()
+
+
+def serve(settings: Settings) -> int:
+    """Run until Patroni ends. PostgreSQL ends with the container, so it never runs unsupervised."""
+    system.lock_until_exit("member")
+    address = system.own_address()
+    tls.issue(address)
+    if settings.repository:
+        repository.configure(settings)
+    _clear_interrupted_work()
+    configuration = patroni.configuration(settings, address)
+    if CREATE_POSTGRES.exists():
+        configuration["bootstrap"] = _bootstrap(settings)
+    CONFIGURATION.write_text(json.dumps(configuration))
+    process = subprocess.Popen(["patroni", CONFIGURATION])
+
+    def stop(*_signal: object) -> None:
+        try:
+            switchover.move_primary_from(settings.node)
+        except ClusterError as error:
+            log(f"stopping without a switchover: {error}")
+        finally:
+            process.terminate()
+
+    signal.signal(signal.SIGTERM, stop)
+    _repeat(2, _Health(address).update)
+    _repeat(10, lambda: duties.reconcile(settings))
+    if settings.repository:
+        _repeat(10, duties.BackupSchedule(settings).run_due)
+    metrics.start(settings)
+    return process.wait()

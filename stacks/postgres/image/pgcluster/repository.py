@@ -1,0 +1,162 @@
+"""The backup repository, through pgBackRest."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from .settings import Settings, cluster_key
+from .system import PGDATA, RUNTIME, ClusterError, run
+
+DAY = 86400
+RESTORE = ("pgbackrest", "--stanza=postgres", "restore")
+FETCH_WAL = "--recovery-option=restore_command=fetch-wal %f %p"
+MOUNT = "/repository"
+
+_SERVER = r"(?P<host>[\w.-]+)(?::(?P<port>\d+))?"
+_S3 = re.compile(rf"s3://{_SERVER}/(?P<bucket>[\w.-]+)(?P<path>(?:/[\w.-]+)*)/?")
+_SFTP = re.compile(rf"sftp://(?P<user>[\w.-]+)@{_SERVER}(?P<path>(?:/[\w.-]+)+)/?")
+# The status codes of `pgbackrest info` for a readable repository: ok, no stanza, no backup.
+_READABLE = (0, 1, 2)
+
+
+@dataclass(frozen=True)
+class Backup:
+    """The times are seconds since 1970. `size` is that of the restored data, in bytes."""
+
+    full: bool
+    started: int
+    finished: int
+    size: int
+
+    @property
+    def first_target(self) -> str:
+        return f"{datetime.fromtimestamp(self.finished + 1, UTC):%Y-%m-%dT%H:%M:%SZ}"
+
+
+def configure(settings: Settings) -> None:
+    """Write pgBackRest's configuration. Raises ClusterError for wrong settings."""
+    options = {
+        **_storage_options(settings),
+        "cipher-type": "aes-256-cbc",
+        "cipher-pass": cluster_key(),
+        "retention-full-type": "time",
+        "retention-full": str(settings.keep_days),
+        "bundle": "y",
+    }
+    lines = [
+        "[global]",
+        *(f"repo1-{name}={value.strip()}" for name, value in options.items()),
+        "compress-type=zst",
+        "start-fast=y",
+        "io-timeout=20",
+        "log-level-file=off",
+        "log-level-console=off",
+        "log-level-stderr=warn",
+        "[postgres]",
+        f"pg1-path={PGDATA}",
+        f"pg1-socket-path={RUNTIME}",
+        "pg1-user=postgres",
+    ]
+    if any("\n" in line for line in lines):
+        raise ClusterError("A setting or key of the repository has a line break. Take it out.")
+    _write("pgbackrest.conf", "\n".join(lines))
+
+
+def _storage_options(settings: Settings) -> dict[str, str]:
+    login = settings.login
+    if settings.repository.startswith("/"):
+        return {"path": MOUNT}
+    if url := _S3.fullmatch(settings.repository):
+        _check_login(login, ("access_key", "secret_key"), optional=("ca",))
+        return {
+            "type": "s3",
+            "path": url["path"] or "/",
+            "s3-endpoint": url["host"],
+            "storage-port": url["port"] or "443",
+            "s3-bucket": url["bucket"],
+            "s3-region": settings.s3_region,
+            "s3-uri-style": settings.s3_uri_style,
+            "s3-key": login["access_key"],
+            "s3-key-secret": login["secret_key"],
+            **({"storage-ca-file": _write("s3.pem", login["ca"])} if "ca" in login else {}),
+        }
+    if url := _SFTP.fullmatch(settings.repository):
+        _check_login(login, ("private_key", "known_hosts"))
+        return {
+            "type": "sftp",
+            "path": url["path"],
+            "sftp-host": url["host"],
+            "sftp-host-port": url["port"] or "22",
+            "sftp-host-user": url["user"],
+            "sftp-host-key-hash-type": "sha256",
+            "sftp-private-key-file": _write("sftp.key", login["private_key"]),
+            "sftp-known-host": _write("known_hosts", login["known_hosts"]),
+        }
+    raise ClusterError(
+        "postgres_env.REPOSITORY: write s3://HOST/BUCKET/FOLDER, sftp://USER@HOST/FOLDER, or a "
+        "path that begins with /."
+    )
+
+
+def _check_login(
+    login: dict[str, str], required: tuple[str, ...], optional: tuple[str, ...] = ()
+) -> None:
+    if unknown := sorted(login.keys() - {*required, *optional}):
+        known = ", ".join((*required, *optional))
+        raise ClusterError(f"postgres_repository_login.{unknown[0]}: it is unknown. Use {known}.")
+    if missing := [name for name in required if not login.get(name)]:
+        raise ClusterError(f"postgres_repository_login.{missing[0]}: it is missing. Add it.")
+
+
+def _write(name: str, text: str) -> str:
+    (RUNTIME / name).write_text(text.strip() + "\n")
+    return str(RUNTIME / name)
+
+
+def check(settings: Settings) -> None:
+    configure(settings)
+    if settings.repository.startswith("/") and not os.access(MOUNT, os.W_OK):
+        raise ClusterError(
+            f"postgres_env.REPOSITORY: {settings.repository} on {settings.node} is not writable. "
+            "Give that folder to the user 999."
+        )
+    backups()
+
+
+def require(settings: Settings) -> None:
+    if not settings.repository:
+        raise ClusterError("There are no backups. Set postgres_env.REPOSITORY, and run site.yml.")
+
+
+def backups() -> list[Backup]:
+    """Return the backups, oldest first. Raises ClusterError if the repository is unreadable."""
+    command = ("pgbackrest", "--stanza=postgres", "--output=json", "--io-timeout=5", "info")
+    (stanza,) = json.loads(run(*command, timeout=60))
+    status = stanza["repo"][0]["status"]
+    if status["code"] not in _READABLE:
+        # Later lines quote the request's headers, or undecipherable data.
+        reason = status["message"].splitlines()[0]
+        raise ClusterError(
+            f"The repository cannot be read: {reason} Check postgres_env.REPOSITORY, "
+            "postgres_repository_login, and that postgres.cluster_key is the key of these backups."
+        )
+    return [
+        Backup(
+            full=entry["type"] == "full",
+            started=entry["timestamp"]["start"],
+            finished=entry["timestamp"]["stop"],
+            size=entry["info"]["size"],
+        )
+        for entry in stanza["backup"]
+    ]
+
+
+def back_up(now: float) -> None:
+    """Back up this member, which must be the primary: fully once a week, else the differences."""
+    has_full = any(backup.full and now - backup.started < 7 * DAY for backup in backups())
+    run("pgbackrest", "--stanza=postgres", "stanza-create")
+    run("pgbackrest", "--stanza=postgres", f"--type={'diff' if has_full else 'full'}", "backup")

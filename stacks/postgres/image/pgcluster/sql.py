@@ -1,0 +1,84 @@
+"""Superuser sessions."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Iterator
+from typing import Any
+
+import psycopg2
+
+from . import patroni
+from .settings import derived_secret
+from .system import ClusterError
+
+FAILOVER_SECONDS = 60
+# A database's owner, or postgres_parameters, may have set other values.
+OPTIONS = (
+    "-c search_path=pg_catalog -c role=none -c statement_timeout=0 -c lock_timeout=0 "
+    "-c transaction_timeout=0 -c idle_session_timeout=0 -c TimeZone=UTC "
+    "-c log_statement=none -c log_min_error_statement=panic"
+)
+
+
+def quoted(name: str) -> str:
+    return '"' + name.replace('"', '""') + '"'
+
+
+class Session:
+    """A connection in autocommit mode. Its methods raise ClusterError."""
+
+    def __init__(self, host: str, database: str = "postgres") -> None:
+        self.host = host
+        with _translated_errors():
+            self._connection = psycopg2.connect(
+                host=host,
+                dbname=database,
+                user="postgres",
+                password=derived_secret("postgres"),
+                options=OPTIONS,
+                target_session_attrs="primary",
+                connect_timeout=10,
+                keepalives_idle=10,
+                tcp_user_timeout=30_000,
+            )
+        self._connection.autocommit = True
+
+    def __enter__(self) -> Session:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self._connection.close()
+
+    def run(self, statement: str, *values: object) -> list[Any]:
+        """Run one or more statements as one transaction, and return the rows of the last."""
+        with _translated_errors(), self._connection.cursor() as cursor:
+            cursor.execute(statement, values or None)
+            return list(cursor.fetchall()) if cursor.description else []
+
+    def value(self, statement: str, *values: object) -> Any:
+        """Return the first column of the first row, or None."""
+        rows = self.run(statement, *values)
+        return rows[0][0] if rows else None
+
+
+@contextlib.contextmanager
+def _translated_errors() -> Iterator[None]:
+    try:
+        yield
+    except psycopg2.Error as error:
+        # The full text quotes the statement, which may have a password.
+        raise ClusterError(error.diag.message_primary or " ".join(str(error).split())) from None
+
+
+def on_primary() -> Session:
+    """Connect to the primary, and wait for a failover if necessary."""
+    deadline = time.monotonic() + FAILOVER_SECONDS
+    while True:
+        try:
+            return Session(patroni.primary().host)
+        except ClusterError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(1)

@@ -1,0 +1,125 @@
+"""Three members under failures, while a client numbers its writes."""
+
+import pytest
+
+from tests.postgres.stack import secrets_of
+from tests.postgres.swarm import until
+
+pytestmark = pytest.mark.machines
+
+
+@pytest.fixture(scope="module", autouse=True)
+def grown_from_one(stack):
+    stack.seed("a")
+    stack.start("a")
+    stack.start_application()
+    with stack.losing_nothing("growth"):
+        stack.start("b", "c")
+        until(lambda: stack.member.admin("status")["status"]["strict"], pause=5)
+
+
+@pytest.fixture(autouse=True)
+def at_full_strength(stack):
+    until(lambda: not stack.errors(), pause=5)
+
+
+def replicas(stack):
+    return sorted({node for node, task in stack.members.items() if task.running} - {stack.primary})
+
+
+def test_the_check_finds_a_lost_write(stack):
+    writer, number = (row := stack.writes()[2].row).split()
+    stack.query(f"DELETE FROM ledger WHERE number = {number}")
+    assert stack.lost() == {row}
+    stack.query(f"INSERT INTO ledger VALUES ('{writer}', {number})")
+
+
+def test_a_switchover_moves_the_primary(stack):
+    before = stack.primary
+    assert stack.member.admin("switchover", dry=True)["changed"]
+    assert stack.metrics(before)["postgres_members_in_service"] == 3
+    with stack.losing_nothing("switchover"):
+        stack.member.admin("switchover")
+    assert stack.primary != before
+    assert stack.metrics(before) == {"postgres_primary": 0}
+
+
+def test_a_stopped_primary_hands_over(stack):
+    node = stack.primary
+    with stack.losing_nothing("stop"):
+        stack.swarm.stop(stack.swarm.on(node))
+    assert "switchover: demot" in stack.members[node].log.read_text()
+    with stack.losing_nothing("return"):
+        stack.start(node)
+
+
+def test_a_killed_primary_is_replaced_and_returns(stack):
+    node = stack.primary
+    with stack.losing_nothing("kill"):
+        stack.swarm.kill(node)
+    assert stack.errors() == {"postgres-member"}
+    stack.member.rejection("leave", node=stack.primary)
+    assert not stack.member.admin("leave", node=node)["changed"]
+    stack.start(node)
+
+
+def test_a_partitioned_primary_acknowledges_nothing(stack):
+    node = stack.primary
+    url = secrets_of("shop")["main_url"].replace("postgres-proxy", "127.0.0.1")
+    insert = ("timeout", "60", "psql", url, "-c", "INSERT INTO ledger VALUES ('direct', 0)")
+    assert stack.members[node].run(*insert).returncode == 0
+    with stack.swarm.partition(node), stack.losing_nothing("partition"):
+        assert stack.members[node].run(*insert).returncode != 0
+    until(lambda: not stack.errors(), pause=5)
+    count = "SELECT count(*) FROM ledger WHERE writer = 'direct'"
+    assert stack.members[node].output("psql", "-At", url, "-c", count) == "1"
+
+
+def test_all_members_start_again_with_new_addresses(stack):
+    nodes = [stack.primary, *replicas(stack)]
+    with stack.losing_nothing("cold start"):
+        for node in nodes:
+            stack.swarm.kill(node)
+        stack.start(*nodes)
+
+
+@pytest.mark.parametrize("new_name", ["", "d"], ids=["reinstalled", "another node"])
+def test_an_empty_node_replaces_a_lost_one(stack, new_name):
+    nodes = [stack.primary, *replicas(stack)]
+    lost = nodes.pop()
+    nodes.append(new_name or lost)
+    with stack.losing_nothing("replacement"):
+        stack.destroy(lost)
+        stack.start(nodes[-1])
+    wanted = dict.fromkeys(nodes, True)
+    until(lambda: stack.member.admin("status")["status"]["voters"] == wanted, pause=5)
+
+
+def test_resync_copies_a_replica_that_cannot_catch_up(stack):
+    primary, node = stack.members[stack.primary], replicas(stack)[0]
+    assert not primary.admin("resync", node=node)["changed"]
+    stack.swarm.stop(stack.swarm.on(node))
+    for segment in stack.swarm.volume(node).glob("postgres/pg_wal/0*"):
+        segment.unlink()
+    (stack.swarm.volume(node) / "postgres/global/pg_filenode.map").unlink()
+    stack.start(node, wait=False)
+    until(lambda: "starting as a secondary" in stack.members[node].log.read_text())
+    until(lambda: "postgres-member" in stack.errors(), pause=5)
+    assert primary.admin("resync", node=node)["changed"]
+    until(lambda: stack.members[node].healthy)
+
+
+def test_the_last_replica_rebuilds_the_cluster(stack):
+    survivor, other = replicas(stack)
+    lost = [other, stack.primary]
+    stack.destroy(other)
+    stack.wait_for_writes()
+    with stack.losing_nothing("two lost"):
+        stack.destroy(lost[1])
+        stack.start(*lost, wait=False)
+        assert stack.errors() == {"postgres-quorum"}
+        assert not any((stack.swarm.volume(node) / "postgres").exists() for node in lost)
+        stack.seed(survivor, *lost)
+        stack.swarm.stop(stack.swarm.on(survivor))
+        stack.start(survivor)
+        until(lambda: all(stack.members[node].healthy for node in lost))
