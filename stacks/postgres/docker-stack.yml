@@ -28,7 +28,7 @@ services:
     environment: *environment
     secrets: [cluster_key, settings]
     volumes:
-      - data:/data
+      - pgcluster:/data
       - {type: tmpfs, target: /tmp}
       - {type: tmpfs, target: /dev/shm}  # parallel queries need more than Docker's 64 MB
     stop_grace_period: 2m
@@ -57,7 +57,7 @@ services:
     hostname: "etcd-{{.Node.Hostname}}"
     secrets: [cluster_key]
     volumes:
-      - data:/data
+      - pgcluster:/data
       - {type: tmpfs, target: /tmp}
     stop_grace_period: 20s
     deploy:
@@ -88,7 +88,7 @@ networks:
   postgres: {external: true}
 
 volumes:
-  data:
+  pgcluster:
 
 secrets:
   # definition.yml makes them.

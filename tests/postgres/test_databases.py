@@ -45,8 +45,8 @@ def test_the_inventory_sets_parameters(stack):
 
 
 def test_alerts_and_the_dashboard_use_metrics_that_exist(stack):
-    files = ("rules/postgres.yml", "dashboards/postgres.json")
-    text = "".join((FOLDER.parent / "monitoring" / name).read_text() for name in files)
+    files = ("postgres.yml", "postgres.json")
+    text = "".join((FOLDER.parent / "monitoring/postgres" / name).read_text() for name in files)
     used = set(re.findall(r"\bpostgres_\w+", text)) - {"postgres_member"}
     assert used - set(stack.metrics(stack.primary)) == {"postgres_replica_lag_bytes"}
 

@@ -13,7 +13,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-VOLUME = "postgres_data"
+VOLUME = "postgres_pgcluster"
 USER = 999
 CREATE_ETCD, CREATE_POSTGRES = "create-etcd", "create-postgres"
 CONFIRM = "ansible-playbook site.yml -e data=lost"

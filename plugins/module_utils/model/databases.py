@@ -59,6 +59,11 @@ listen primary
 Databases = Mapping[str, Mapping[str, Any]]
 
 
+def has_member(labels: Mapping[str, str]) -> bool:
+    """Return whether a node with these labels runs a member. Swarm ignores the value's case."""
+    return labels.get(POSTGRES, "").lower() == "true"
+
+
 def full_name(stack: str, name: str) -> str:
     """Return the name of a database and its role. It is unique, because `name` has no `_`."""
     return f"{stack}_{name}"
@@ -68,14 +73,18 @@ def secret_names(names: Iterable[str]) -> list[str]:
     return [f"{name}_{part}" for name in names for part in ("url", "password")]
 
 
+def password(database: str, key: str) -> str:
+    """Return a role's password. Every controller derives the same one from the cluster's `key`."""
+    return hmac.new(key.encode(), f"database {database}".encode(), "sha512").hexdigest()[:48]
+
+
 def secret_values(stack: str, names: Iterable[str], key: str) -> dict[str, str]:
-    """Return the secrets by short name. Every controller derives the same ones from `key`."""
+    """Return the secrets by short name."""
     values = {}
     for name in names:
         database = full_name(stack, name)
-        password = hmac.new(key.encode(), f"database {database}".encode(), "sha512").hexdigest()[:48]
-        values[f"{name}_password"] = password
-        values[f"{name}_url"] = f"postgresql://{database}:{password}@{PROXY}:{PORT}/{database}"
+        secret = values[f"{name}_password"] = password(database, key)
+        values[f"{name}_url"] = f"postgresql://{database}:{secret}@{PROXY}:{PORT}/{database}"
     return values
 
 

@@ -10,7 +10,9 @@ from dataclasses import asdict
 from . import etcd, member, repository
 from .commands import COMMANDS, Request
 from .settings import Settings, check_parameters
-from .system import ClusterError
+from .system import ClusterError, NotPrimaryError, log
+
+OTHER_MEMBER = 3  # the exit code after which the playbooks try the next member
 
 
 def main(command: str) -> int:
@@ -40,5 +42,8 @@ def main(command: str) -> int:
 if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1] if sys.argv[1:] else ""))
+    except NotPrimaryError as error:
+        log(str(error))
+        sys.exit(OTHER_MEMBER)
     except ClusterError as error:
         sys.exit(str(error))

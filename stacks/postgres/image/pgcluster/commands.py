@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from . import databases, duties, journal, patroni, recovery, repository, restore, sql, switchover
 from .settings import Settings
 from .status import Finding, Status
-from .system import ClusterError
+from .system import ClusterError, NotPrimaryError
 
 
 @dataclass(frozen=True)
@@ -21,6 +21,7 @@ class Request:
     node: str = ""
     time: str = ""
     release: int = 0
+    for_good: bool = False
     passwords: dict[str, str] = field(default_factory=dict, repr=False)
 
     def did(self, verb: str) -> str:
@@ -101,7 +102,7 @@ def _restore(settings: Settings, request: Request) -> Response:
 def _backup(settings: Settings, request: Request) -> Response:
     repository.require(settings)
     if not patroni.passes("/primary"):
-        raise ClusterError(f"{settings.node} is not the primary now. Run the backup again.")
+        raise NotPrimaryError(f"{settings.node} is not the primary.")
     if not request.dry:
         with sql.on_primary() as primary:
             duties.back_up(primary)
@@ -122,10 +123,10 @@ def _switchover(_settings: Settings, request: Request) -> Response:
     return response
 
 
-def _leave(_settings: Settings, request: Request) -> Response:
-    """Prepare for the drain of a `node`."""
-    switchover.check_dispensable(request.node)
-    return _move_primary(request.node, request)
+def _leave(settings: Settings, request: Request) -> Response:
+    """Prepare for the drain of this node, or with `for_good` for its removal."""
+    switchover.check_dispensable(settings.node, request.for_good)
+    return _move_primary(settings.node, request)
 
 
 def _move_primary(node: str, request: Request) -> Response:

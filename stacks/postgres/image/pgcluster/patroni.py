@@ -91,7 +91,8 @@ def configuration(settings: Settings, address: str) -> dict[str, Any]:
     return {
         "scope": "postgres",
         "name": settings.node,
-        "log": {"deduplicate_heartbeat_logs": True, "traceback_level": "DEBUG"},
+        # The main loop would log a line every two seconds.
+        "log": {"loggers": {"patroni.__main__": "WARNING"}, "traceback_level": "DEBUG"},
         "watchdog": {"mode": "off"},
         "restapi": {
             "listen": f"0.0.0.0:{PORT}",

@@ -52,6 +52,7 @@ def configure(settings: Settings) -> None:
         *(f"repo1-{name}={value.strip()}" for name, value in options.items()),
         "compress-type=zst",
         "start-fast=y",
+        f"spool-path={RUNTIME}",
         "io-timeout=20",
         "log-level-file=off",
         "log-level-console=off",
@@ -135,7 +136,7 @@ def require(settings: Settings) -> None:
 def backups() -> list[Backup]:
     """Return the backups, oldest first. Raises ClusterError if the repository is unreadable."""
     command = ("pgbackrest", "--stanza=postgres", "--output=json", "--io-timeout=5", "info")
-    (stanza,) = json.loads(run(*command, timeout=60))
+    (stanza,) = json.loads(run(*command, timeout=60), strict=False)
     status = stanza["repo"][0]["status"]
     if status["code"] not in _READABLE:
         # Later lines quote the request's headers, or undecipherable data.

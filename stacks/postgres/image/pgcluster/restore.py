@@ -18,10 +18,10 @@ def target_at(primary: Session, text: str) -> Target:
     try:
         moment = datetime.fromisoformat(text)
     except ValueError:
-        raise ClusterError(f"time: {text} is not a time such as 2026-05-04T13:30:00Z.") from None
+        raise ClusterError(f"to_time: {text} is not a time such as 2026-05-04T13:30:00Z.") from None
     moment = moment.replace(tzinfo=moment.tzinfo or UTC)
     if moment > primary.value("SELECT now()"):
-        raise ClusterError(f"time: {text} is in the future. A time without a zone is in UTC.")
+        raise ClusterError(f"to_time: {text} is in the future. A time without a zone is in UTC.")
     return Target(moment)
 
 

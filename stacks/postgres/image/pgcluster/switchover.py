@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import time
+
 from . import etcd, patroni
 from .patroni import Member, Role
 from .system import ClusterError
+
+SETTLE_SECONDS = 15
 
 
 def _others_in_service(node: str) -> list[Member]:
@@ -15,17 +19,22 @@ def _others_in_service(node: str) -> list[Member]:
     ]
 
 
-def check_dispensable(node: str) -> None:
-    """Raise ClusterError if a cluster of several members would stop without this node."""
+def check_dispensable(node: str, for_good: bool) -> None:
+    """Raise ClusterError if the cluster needs this node. A single member may pause, but not go."""
     voters = etcd.voters()
-    if len(voters) == 1:
+    if len(voters) == 1 and not for_good:
         return
-    voting = [peer for peer in voters if peer.host != f"etcd-{node}" and etcd.responds(peer)]
-    if min(len(voting), len(_others_in_service(node))) < 2:
-        raise ClusterError(
-            f"PostgreSQL would take no writes without {node}, because fewer than two other members "
-            "are in service. Repair that first (doctor.yml), or use -e force=true."
-        )
+    # The member of the node that was maintained last may have only just returned.
+    deadline = time.monotonic() + SETTLE_SECONDS
+    while time.monotonic() < deadline:
+        voting = [peer for peer in voters if peer.host != f"etcd-{node}" and etcd.responds(peer)]
+        if min(len(voting), len(_others_in_service(node))) >= 2:
+            return
+        time.sleep(2)
+    raise ClusterError(
+        f"PostgreSQL would stop without {node}, because fewer than two other members are in "
+        "service. Add or repair members first (doctor.yml), or use -e force=true."
+    )
 
 
 def successor(node: str) -> Member | None:

@@ -30,6 +30,10 @@ class ClusterError(Exception):
     """A failure with a message for the operator."""
 
 
+class NotPrimaryError(ClusterError):
+    """The command works only on the primary."""
+
+
 def log(text: str) -> None:
     print(f"pgcluster: {text}", file=sys.stderr, flush=True)
 

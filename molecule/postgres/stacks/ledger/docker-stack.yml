@@ -1,0 +1,30 @@
+---
+services:
+  # One on each node. Its log is a file of the node, which outlives tasks.
+  writer:
+    image: ${IMAGE}
+    command: [sh, -c, exec python3 /writer.py >>/log/writes]
+    environment:
+      RELEASE: ${TAG:-1}
+    configs:
+      - {source: writer, target: /writer.py}
+    volumes: ["log:/log"]
+    init: true
+    deploy:
+      mode: global
+      update_config: {parallelism: 3, failure_action: rollback}
+
+  migrate:
+    image: ${IMAGE}
+    command:
+      - sh
+      - -c
+      - >-
+        psql "$$(cat /run/secrets/main_url)" -c "CREATE TABLE IF NOT EXISTS ledger (writer text, number integer);
+        DROP TABLE IF EXISTS version; CREATE TABLE version AS SELECT '${TAG:-1}' AS tag"
+
+volumes:
+  log:
+
+configs:
+  writer: {file: writer.py}

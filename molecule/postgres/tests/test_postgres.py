@@ -1,0 +1,127 @@
+"""No acknowledged write is lost, whatever happens to one node."""
+
+import json
+
+import pytest
+
+from tests.machines import postgres
+from tests.machines.cluster import cluster, note
+from tests.machines.doctor import Doctor
+from tests.machines.life import boot_id
+from tests.machines.postgres import MEMBER, others, play, query, succeed
+
+pytestmark = pytest.mark.machines
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _deployed():
+    with postgres.deployed():
+        postgres.wait_until_whole()
+        assert not postgres.lost()
+        yield
+
+
+@pytest.fixture(autouse=True)
+def _nothing_is_lost():
+    postgres.forget_writes()
+    postgres.wait_for_writes(cluster().nodes)
+    yield
+    postgres.wait_until_whole()
+    assert not postgres.lost()
+
+
+def test_the_check_finds_a_lost_write():
+    writer, number = (row := postgres.writes(cluster().nodes[0])[0].row).split()
+    query(f"DELETE FROM ledger WHERE writer = '{writer}' AND number = {number}")
+    assert postgres.lost() == {row}
+    postgres.forget_writes()
+
+
+def test_a_second_run_changes_nothing_and_nothing_is_published():
+    assert succeed("site.yml").changed == 0
+    assert f"{postgres.primary().name}: primary" in succeed("status.yml").text
+    for service in (MEMBER, "postgres_etcd", "ledger_postgres-proxy"):
+        assert not cluster().service(service)["EndpointSpec"].get("Ports")
+
+
+@pytest.mark.parametrize("name", ["m1", "m2", "m3"])
+def test_a_power_loss(name, undo):
+    victim = cluster().node(name)
+    role = "primary" if victim == postgres.primary() else "replica"
+    undo(cluster().lab, "on", name)
+    cluster().lab("off", name)
+    postgres.wait_for_writes(others(victim))
+    note("postgres", f"power loss of {name}", role=role, gap=postgres.longest_gap(others(victim)))
+    if name == "m3":
+        assert "postgres-member" in {finding["rule"] for finding in Doctor().report["findings"]}
+
+
+def test_a_partitioned_primary_acknowledges_nothing(undo):
+    victim = postgres.primary()
+    undo(cluster().lab, "join", victim.name)
+    cluster().lab("cut", victim.name)
+    before = postgres.writes(victim)
+    postgres.wait_for_writes(others(victim))
+    assert postgres.writes(victim) == before
+    note("postgres", "partition", gap=postgres.longest_gap(others(victim)))
+
+
+def test_a_rolling_reboot():
+    before = {boot_id(node) for node in cluster().nodes}
+    succeed("maintenance.yml", "do=reboot")
+    assert before.isdisjoint(boot_id(node) for node in cluster().nodes)
+
+
+def test_a_wrong_parameter_is_rejected_and_a_right_one_is_rolled_out():
+    def release(value):
+        return play("site.yml", "stack=postgres", json.dumps({"postgres_parameters": {"work_mem": value}}))
+
+    tasks = cluster().stack_tasks("postgres")
+    assert release("much").code != 0
+    assert cluster().stack_tasks("postgres") == tasks
+    assert release("6MB").verdicts["member"] == "converged"
+    assert query("SHOW work_mem") == "6MB"
+    note("postgres", "release", gap=postgres.longest_gap(cluster().nodes))
+
+
+def test_a_restore_undoes_a_migration():
+    before = query("TABLE version")
+    number = succeed("rolling_update.yml", f"tag={before}1").release["number"]
+    assert query("TABLE version") == f"{before}1"
+    succeed("postgres.yml", "do=restore", "on_database=ledger_main", f"before_release={number}")
+    postgres.forget_writes()
+    assert query("TABLE version") == before
+    (kept,) = (name for name in postgres.databases() if name.startswith("ledger_main~"))
+    succeed("postgres.yml", "do=drop", f"on_database={kept}")
+    assert kept not in postgres.databases()
+    succeed("postgres.yml", "do=backup")
+
+
+def test_a_preview_has_its_own_database_until_its_teardown():
+    image = cluster().service("ledger_writer")["TaskTemplate"]["ContainerSpec"]["Image"]
+    preview = {"name": "pr-1", "from": "ledger", "env": {"IMAGE": image, "TAG": "preview"}}
+    chosen = (json.dumps({"stacks": ["ledger", "postgres", preview]}), "stack=pr-1")
+    succeed("site.yml", *chosen)
+    assert query("TABLE version", "pr-1") == "preview" != query("TABLE version")
+    lookup = "getent hosts ledger_writer postgres_member || :"
+    assert not postgres.inside(cluster().nodes[0], "pr-1_writer", lookup)
+    succeed("teardown.yml", *chosen, "confirm=pr-1", "volumes=true")
+    assert {"ledger_main", "pr-1_main"} & set(postgres.databases()) == {"ledger_main"}
+
+
+@pytest.mark.sampled(1, "losses")
+def test_a_reinstalled_node_gets_a_new_copy():
+    for verb in ("wipe", "on"):
+        cluster().lab(verb, "m3")
+    succeed("node_replace.yml", "node=m3")
+
+
+@pytest.mark.sampled(1, "losses")
+def test_the_cluster_comes_back_from_the_repository():
+    version = query("TABLE version")
+    succeed("postgres.yml", "do=backup")
+    succeed("teardown.yml", "stack=postgres", "confirm=postgres", "volumes=true")
+    postgres.forget_writes()
+    succeed("site.yml", "data=lost")
+    postgres.wait_for_writes(cluster().nodes)
+    assert query("TABLE version") == version

@@ -1,0 +1,26 @@
+---
+# ansible-playbook playbooks/postgres.yml [-e do=restore -e on_database=shop_main -e before_release=12]: see docs/postgres.md.
+# PostgreSQL itself locks a database for a restore or a drop.
+- name: Run preflight
+  ansible.builtin.import_playbook: survey.yml
+  vars:
+    survey_operation: postgres
+    survey_skip_unreachable: true
+    survey_from_record: true
+    survey_cluster: true
+
+- name: Work on PostgreSQL
+  hosts: swarm_primary
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: Run the operation
+      ansible.builtin.import_tasks: tasks/postgres_command.yml
+      vars:
+        __postgres_command: "{{ do | default('list') }}"
+        __postgres_request:
+          database: "{{ on_database | default('') | string }}"
+          time: "{{ to_time | default('') | string }}"
+          release: "{{ before_release | default(0) | int }}"
+          node: "{{ hostvars[node].survey_host.hostname | default(node) if node is defined else '' }}"

@@ -1,0 +1,8 @@
+---
+- name: Read the state of PostgreSQL
+  monsterstack.swarm._pgcluster:
+    command: status
+  vars:
+    __skip_unreachable: true
+  register: __postgres_status
+  when: node_labels.postgres | default('') | string | lower == 'true'

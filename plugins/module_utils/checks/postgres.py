@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Check the nodes of the stack postgres, and the extra variables of postgres.yml."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..model.databases import POSTGRES, has_member
+from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
+
+RULE = "postgres-nodes"
+LABEL = f'node_labels: {{{POSTGRES}: "true"}}'
+# The variables that each operation needs. One of those in a tuple must be given.
+OPERATIONS: dict[str, list[tuple[str, ...]]] = {
+    "list": [],
+    "backup": [],
+    "drill": [],
+    "switchover": [],
+    "resync": [("node",)],
+    "restore": [("on_database",), ("to_time", "before_release")],
+    "drop": [("on_database",)],
+}
+
+
+def check_members(hosts: Sequence[InventoryHost]) -> list[Finding]:
+    """Check the number and the zones of the members, and that an edit keeps their quorum."""
+    members = [host for host in hosts if has_member(host.labels)]
+    where, text = f"stack {POSTGRES}", f"{len(members)} nodes have the label {POSTGRES}"
+    remedy = f"Give one host or three {LABEL}."
+    if not 1 <= len(members) <= 3:
+        return [error(where, text, remedy, RULE)]
+    findings = []
+    if len(members) == 2:
+        findings.append(warning(where, f"{text}, so it stops with either of them", remedy, RULE))
+    zones = [host.labels["zone"] for host in members if "zone" in host.labels]
+    if len(set(zones)) < len(zones):
+        remedy = "Choose nodes in three zones, or it stops with that zone."
+        findings.append(warning(where, "two members share a zone", remedy, RULE))
+    return findings + _check_leaving(hosts)
+
+
+def _check_leaving(hosts: Sequence[InventoryHost]) -> list[Finding]:
+    facts = [host.info for host in hosts if host.info]
+    if not any(POSTGRES in (info.get("stacks") or ()) for info in facts):
+        return []
+    nodes = [node for info in facts for node in info["swarm"].get("nodes") or ()]
+    labelled = {node["hostname"] for node in nodes if has_member(node["labels"])}
+    current = [host for host in hosts if host.info and host.info["hostname"] in labelled]
+    leaving = [host for host in current if not has_member(host.labels)]
+    if leaving and len(current) - len(leaving) < 2:
+        text = "PostgreSQL would lose its quorum without the label postgres there"
+        remedy = f"Keep {LABEL}. Move one member at a time, and only one of three."
+        return [error(", ".join(host.name for host in leaving), text, remedy, RULE)]
+    text = "it runs a member of PostgreSQL, and the inventory does not have its label"
+    remedy = f'Keep {LABEL}, or write "false" to stop that member.'
+    return [error(host.name, text, remedy, RULE) for host in leaving if POSTGRES not in host.labels]
+
+
+def check_operation(typed: Mapping[str, Any]) -> list[str]:
+    """Return the errors in the extra variables of postgres.yml."""
+    operation = str(typed.get("do", "list"))
+    if operation not in OPERATIONS:
+        return [f"do={operation}: there is no such operation. Use {', '.join(OPERATIONS)}."]
+    needed = OPERATIONS[operation]
+    errors = [
+        f"do={operation} needs {'either ' * (len(names) > 1)}-e {'=… or -e '.join(names)}=…."
+        for names in needed
+        if sum(name in typed for name in names) != 1
+    ]
+    known = {name for groups in OPERATIONS.values() for names in groups for name in names}
+    unused = sorted(known.intersection(typed).difference(*needed))
+    return errors + [f"{name}: do={operation} does not read it. Remove it." for name in unused]

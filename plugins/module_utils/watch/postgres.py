@@ -1,0 +1,30 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""PostgreSQL's part of status.yml and doctor.yml. Each member reports the whole cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ..model.findings import Finding
+
+REGISTERED = "__postgres_status"
+
+
+def best_report(hostvars: Mapping[str, Any], nodes: Iterable[str]) -> Mapping[str, Any]:
+    """Return the report that has the most members: a partitioned member sees none."""
+    results = (hostvars[name].get(REGISTERED) or {} for name in nodes)
+    reports = [result for result in results if result.get("status")]
+    return max(reports, key=lambda report: len(report["status"]["members"]), default={})
+
+
+def findings(report: Mapping[str, Any]) -> list[Finding]:
+    return [Finding.from_json({**data, "where": "PostgreSQL"}) for data in report.get("findings", ())]
+
+
+def lines(report: Mapping[str, Any]) -> list[str]:
+    if not report:
+        return []
+    problems = [f"{finding.level}: {finding.problem}" for finding in findings(report)]
+    return ["", "PostgreSQL", *(f"  {line}" for line in (*report["lines"], *problems))]

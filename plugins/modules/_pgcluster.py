@@ -1,0 +1,107 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _pgcluster
+short_description: "[PRIVATE] Run a command in this node's member of the stack postgres"
+version_added: 0.1.0
+description:
+  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
+    your own playbooks.
+  - The program C(pgcluster) of the stack's image does the work.
+author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.attributes
+options:
+  command:
+    description: The command.
+    type: str
+    required: true
+  request:
+    description: Its arguments.
+    type: dict
+    default: {}
+  passwords:
+    description: Passwords by database. The action derives them for the command C(provide).
+    type: dict
+    default: {}
+  required:
+    description: Whether to fail if this node has no member that can run the command.
+    type: bool
+    default: false
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+"""
+
+EXAMPLES = r"""
+- name: Move the primary to another member
+  monsterstack.swarm._pgcluster:
+    command: switchover
+"""
+
+RETURN = r"""
+lines:
+  description: The result for people.
+  returned: if a member ran the command
+  type: list
+  elements: str
+"""
+
+import json
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.engine.commands import run
+from ..module_utils.model.databases import MEMBER
+
+# The exit codes of pgcluster for a command that needs another member, and of timeout.
+OTHER_MEMBER, TIMED_OUT = 3, 124
+# These take as long as the data needs. Others would wait for ever for a synchronous replica.
+LONG_COMMANDS = ("backup", "drill", "restore")
+SECONDS = 180
+
+
+def find_member(must_be_healthy: bool) -> str:
+    """Return the ID of this node's member, or an empty text."""
+    filters = [f"--filter=label=com.docker.swarm.service.name={MEMBER}"]
+    filters += ["--filter=health=healthy"] if must_be_healthy else []
+    return run(["timeout", "30", "docker", "ps", "--quiet", *filters])[1].partition("\n")[0]
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "command": {"type": "str", "required": True},
+            "request": {"type": "dict", "default": {}},
+            "passwords": {"type": "dict", "default": {}, "no_log": True},
+            "required": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    params, command = module.params, module.params["command"]
+    request = {**params["request"], "passwords": params["passwords"], "dry": module.check_mode}
+    code, output, errors = OTHER_MEMBER, "", ""
+    if container := find_member(must_be_healthy=command not in ("status", "leave")):
+        limit = [] if command in LONG_COMMANDS else ["timeout", str(SECONDS)]
+        program = ["docker", "exec", "--interactive", container, *limit, "pgcluster", command]
+        code, output, errors = run(program, json.dumps(request))
+    if code == 0:
+        module.exit_json(**json.loads(output))
+    # The other members report on one that ends while it is asked for the status.
+    if command == "status" or (code == OTHER_MEMBER and not params["required"]):
+        module.exit_json(changed=False)
+    reasons = {
+        OTHER_MEMBER: "No healthy member of the stack postgres can do this. Run doctor.yml.",
+        TIMED_OUT: f"PostgreSQL did not finish within {SECONDS} s. Run doctor.yml.",
+    }
+    module.fail_json(msg=reasons.get(code) or errors.strip() or f"pgcluster ended with {code}.")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,14 @@
+---
+# The first member that is healthy does the work.
+- name: Databases | Create the databases, and set their restore points
+  monsterstack.swarm._pgcluster:
+    command: provide
+    request: {release: "{{ stack_plan.work.prepare.restore_point }}"}
+    required: "{{ item == __stack_members | last }}"
+  vars:
+    __stack_members: "{{ stack_plan.request.config.cluster.postgres or [inventory_hostname] }}"
+  loop: "{{ __stack_members }}"
+  loop_control:
+    break_when: [__stack_provided is failed or __stack_provided.lines is defined]
+  delegate_to: "{{ item }}"
+  register: __stack_provided

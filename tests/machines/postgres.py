@@ -1,0 +1,110 @@
+"""The stacks postgres and ledger on the machines of the suite postgres."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shlex
+import shutil
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from tests.machines import ledger, s3
+from tests.machines.cluster import ARTIFACTS, Node, Run, cluster, extra, until
+
+MEMBER = "postgres_member"
+LOG = "/var/lib/docker/volumes/ledger_log/_data/writes"
+CONTROLLER = "198.18.40.1"
+
+
+def play(playbook: str, *variables: str) -> Run:
+    labels = [r"node [^/]+/Labels/postgres"]
+    return cluster().playbook(f"playbooks/{playbook}", *extra(*variables), meant=labels, timeout=1500)
+
+
+def succeed(playbook: str, *variables: str) -> Run:
+    run = play(playbook, *variables)
+    assert run.code == 0, run.output
+    return run
+
+
+@contextlib.contextmanager
+def deployed() -> Iterator[None]:
+    """Run the S3 server. On new machines, deploy one member and grow to three under writes."""
+    folder = ARTIFACTS / "postgres-s3"
+    tls, certificate = folder / "tls.pem", folder / "certificate.pem"
+    is_new = "postgres_pgcluster" not in cluster().managers[0].run("docker volume ls --quiet")
+    if is_new:
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+        certificate.write_text(s3.certificate(tls, CONTROLLER))
+    os.environ["SUITE_S3_CERTIFICATE"] = certificate.read_text()
+    with s3.server(folder, CONTROLLER, 9000, tls) as url:
+        if is_new:
+            s3.create_bucket(f"{url}/backups", tls)
+            succeed("site.yml", "suite_members=m1")
+        succeed("site.yml")
+        yield
+
+
+def inside(node: Node, service: str, script: str, seconds: float = 120) -> str:
+    container = f"$(docker ps -ql -f status=running -f label=com.docker.swarm.service.name={service})"
+    return node.run(f"docker exec {container} sh -c {shlex.quote(script)}", seconds).strip()
+
+
+def query(statement: str, stack: str = "ledger") -> str:
+    script = f'psql -qAt "$(cat /run/secrets/main_url)" -c {shlex.quote(statement)}'
+    return inside(cluster().managers[0], f"{stack}_writer", script)
+
+
+def report() -> Any:
+    return json.loads(inside(cluster().managers[0], MEMBER, "pgcluster status"))
+
+
+def primary() -> Node:
+    members = report()["status"]["members"]
+    return cluster().node(next(entry["name"] for entry in members if entry["role"] == "primary"))
+
+
+def databases() -> list[str]:
+    return inside(primary(), MEMBER, "psql -Atc 'SELECT datname FROM pg_database'").split()
+
+
+def others(node: Node) -> list[Node]:
+    return [other for other in cluster().nodes if other != node]
+
+
+def writes(node: Node) -> list[ledger.Write]:
+    return ledger.acknowledged(node.run(f"cat {LOG}"))
+
+
+def wait_for_writes(nodes: Sequence[Node]) -> None:
+    before = {node: len(writes(node)) for node in nodes}
+    until(lambda: all(len(writes(node)) > before[node] + 5 for node in nodes), 240, "new writes")
+
+
+def wait_until_whole() -> None:
+    def is_whole() -> bool:
+        for node in cluster().nodes:
+            assert node.run(f"sleep 1; docker ps -q -f health=healthy -f name={MEMBER}"), node.name
+        found = report()
+        assert found["findings"] == []
+        return bool(found["status"]["strict"])
+
+    until(is_whole, 480, "three members in service")
+    wait_for_writes(cluster().nodes)
+
+
+def lost() -> set[str]:
+    acknowledged = [write for node in cluster().nodes for write in writes(node)]
+    return ledger.lost(acknowledged, query(ledger.ROWS))
+
+
+def forget_writes() -> None:
+    for node in cluster().nodes:
+        node.run(f"truncate --size=0 {LOG}")
+
+
+def longest_gap(nodes: Sequence[Node]) -> float:
+    return round(max(ledger.longest_gap(writes(node)) for node in nodes), 1)
