@@ -59,7 +59,7 @@ services:
     volumes:
       - pgcluster:/data
       - {type: tmpfs, target: /tmp}
-    stop_grace_period: 20s
+    stop_grace_period: 5s  # it hands over its leadership at once, but may then hang
     deploy:
       mode: global
       endpoint_mode: dnsrr

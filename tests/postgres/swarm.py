@@ -154,7 +154,10 @@ class Swarm:
             if task.running:
                 os.kill(task.pid, number)
         for task in tasks:
-            task.process.wait(120)
+            try:
+                task.process.wait(120 if task.service == "member" else 5)  # the grace periods
+            except subprocess.TimeoutExpired:
+                self.stop([task], signal.SIGKILL)
 
     @contextlib.contextmanager
     def partition(self, node):

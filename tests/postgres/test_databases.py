@@ -142,12 +142,17 @@ def test_an_unreachable_repository_is_reported_and_stops_no_write(stack):
         stack.wait_for_writes()
         stack.member.rejection("drill")
         assert stack.metrics(stack.primary)["postgres_drill_failed"] == 1
-        fetch = "cd /data/postgres; PGBACKREST_IO_TIMEOUT=1 fetch-wal 00000009.history /tmp/wal"
-        assert stack.member.run("sh", "-c", fetch).returncode > 125
     finally:
         subprocess.run(["nft", "delete table ip outage"], check=True)
     stack.member.admin("drill")
     assert not stack.errors()
+
+
+def test_a_recovery_tells_an_error_from_the_end_of_the_archive(stack):
+    fetch = "cd /data/postgres; {} fetch-wal 00000099.history /tmp/wal"
+    assert stack.member.run("sh", "-c", fetch.format("")).returncode == 1
+    rejected = fetch.format("PGBACKREST_REPO1_S3_KEY_SECRET=wrong")
+    assert stack.member.run("sh", "-c", rejected).returncode > 125
 
 
 def test_the_cluster_comes_back_from_the_repository(stack):

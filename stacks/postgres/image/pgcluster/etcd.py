@@ -100,6 +100,8 @@ def _join(host: str) -> list[Peer]:
         log(f"{host} replaces {peer.host}")
     if any(peer.host == host for peer in peers):
         return peers
+    if any(peer.learner for peer in peers):
+        raise ClusterError("another member is joining")
     return _peers(_post(address, "cluster/member/add", peerURLs=[_peer_url(host)], isLearner=True))
 
 

@@ -107,7 +107,10 @@ def serve(settings: Settings) -> int:
     if CREATE_POSTGRES.exists():
         configuration["bootstrap"] = _bootstrap(settings)
     CONFIGURATION.write_text(json.dumps(configuration))
-    process = subprocess.Popen(["patroni", CONFIGURATION])
+    # Patroni logs this line every two seconds, and has no setting against it.
+    grep = ("grep", "--text", "--line-buffered", "--invert-match", "INFO: no action. I am")
+    log_filter = subprocess.Popen(grep, stdin=subprocess.PIPE)
+    process = subprocess.Popen(["patroni", CONFIGURATION], stderr=log_filter.stdin)
 
     def stop(*_signal: object) -> None:
         try:

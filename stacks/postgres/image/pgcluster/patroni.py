@@ -91,8 +91,7 @@ def configuration(settings: Settings, address: str) -> dict[str, Any]:
     return {
         "scope": "postgres",
         "name": settings.node,
-        # The main loop would log a line every two seconds.
-        "log": {"loggers": {"patroni.__main__": "WARNING"}, "traceback_level": "DEBUG"},
+        "log": {"traceback_level": "DEBUG"},
         "watchdog": {"mode": "off"},
         "restapi": {
             "listen": f"0.0.0.0:{PORT}",

@@ -14,13 +14,12 @@ from .settings import Settings
 from .sql import Session
 from .system import ClusterError
 
-ARCHIVE_LATE_SECONDS = 300
+# pgBackRest retries for minutes before PostgreSQL counts a failure, so the waiting time decides.
+ARCHIVE_LATE_SECONDS = 60
 LOGS = "See why: ansible-playbook playbooks/logs.yml -e stack=postgres"
 _ARCHIVE_QUEUE = """
 SELECT count(*) * pg_size_bytes(current_setting('wal_segment_size')),
-       coalesce(extract(epoch FROM now() - min(modification))::int, 0),
-       count(*) > 0 AND EXISTS (SELECT FROM pg_stat_archiver
-                                WHERE last_failed_time > coalesce(last_archived_time, 'epoch'))
+       coalesce(extract(epoch FROM now() - min(modification))::int, 0)
 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
 """
 
@@ -31,15 +30,14 @@ class Archive:
 
     waiting_bytes: int
     waiting_seconds: int
-    failing: bool
     backup: LastResult
     drill: LastResult
 
     @classmethod
     def read(cls, primary: Session) -> Archive:
-        ((size, seconds, failing),) = primary.run(_ARCHIVE_QUEUE)
+        ((size, seconds),) = primary.run(_ARCHIVE_QUEUE)
         backup, drill = (journal.last_result(primary, chore) for chore in Chore)
-        return cls(size, seconds, failing, backup, drill)
+        return cls(size, seconds, backup, drill)
 
 
 @dataclass(frozen=True)
@@ -114,7 +112,7 @@ class Status:
 
 def _archive_findings(archive: Archive) -> list[Finding]:
     found = []
-    if archive.failing or archive.waiting_seconds > ARCHIVE_LATE_SECONDS:
+    if archive.waiting_seconds > ARCHIVE_LATE_SECONDS:
         problem = (
             f"{archive.waiting_bytes // 2**20} MiB of WAL have not reached the repository for "
             f"{archive.waiting_seconds} s, and fill the primary's disk"
