@@ -57,7 +57,8 @@ build_ignore: [
   "stacks/edg[!e]*", "stacks/edge[!/]*", "stacks/m[!ao]*", "stacks/ma[!p]*", "stacks/map[!/]*", "stacks/mo[!n]*", "stacks/mon[!is]*",
   "stacks/moni[!t]*", "stacks/monit[!o]*", "stacks/monito[!r]*", "stacks/monitor[!i]*", "stacks/monitori[!n]*", "stacks/monitorin[!g]*",
   "stacks/monitoring[!/]*", "stacks/mons[!t]*", "stacks/monst[!e]*", "stacks/monste[!r]*", "stacks/monster[!s]*", "stacks/monsters[!t]*",
-  "stacks/monsterst[!a]*", "stacks/monstersta[!c]*", "stacks/monsterstac[!k]*", "stacks/monsterstack[!/]*", "stacks/p[!o]*", "stacks/po[!r]*",
+  "stacks/monsterst[!a]*", "stacks/monstersta[!c]*", "stacks/monsterstac[!k]*", "stacks/monsterstack[!/]*", "stacks/p[!o]*", "stacks/po[!rs]*",
   "stacks/por[!t]*", "stacks/port[!a]*", "stacks/porta[!i]*", "stacks/portai[!n]*", "stacks/portain[!e]*", "stacks/portaine[!r]*",
-  "stacks/portainer[!/]*"
+  "stacks/portainer[!/]*", "stacks/pos[!t]*", "stacks/post[!g]*", "stacks/postg[!r]*", "stacks/postgr[!e]*", "stacks/postgre[!s]*",
+  "stacks/postgres[!/]*"
 ]

@@ -41,6 +41,7 @@ nav:
       - adoption.md
       - edge.md
       - storage.md
+      - postgres.md
       - secrets.md
       - builds.md
       - lint.md

@@ -48,6 +48,9 @@
         swarm_managers: "{{ __managers }}"
         swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
 
+    - name: Query the members of PostgreSQL
+      ansible.builtin.import_tasks: tasks/postgres_status.yml
+
     - name: List the pending package updates
       monsterstack.swarm._patches_info:
       register: __pending_patches

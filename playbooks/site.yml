@@ -158,6 +158,18 @@
       virtual_address_host_info: "{{ survey_host }}"
       virtual_address_nodes: "{{ __cluster.edge_addresses }}"
 
+- name: Prepare PostgreSQL
+  hosts: "{{ 'postgres_work' if 'postgres_work' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  vars_files: [vars/common.yml]
+  tags: [stack]
+  tasks:
+    - name: Find or create PostgreSQL's data
+      ansible.builtin.include_tasks: tasks/postgres_seed.yml
+      when: survey_host.left_out is not defined and (survey_host.engine.running or not ansible_check_mode)
+
 - name: Release the stacks
   ansible.builtin.import_playbook: release.yml
   vars:

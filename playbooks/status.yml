@@ -48,11 +48,15 @@
         - inventory_hostname == ansible_play_hosts | map('extract', hostvars) | selectattr('__swarm_status.answers')
           | map(attribute='inventory_hostname') | first | default('')
 
-- name: Query the nodes whose updates the inventory manages
+- name: Query the nodes that have PostgreSQL or managed updates
   hosts: managers:workers
   become: true
   gather_facts: false
   tasks:
+    - name: Query the members of PostgreSQL
+      ansible.builtin.import_tasks: tasks/postgres_status.yml
+      when: __swarm_status.left_out is not defined
+
     - name: Leave out the other nodes, and unreachable managers
       ansible.builtin.meta: end_host
       when: docker_engine_security_updates | default('unmanaged') == 'unmanaged' or __swarm_status.left_out is defined

@@ -80,6 +80,13 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
+    - name: Drop the databases of a preview
+      ansible.builtin.include_tasks: tasks/postgres_command.yml
+      vars:
+        __postgres_command: drop
+        __postgres_request: {stack: "{{ __stack }}"}
+      when: volumes | default(false) | bool and __inputs.databases | default({}) is truthy and __instance
+
     - name: Print what is left
       monsterstack.swarm.say:
         lines:

@@ -11,4 +11,5 @@
   loop_control:
     break_when: [__postgres_result is failed or __postgres_result.lines is defined]
   delegate_to: "{{ item }}"
+  become: true
   register: __postgres_result

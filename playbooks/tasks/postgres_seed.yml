@@ -11,4 +11,7 @@
     swarm_nodes: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes }}"
     was_released: "{{ hostvars[survey_plan.primary].survey_host.releases.postgres.current | default(none) is truthy }}"
     accepts_loss: "{{ data | default('') == 'lost' }}"
-  when: inventory_hostname in __cluster.postgres
+  when:
+    - inventory_hostname in __cluster.postgres
+    # A dry run installs no engine, so it cannot inspect a new node.
+    - not ansible_check_mode or __nodes | map('extract', hostvars) | selectattr('__postgres_disk', 'undefined') | length == 0

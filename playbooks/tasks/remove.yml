@@ -1,4 +1,11 @@
 ---
+- name: Move PostgreSQL's primary off the node
+  monsterstack.swarm._pgcluster:
+    command: leave
+    request: {for_good: true}
+  delegate_to: "{{ item }}"
+  loop: "{{ [] if __force else __alive | map(attribute='name') | select('in', __cluster.postgres) }}"
+
 - name: Drain the node and leave the swarm
   ansible.builtin.import_role:
     name: monsterstack.swarm.swarm

@@ -44,6 +44,7 @@ playbooks:
   audit.yml: checks the nodes against the CIS Docker Benchmark
   volume_backup.yml: runs the scheduled backup or a restore drill now, or lists the snapshots
   volume_restore.yml: restores a volume or a stack's volumes into the running cluster
+  postgres.yml: lists, backs up, restores or drops the databases of the stack postgres
   registry_prune.yml: removes images that no recorded release names from the registry
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
   restore.yml: restores a cluster from a backup onto empty machines
@@ -67,6 +68,7 @@ of_all_stacks:
   - maintenance.yml
   - node_remove.yml
   - node_replace.yml
+  - postgres.yml
   - rebalance.yml
   - recover_quorum.yml
   - registry_prune.yml
@@ -125,6 +127,11 @@ commands:
     suggests: {do: [backup, list, drill, prune]}
     asks_if: {do: prune}
   volume_restore.yml: {name: volume restore, optional: [volume], asks: true}
+  postgres.yml:
+    optional: [do, on_database]
+    explains: {do: "list (the default), backup, drill, restore, drop, switchover or resync", node: the replica for resync}
+    suggests: {do: [list, backup, drill, restore, drop, switchover, resync]}
+    asks_if: {do: resync}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
   recover_quorum.yml: {optional: [survivor], asks: true}
@@ -335,12 +342,27 @@ words:
   node:
     kind: names
     help: the nodes to work on, by their names in the inventory
-    playbooks: [maintenance.yml, node_remove.yml, node_replace.yml]
+    playbooks: [maintenance.yml, node_remove.yml, node_replace.yml, postgres.yml]
   do:
     kind: text
     help: the operation on each node, one of reboot, restart, patch, upgrade, engine, nothing, or a task file;
-      for volume_backup.yml backup, list, drill or prune; for jobs.yml list, logs or run
-    playbooks: [jobs.yml, maintenance.yml, volume_backup.yml]
+      for volume_backup.yml backup, list, drill or prune; for jobs.yml list, logs or run;
+      for postgres.yml list, backup, drill, restore, drop, switchover or resync
+    playbooks: [jobs.yml, maintenance.yml, postgres.yml, volume_backup.yml]
+  on_database:
+    kind: text
+    asks: true
+    help: the database to restore or drop, by its full name
+    playbooks: [postgres.yml]
+  to_time:
+    kind: text
+    help: the time to restore to, such as 2026-05-04T13:30:00Z
+    playbooks: [postgres.yml]
+  before_release:
+    kind: whole
+    least: 1
+    help: the number of the release whose jobs the restore undoes
+    playbooks: [postgres.yml]
   job:
     kind: text
     help: the scheduled service, with or without its stack's name

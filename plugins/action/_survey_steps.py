@@ -18,15 +18,16 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.checks import conditions
 from ..module_utils.cluster import certificates, credentials, pins
 from ..module_utils.cluster.archive import lacking
-from ..module_utils.cluster.context import primary_groups, to_wake, work_groups
+from ..module_utils.cluster.context import postgres_groups, primary_groups, to_wake, work_groups
 from ..module_utils.model import registries
 from ..module_utils.model.check_names import rejections
+from ..module_utils.model.databases import POSTGRES
 from ..module_utils.model.definition import FILE, inventory_variable
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils import _compat, printing, stack_inputs
+from ..plugin_utils import _compat, postgres, printing, stack_inputs
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
 from ..plugin_utils.stack_files import DefinitionError, definition_text
@@ -169,6 +170,7 @@ class ActionModule(ActionBase):
             stack=run.stack,
             compose=context.draft if fits else None,
             published_ports=run.node_ports,
+            postgres=fits and postgres.is_cluster(inputs),
             edge={"names": inputs["hosts"] if releases else []},
             pins=context.cluster.pins,
             address_pool=values.get("swarm_address_pool", ["10.201.0.0/16"]),
@@ -318,6 +320,10 @@ class ActionModule(ActionBase):
         for name in work.get("turns", ()):
             locked.setdefault(name, []).append("wants_turn")
         stacks = list(context.stacks) if run.several_stacks else []
+        if flag(values, "survey_stacks") and any(map(postgres.is_cluster, context.stacks.values())):
+            stacks.sort(key=lambda name: name != POSTGRES)
+            for name, more in postgres_groups(hosts, context.cluster, "has_work" in own).items():
+                groups.setdefault(name, []).extend(more)
         done = not stacks and "needs_lock" not in (*own, *hosts.groups)
         self._result = {
             "groups": groups,

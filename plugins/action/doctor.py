@@ -16,7 +16,7 @@ from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.findings import Finding
 from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
 from ..module_utils.model.ports import DATA_PORT
-from ..module_utils.watch import diagnosis, status, updates
+from ..module_utils.watch import diagnosis, postgres, status, updates
 from ..module_utils.watch.diagnosis_case import Case, Joined
 from ..plugin_utils import deprecated, node_loss, printing, reports
 from ..plugin_utils.skip_checks import skip_checks
@@ -30,6 +30,7 @@ REGISTERED = (
     ("checkup", "swarm_checkup_late", "peers"),
     ("status", status.REGISTERED, "answers"),
     ("updates", updates.REGISTERED, "pending"),
+    ("postgres", postgres.REGISTERED, "status"),
     ("logins", "__registry_logins", "logins"),
     ("storage", "__shared_writes", "writes"),
 )
@@ -100,6 +101,7 @@ class ActionModule(ActionBase):
             updates={
                 name: Pending(**result["pending"]) for name, result in found["updates"].items()
             },
+            postgres=postgres.findings(postgres.best_report(found["postgres"].values())),
             preflight=[Finding.from_json(data) for data in args["preflight"]],
         )
         paths = args["paths"]

@@ -29,6 +29,7 @@ from ..module_utils.checks.inventory import (
     check_service_names,
 )
 from ..module_utils.checks.nodes import MEMORY_MIN, Wanted, check_nodes
+from ..module_utils.checks.postgres import check_members, check_relabelling
 from ..module_utils.checks.stacks import check_together
 from ..module_utils.checks.variables import (
     check_services,
@@ -41,6 +42,7 @@ from ..module_utils.checks.variables import (
 from ..module_utils.cluster.credentials import VARIABLES
 from ..module_utils.model import compose
 from ..module_utils.model.check_names import named, rejections, skipped
+from ..module_utils.model.databases import POSTGRES
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.hosts import InventoryHost, inventory_host
@@ -77,6 +79,7 @@ SPEC: dict[str, Any] = {
     "address_pool": {"type": "list", "elements": "str", "default": []},
     "subnet_size": {"type": "int", "default": 24},
     "pins": {"type": "dict", "default": {}},
+    "postgres": {"type": "bool", "default": False},
     "edge": {
         "type": "dict",
         "default": {},
@@ -171,6 +174,9 @@ class ActionModule(ActionBase):
             same = {key: args[key] for key in ("pins", "address_pool", "subnet_size")}
             wanted = Wanted(stack, document, ports, given, memory_min=memory, **same)
             findings += check_nodes(hosts, wanted)
+            findings += check_members(stack, hosts) if args["postgres"] else []
+            # site.yml applies the labels whichever stack it releases.
+            findings += check_relabelling(hosts) if document else []
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars or {}, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)
@@ -228,7 +234,9 @@ class ActionModule(ActionBase):
         words = [*vocabulary()[0], *args["known_variables"], *args["words"]]
         values = {n: self._templar.template(task_vars[n]) for n in args["words"] if n in task_vars}
         known = known_variables(words, inputs, stacks)
-        prefixes = [inventory_variable(name, "") for name in [*roles, *sorted(stacks)]]
+        # Inventories without that stack often have variables such as postgres_password.
+        owners = stacks - ({POSTGRES} - listed)
+        prefixes = [inventory_variable(name, "") for name in [*roles, *sorted(owners)]]
         hostvars, groups = task_vars["hostvars"], task_vars["groups"]
         return [
             *named(

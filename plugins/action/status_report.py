@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.watch import backups, status, status_page, updates
+from ..module_utils.watch import backups, postgres, status, status_page, updates
 from ..plugin_utils import deprecated, printing, reports
 
 SPEC: dict[str, Any] = {
@@ -68,7 +68,8 @@ class ActionModule(ActionBase):
             if "pending" in (result := variables.get(updates.REGISTERED) or {})
         ]
         table = status_page.table(view)
-        lines = table.splitlines()
+        members = (host.get(postgres.REGISTERED) or {} for host in task_vars["hostvars"].values())
+        lines = table.splitlines() + postgres.lines(postgres.best_report(members))
         if args["page"]:
             page = status_page.render(view, Path(args["template"]).read_text(encoding="utf-8"))
             if problem := reports.write(args["page"], page):

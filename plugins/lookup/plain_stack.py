@@ -78,7 +78,7 @@ class LookupModule(LookupBase):
         file = self.get_option("file")
         own = content_of(self._loader, file)[VARIABLE] if file else {}
         env = plain_stacks.values_of(folder, own, values)
-        keys = ("files", "profiles", "tag_variable", "config_folders")
+        keys = ("files", "profiles", "tag_variable", "config_folders", "databases")
         templar = self._templar.copy_with_new_env(
             available_variables={**self._templar.available_variables, ENV: env}
         )

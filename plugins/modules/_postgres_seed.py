@@ -87,7 +87,9 @@ def own_disk(engine: Engine) -> Disk:
 def all_disks(params: Mapping[str, Any]) -> dict[str, Disk | None]:
     """Return the disks by host. A member's node that the inventory lacks counts as unreachable."""
     results = params["results"]
-    disks = {host: Disk(**read["disk"]) if "disk" in read else None for host, read in results.items()}
+    disks = {
+        host: Disk(**read["disk"]) if "disk" in read else None for host, read in results.items()
+    }
     labelled = {node["hostname"] for node in params["swarm_nodes"] if has_member(node["labels"])}
     inspected = {read.get("hostname") for read in results.values()}
     return {**dict.fromkeys(sorted(labelled - inspected)), **disks}

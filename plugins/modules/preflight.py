@@ -132,6 +132,10 @@ options:
         description: What to do.
         type: str
         required: true
+  postgres:
+    description: Whether the stack is the bundled PostgreSQL, whose members are checked too.
+    type: bool
+    default: false
   edge:
     description: What the inventory says of the stack C(edge), with O(stage=inventory).
     type: dict

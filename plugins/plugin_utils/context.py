@@ -28,6 +28,7 @@ from ..module_utils.cluster.context import (
     cluster_context,
     endpoint,
 )
+from ..module_utils.model import databases
 from ..module_utils.model.compose import ComposeError, parse
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.references import parse_reference
@@ -273,6 +274,7 @@ class Context:
             **{key: getattr(self.cluster, key) for key in ("encryption", "workers", "zones")},
             **{key: self.inputs[key] for key in ("routes", "shared_networks")},
             **({"edge": asdict(self._edge)} if self._edge else {}),
+            **({"postgres": self.cluster.postgres} if self.inputs.get("databases") else {}),
         }
 
     @cached_property
@@ -301,7 +303,11 @@ class Context:
 
     @property
     def derived_secrets(self) -> dict[str, Any]:
-        return self._defined("derived_secrets")
+        derived = self._defined("derived_secrets")
+        if names := self.inputs.get("databases"):
+            key = str(self.values.strictly("__secret_key"))
+            derived |= databases.secret_values(self.run.stack, names, key)
+        return derived
 
     @property
     def kept_secrets(self) -> dict[str, str]:

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.checks.stack_folders import is_override, stack_files_in
-from ..module_utils.model import includes, stack_file
-from ..module_utils.model.definition import FILE, FORMER_FILE
+from ..module_utils.model import databases, includes, stack_file
+from ..module_utils.model.definition import FILE, FORMER_FILE, VARIABLE
 from ..module_utils.model.dotenv import DotEnv, read_dotenv
 from ..module_utils.model.findings import Finding, error, notice, warning
 from ..module_utils.model.interpolation import line_of
@@ -140,7 +140,7 @@ def _base_folder(folder: Path, definition: Mapping[str, Any]) -> Path:
 
 
 def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str]) -> PlainStack:
-    """Read and merge a stack's files. `definition` has `files`, `profiles`, `config_folders`.
+    """Read and merge a stack's files, and add `config_folders` and `databases` of `definition`.
 
     `given` are values of variables that win over `.env`.
     """
@@ -173,6 +173,11 @@ def read(folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, 
         carried.carry(stack, result.beside, folder)
     for wanted_folder in definition.get("config_folders") or ():
         _mount_folder(stack, folder, wanted_folder)
+    if (wanted := definition.get("databases")) and not stack.findings:
+        where = f"{folder / FILE}: {VARIABLE}.databases"
+        stack.findings += databases.check_document(where, stack.document, wanted, stack.resting)
+        if not stack.findings:
+            stack.document = databases.connected(stack.document, wanted)
     for service, build in stack.builds.items():
         where = f"{paths[0]}: services.{service}.build"
         stack.findings += _check_build(where, build, result.beside, folder, remarks)

@@ -19,6 +19,7 @@ from ..module_utils.checks.inventory import check_tags
 from ..module_utils.checks.refusals import typed_replicas
 from ..module_utils.checks.stacks import check_pins
 from ..module_utils.checks.variables import check_overrides, check_services
+from ..module_utils.model import databases
 from ..module_utils.model.compose import ComposeError
 from ..module_utils.model.definition import ENV, FILE, VARIABLE, check_evaluated, inventory_variable
 from ..module_utils.model.findings import Finding, error
@@ -38,7 +39,7 @@ from ..module_utils.release.inputs import (
     stack_inputs,
     variable_tag,
 )
-from . import _compat, as_typed, plain_stacks, printing
+from . import _compat, as_typed, plain_stacks, postgres, printing
 from .stack_files import NO_DEFINITION, content_of, defined, listed_stacks, shared_networks
 
 # Only the names under these keys are read, because evaluating a value may create a secret.
@@ -202,6 +203,8 @@ def describe(
         except ComposeError as problem:
             findings.append(error(f"{folder}/{plain.files[0]}", str(problem), "Correct it."))
         else:
+            if definition.get("databases"):
+                derived["images"][databases.PROXY] = postgres.proxy_image(templar)
             services = list(plain.read.document["services"])
             for named, known in (
                 (services_named(definition), services),
@@ -276,6 +279,9 @@ def _resolve_stack(
         definition[key] = list(values if isinstance(values, Mapping) else templar.template(values))
     misshapen = check_evaluated(stack["file"], definition)
     definition = {key: value for key, value in definition.items() if key not in misshapen}
+    if names := definition.get("databases"):
+        misshapen["databases"] = postgres.check_databases(templar, stack, definition)
+        definition["derived_secrets"] += databases.secret_names(names)
     described = describe(templar, stack, definition, asked, running)
     described.findings += [one for found in misshapen.values() for one in found]
     given = templar.available_variables.get(inventory_variable(name, "secrets"), {})

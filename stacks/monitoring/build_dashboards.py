@@ -16,7 +16,7 @@ from grafana_foundation_sdk.models import common as kinds
 from grafana_foundation_sdk.models import dashboard as model
 from grafana_foundation_sdk.models.prometheus import PromQueryFormat
 
-FOLDER = Path(__file__).parent / "dashboards"
+FOLDER = Path(__file__).parent
 SOURCE = model.DataSourceRef(type_val="prometheus", uid="prometheus")
 TAG = "swarm"
 
@@ -351,11 +351,31 @@ def monsterstack() -> dict[str, Any]:
     return board("monsterstack", "MonsterStack", panels, ("stack", "breaker_open"))
 
 
+def postgres() -> dict[str, Any]:
+    missing = "max(postgres_members - postgres_members_in_service)"
+    failed = "max(postgres_backup_failed + postgres_drill_failed)"
+    panels: list[Panel] = [
+        number("Primaries", "sum(postgres_primary)", colours=ONE_IS_GOOD),
+        number("Missing members", missing, colours=ZERO_IS_GOOD),
+        number("Connections", "max(postgres_connections)"),
+        number("Age of the backup", "max(postgres_backup_age_seconds)", "s"),
+        number("Age of the drill", "max(postgres_drill_age_seconds)", "s"),
+        number("Failed backup or drill", failed, colours=ZERO_IS_GOOD),
+        graph("Primary", "short", {"{{node}}": "max by (node) (postgres_primary)"}),
+        graph("Lag", "bytes", {"{{replica}}": "max by (replica) (postgres_replica_lag_bytes)"}),
+        graph("Commits", "ops", {"commits": f"sum({rate('postgres_commits_total')})"}),
+        graph("WAL to archive", "bytes", {"waiting": "max(postgres_archive_waiting_bytes)"}),
+    ]
+    return board("postgres", "PostgreSQL", panels)
+
+
 def files() -> dict[str, str]:
-    """{file name: its text}."""
+    """Return the dashboards' texts by their paths in the stack's folder."""
+    folders = {"dashboards": (cluster, node, stack, edge, monsterstack), "postgres": (postgres,)}
     return {
-        f"{build.__name__}.json": json.dumps(build(), indent=1, sort_keys=True) + "\n"
-        for build in (cluster, node, stack, edge, monsterstack)
+        f"{folder}/{build.__name__}.json": json.dumps(build(), indent=1, sort_keys=True) + "\n"
+        for folder, builds in folders.items()
+        for build in builds
     }
 
 

@@ -27,6 +27,13 @@ stack_definition:
       endings: [.json]
       services: [grafana, check-dashboards]
       target: /etc/grafana/dashboards/Custom
+    # Only in a cluster that has the bundled stack postgres.
+    - folder: &postgres "{{ 'postgres' if (groups['managers'] + groups['workers'] | default([])) | map('extract', hostvars, ['node_labels', 'postgres']) | select('defined') | list
+        and 'postgres' in stacks | default([]) + stacks | default([]) | map(attribute='name', default='') else '' }}"
+      endings: [.yml]
+      services: [prometheus, check-rules]
+      target: /etc/prometheus/rules/swarm
+    - {folder: *postgres, endings: [.json], services: [grafana, check-dashboards], target: /etc/grafana/dashboards/Swarm}
     - {folder: watchdog, endings: [.yml], services: [watchdog], target: /etc/prometheus}
 
   secrets:

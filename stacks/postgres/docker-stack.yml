@@ -31,7 +31,7 @@ services:
       - pgcluster:/data
       - {type: tmpfs, target: /tmp}
       - {type: tmpfs, target: /dev/shm}  # parallel queries need more than Docker's 64 MB
-    stop_grace_period: 2m
+    stop_grace_period: 1m
     # An update takes the next member only when this one replicates again.
     healthcheck:
       test: [CMD, test, -e, /tmp/healthy]
@@ -44,7 +44,7 @@ services:
       mode: global
       endpoint_mode: dnsrr
       placement: *placement
-      update_config: {parallelism: 1, order: stop-first, delay: 5s, monitor: 45s, failure_action: rollback}
+      update_config: {parallelism: 1, order: stop-first, delay: 5s, monitor: 105s, failure_action: rollback}
       rollback_config: {parallelism: 1, order: stop-first, delay: 5s}
       resources:
         limits: {cpus: "${CPUS}", memory: "${MEMORY}", pids: 4096}
@@ -79,6 +79,8 @@ services:
     volumes:
       - {type: tmpfs, target: /tmp}
     deploy:
+      mode: replicated-job
+      restart_policy: {condition: none}
       placement: *placement
       labels: {monsterstack.swarm.checks-secrets: "true"}
       resources:

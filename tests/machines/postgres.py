@@ -20,7 +20,9 @@ CONTROLLER = "198.18.40.1"
 
 def play(playbook: str, *variables: str) -> Run:
     labels = [r"node [^/]+/Labels/postgres"]
-    return cluster().playbook(f"playbooks/{playbook}", *extra(*variables), meant=labels, timeout=1500)
+    return cluster().playbook(
+        f"playbooks/{playbook}", *extra(*variables), meant=labels, timeout=1500
+    )
 
 
 def succeed(playbook: str, *variables: str) -> Run:
@@ -49,7 +51,9 @@ def deployed() -> Iterator[None]:
 
 
 def inside(node: Node, service: str, script: str, seconds: float = 120) -> str:
-    container = f"$(docker ps -ql -f status=running -f label=com.docker.swarm.service.name={service})"
+    container = (
+        f"$(docker ps -ql -f status=running -f label=com.docker.swarm.service.name={service})"
+    )
     return node.run(f"docker exec {container} sh -c {shlex.quote(script)}", seconds).strip()
 
 

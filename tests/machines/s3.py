@@ -37,7 +37,9 @@ def certificate(file: Path, address: str) -> str:
 
 
 @contextlib.contextmanager
-def server(folder: Path, address: str = "127.0.0.1", port: int = 0, tls: Path | None = None) -> Iterator[str]:
+def server(
+    folder: Path, address: str = "127.0.0.1", port: int = 0, tls: Path | None = None
+) -> Iterator[str]:
     """Its URL. Only S3 listens on `address`; the rest of SeaweedFS stays on loopback.
 
     `tls` is a file with a key and its certificate.

@@ -18,7 +18,9 @@ from tests.machines.dashboards import STACK, queries
 def test_the_files_are_what_the_sdk_builds():
     """After a change: python stacks/monitoring/build_dashboards.py"""
     built = runpy.run_path(str(STACK / "build_dashboards.py"))["files"]()
-    assert built == {path.name: path.read_text() for path in STACK.glob("dashboards/*")}
+    assert built == {
+        str(path.relative_to(STACK)): path.read_text() for path in STACK.glob("*/*.json")
+    }
 
 
 def test_prometheus_parses_every_query(tmp_path):

@@ -28,7 +28,7 @@ def alerts():
 
 
 def test_the_cases_pass():
-    promtool("test", "rules", HERE / "alerts.yml")
+    promtool("test", "rules", HERE / "alerts.yml", HERE / "postgres.yml")
 
 
 def test_each_alert_fires_in_a_case_and_has_a_command_and_a_row_in_the_docs():

@@ -155,7 +155,7 @@ class Swarm:
                 os.kill(task.pid, number)
         for task in tasks:
             try:
-                task.process.wait(120 if task.service == "member" else 5)  # the grace periods
+                task.process.wait(60 if task.service == "member" else 5)  # the grace periods
             except subprocess.TimeoutExpired:
                 self.stop([task], signal.SIGKILL)
 
@@ -170,7 +170,7 @@ class Swarm:
             ip(f"link set to-{node} master hub")
 
     def kill(self, node):
-        """End a node's tasks without a last packet. Unlike a power loss, it keeps the page cache."""
+        """End a node's tasks without a last packet. Unlike a power loss, the page cache stays."""
         ip(*(f"link set {task.link} nomaster" for task in self.on(node)))
         self.stop(self.on(node), signal.SIGKILL)
 

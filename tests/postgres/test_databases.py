@@ -102,7 +102,9 @@ def test_a_dropped_database_comes_back_from_a_time(stack):
 
 
 @pytest.mark.parametrize(
-    "target", [{"time": "noon"}, {"time": "2001-01-01"}, {"time": "2999-01-01"}, {"release": 99}], ids=str
+    "target",
+    [{"time": "noon"}, {"time": "2001-01-01"}, {"time": "2999-01-01"}, {"release": 99}],
+    ids=str,
 )
 def test_a_wrong_target_changes_nothing(stack, target):
     before = names(stack, "")
@@ -171,7 +173,9 @@ def test_the_cluster_comes_back_from_the_repository(stack):
 @pytest.fixture
 def sftp(tmp_path):
     for name in ("host", "user"):
-        subprocess.run(["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", tmp_path / name], check=True)
+        subprocess.run(
+            ["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", tmp_path / name], check=True
+        )
     (tmp_path / "config").write_text(
         f"ListenAddress {GATEWAY}:2222\nHostKey {tmp_path}/host\nPidFile none\nStrictModes no\n"
         f"AuthorizedKeysFile {tmp_path}/user.pub\nPasswordAuthentication no\nUsePAM yes\n"

@@ -77,6 +77,7 @@ systemctl restart docker:
   test: "tests/unit/plugins/test_pins.py::test_data_are_given_up_only_where_the_machine_has_none"
   where:
     - plugins/module_utils/cluster/pins.py
+    - plugins/module_utils/cluster/postgres.py  # tests/unit/test_postgres.py::test_no_cluster_is_created_in_doubt
     - plugins/module_utils/cluster/removals.py
 -e dead:
   test: "tests/unit/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"

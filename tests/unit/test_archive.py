@@ -9,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 NEEDED = ("README.md", "examples", "inventory/example", "meta", "playbooks", "plugins", "roles")
-BUNDLED = ("edge", "map", "monitoring", "monsterstack", "portainer")
+BUNDLED = ("edge", "map", "monitoring", "monsterstack", "portainer", "postgres")
 PRIVATE = {
     ".env",
     "app/.env",

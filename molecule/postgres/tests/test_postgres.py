@@ -74,7 +74,9 @@ def test_a_rolling_reboot():
 
 def test_a_wrong_parameter_is_rejected_and_a_right_one_is_rolled_out():
     def release(value):
-        return play("site.yml", "stack=postgres", json.dumps({"postgres_parameters": {"work_mem": value}}))
+        return play(
+            "site.yml", "stack=postgres", json.dumps({"postgres_parameters": {"work_mem": value}})
+        )
 
     tasks = cluster().stack_tasks("postgres")
     assert release("much").code != 0
@@ -120,7 +122,12 @@ def test_a_reinstalled_node_gets_a_new_copy():
 def test_the_cluster_comes_back_from_the_repository():
     version = query("TABLE version")
     succeed("postgres.yml", "do=backup")
-    succeed("teardown.yml", "stack=postgres", "confirm=postgres", "volumes=true")
+    tasks = "$(docker ps -q -f label=com.docker.stack.namespace=postgres)"
+    for node in cluster().nodes:
+        node.run(f"docker pause {tasks}")
+    for node in cluster().nodes:
+        node.run(f"rm -r /var/lib/docker/volumes/postgres_pgcluster/_data/*; docker rm -f {tasks}")
+    assert "data=lost" in play("site.yml").errors
     postgres.forget_writes()
     succeed("site.yml", "data=lost")
     postgres.wait_for_writes(cluster().nodes)

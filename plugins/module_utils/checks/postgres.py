@@ -7,12 +7,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..cluster.postgres import VOLUME
 from ..model.databases import POSTGRES, has_member
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 
 RULE = "postgres-nodes"
 LABEL = f'node_labels: {{{POSTGRES}: "true"}}'
+REMEDY = f"Give one host or three {LABEL}."
 # The variables that each operation needs. One of those in a tuple must be given.
 OPERATIONS: dict[str, list[tuple[str, ...]]] = {
     "list": [],
@@ -25,25 +27,30 @@ OPERATIONS: dict[str, list[tuple[str, ...]]] = {
 }
 
 
-def check_members(hosts: Sequence[InventoryHost]) -> list[Finding]:
-    """Check the number and the zones of the members, and that an edit keeps their quorum."""
+def check_members(stack: str, hosts: Sequence[InventoryHost]) -> list[Finding]:
+    """Check the name of the stack, and the number and the zones of its members."""
+    if stack != POSTGRES:
+        text = f"a swarm has one PostgreSQL cluster, and its name is {POSTGRES}"
+        return [error(f"stack {stack}", text, "Rename or remove this stack.", "stack-names")]
     members = [host for host in hosts if has_member(host.labels)]
     where, text = f"stack {POSTGRES}", f"{len(members)} nodes have the label {POSTGRES}"
-    remedy = f"Give one host or three {LABEL}."
     if not 1 <= len(members) <= 3:
-        return [error(where, text, remedy, RULE)]
+        return [error(where, text, REMEDY, RULE)]
     findings = []
     if len(members) == 2:
-        findings.append(warning(where, f"{text}, so it stops with either of them", remedy, RULE))
+        findings.append(warning(where, f"{text}, so it stops with either of them", REMEDY, RULE))
     zones = [host.labels["zone"] for host in members if "zone" in host.labels]
     if len(set(zones)) < len(zones):
         remedy = "Choose nodes in three zones, or it stops with that zone."
         findings.append(warning(where, "two members share a zone", remedy, RULE))
-    return findings + _check_leaving(hosts)
+    return findings
 
 
-def _check_leaving(hosts: Sequence[InventoryHost]) -> list[Finding]:
+def check_relabelling(hosts: Sequence[InventoryHost]) -> list[Finding]:
+    """Check that the inventory's labels leave a running cluster its quorum."""
     facts = [host.info for host in hosts if host.info]
+    if not any(VOLUME in (info.get("volumes") or ()) for info in facts):
+        return []
     if not any(POSTGRES in (info.get("stacks") or ()) for info in facts):
         return []
     nodes = [node for info in facts for node in info["swarm"].get("nodes") or ()]
@@ -54,6 +61,8 @@ def _check_leaving(hosts: Sequence[InventoryHost]) -> list[Finding]:
         text = "PostgreSQL would lose its quorum without the label postgres there"
         remedy = f"Keep {LABEL}. Move one member at a time, and only one of three."
         return [error(", ".join(host.name for host in leaving), text, remedy, RULE)]
+    if len({host.name for host in hosts if has_member(host.labels)}) > 3:
+        return [error(f"stack {POSTGRES}", "more than three nodes have its label", REMEDY, RULE)]
     text = "it runs a member of PostgreSQL, and the inventory does not have its label"
     remedy = f'Keep {LABEL}, or write "false" to stop that member.'
     return [error(host.name, text, remedy, RULE) for host in leaving if POSTGRES not in host.labels]

@@ -16,6 +16,7 @@ from ..model.definition import FILE
 from ..model.routes import is_network
 from ..model.stack_file import TEMPLATE
 from ..model.text import did_you_mean
+from .postgres import check_operation
 
 WORKS = ("reboot", "patch", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")
@@ -175,6 +176,12 @@ def _node_replace(asked: Asked) -> list[str]:
     return [f"{text} The inventory has {_listed(asked.nodes)}."]
 
 
+def _postgres(asked: Asked) -> list[str]:
+    if "node" in asked.typed and asked.typed["node"] not in asked.nodes:
+        return [f"node={asked.typed['node']}: name one of {_listed(asked.nodes)}."]
+    return check_operation(asked.typed)
+
+
 def _probe(asked: Asked) -> list[str]:
     if "probe" in asked.stack.definition:
         return []
@@ -313,6 +320,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "maintenance_page": _maintenance_page,
     "node_remove": _node_remove,
     "node_replace": _node_replace,
+    "postgres": _postgres,
     "probe": _probe,
     "rolling_update": _rolling_update,
     "scale": _scale,

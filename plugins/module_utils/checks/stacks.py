@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model.compose import Compose
+from ..model.databases import POSTGRES
 from ..model.findings import Finding, Level, error
 from ..model.hosts import InventoryHost
 from ..model.routes import DOES, EDGE, are_read, claims, owner_of
@@ -62,11 +63,11 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
 def without_edge(stacks: Sequence[str]) -> list[str]:
     """Return the candidates for a run without `-e stack`: the edge only routes to them.
 
-    The stacks that observe the others do not count either, unless there is nothing else.
+    PostgreSQL and the stacks that observe others do not count either, unless there is nothing else.
     """
     behind = [name for name in stacks if name != EDGE]
     own = [name for name in behind if name not in ("map", "monitoring", "portainer")]
-    return own or behind or list(stacks)
+    return [name for name in own if name != POSTGRES] or own or behind or list(stacks)
 
 
 def check_asked(

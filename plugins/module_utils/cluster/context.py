@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..model.addresses import HOST_INFO, node_set
-from ..model.hosts import node_addresses, node_specs, swarm_data_port, swarm_mtu
+from ..model.databases import POSTGRES, has_member
+from ..model.hosts import inventory_labels, node_addresses, node_specs, swarm_data_port, swarm_mtu
 from ..model.nodes import as_wanted
 from ..model.routes import EDGE
 from ..model.run import RunContext, Values, flag, path_of
@@ -62,6 +63,7 @@ class ClusterContext:
     says of each present node, and `backups` are the volumes to back up, by stack. `stopped` are
     stacks. `exposed_files` are compose files that others than root can read: [{key: host, value:
     paths}]. `workers` and `zones` say whether there are workers, and whether each node has a zone.
+    `postgres` are the present nodes that have the label of that stack.
     """
 
     present: list[str]
@@ -81,6 +83,7 @@ class ClusterContext:
     encryption: bool
     workers: bool
     zones: bool
+    postgres: list[str]
 
 
 @dataclass(frozen=True)
@@ -142,6 +145,7 @@ def cluster_context(
         encryption=flag(values, "swarm_encryption", flag(first, "swarm_encryption", True)),
         workers=bool(run.workers),
         zones=all("zone" in one["labels"] for one in node_specs(variables, run.nodes, {})),
+        postgres=[name for name in present if has_member(inventory_labels(variables[name]))],
     )
 
 
@@ -225,6 +229,16 @@ def work_groups(values: Values, hosts: Hosts, work: Mapping[str, Any]) -> dict[s
     for role, names in members.items():
         for name in dict.fromkeys(names):
             groups.setdefault(name, []).append(f"{role}_work")
+    return groups
+
+
+def postgres_groups(hosts: Hosts, cluster: ClusterContext, has_work: bool) -> dict[str, list[str]]:
+    """Return {host: groups} for a site.yml that releases the stack postgres."""
+    primary = hosts.plan["primary"]
+    release = (hosts.facts(primary).get("releases") or {}).get(POSTGRES) or {}
+    is_settled = (release.get("standing") or {}).get("settled") and not has_work
+    groups = {} if is_settled else {name: ["postgres_work"] for name in cluster.present}
+    groups.setdefault(primary, []).append("postgres_first")
     return groups
 
 

@@ -158,7 +158,7 @@ def connected(document: Mapping[str, Any], databases: Databases) -> dict[str, An
 
 
 def proxy_service() -> dict[str, Any]:
-    rollout = {"order": "start-first", "monitor": "30s"}
+    rollout = {"order": "start-first", "monitor": "40s"}
     return {
         "image": PROXY_IMAGE,
         "entrypoint": ["sh", "-ec"],

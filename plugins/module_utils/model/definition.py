@@ -235,6 +235,21 @@ SCHEMA = Key(
                 },
             ),
         ),
+        "databases": Key(
+            "dictionary",
+            "the stack's databases in the stack `postgres`: [PostgreSQL](postgres.md)",
+            each=Key(
+                "dictionary",
+                keys={
+                    "services": Key(
+                        "list",
+                        "the services that get the secrets `NAME_url` and `NAME_password`",
+                        required=True,
+                        each=TEXT,
+                    ),
+                },
+            ),
+        ),
         "routes": Key(
             "list",
             "what the stack `edge` routes here: [HTTPS for your stacks](edge.md)",
@@ -436,7 +451,7 @@ def check_evaluated(file: str, definition: Mapping[str, Any]) -> dict[str, list[
         where, key = f"{file}: {VARIABLE}.{name}", SCHEMA.keys[name]
         if name == "routes" and value is not None:
             found[name] = _check(where, key, value, evaluated=True) or _check_routes(where, value)
-        elif name in ("backup", "schedule") and value:
+        elif name in ("backup", "databases", "schedule") and value:
             found[name] = _check(where, key, value, evaluated=True)
         elif value and key.kind in ("list", "dictionary") and not name.endswith("secrets"):
             found[name] = _check(where, Key(key.kind), value, evaluated=True)

@@ -33,6 +33,7 @@ class StackConfig:
     cluster: dict[str, Any] = field(default_factory=dict)
     volumes: dict[str, Any] = field(default_factory=dict)
     schedule: dict[str, Any] = field(default_factory=dict)
+    databases: dict[str, Any] = field(default_factory=dict)
     is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
 
@@ -109,6 +110,7 @@ class StackState:
     secrets: list[str] = field(default_factory=list)
     own_secrets: list[str] | None = None
     current: RecordId | None = None
+    last: RecordId | None = None  # the newest record, good or bad
     running: dict[str, dict[str, Any]] = field(default_factory=dict)
     versions: dict[str, int] = field(default_factory=dict)
 

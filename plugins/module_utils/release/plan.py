@@ -83,6 +83,8 @@ class Prepare:
     data: dict[str, Any]  # the options of _stack_data
     leftovers: dict[str, Any]  # obstacles without running tasks
     steps: list[dict[str, Any]]  # jobs.Step
+    databases: bool  # they are created if they are missing
+    restore_point: int  # this release's number if a job may change them, else 0
 
 
 @dataclass(frozen=True)
@@ -188,10 +190,13 @@ class _Phases:
         data = lint.prepare if lint and self.deploys else {}
         leftovers = self.obstacles if self.obstacles.get("harmless") else {}
         logs_in = self.deploys and self.request.login
+        config, last = self.request.config, self.request.state.last or RecordId()
+        databases = self.deploys and bool(config.databases) and not config.recorded
+        migrates = databases and any(step["job"] for step in steps)
         if inspect.lints or "before" in self.hooks:
             staged = []
         else:
-            staged = parts[:1] if steps or data or leftovers or logs_in else parts
+            staged = parts[:1] if steps or data or leftovers or logs_in or databases else parts
         return Prepare(
             prepares=inspect.inspects or bool(self.hooks) or staged != parts,
             staged=staged,
@@ -200,6 +205,8 @@ class _Phases:
             data=data,
             leftovers=leftovers,
             steps=steps,
+            databases=databases,
+            restore_point=(last.number or 0) + 1 if migrates else 0,
         )
 
     def deploy(self) -> Deploy:

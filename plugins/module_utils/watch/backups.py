@@ -8,6 +8,7 @@ import fnmatch
 from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 
+from ..cluster import postgres
 from ..cluster.restores import is_path, plain_name, shown_time
 from ..model import mounts
 from ..model.api import Api
@@ -104,7 +105,7 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
             plain_name(name),
             *(map(str, PurePosixPath(name).parents) if is_path(name) else ()),
         ]
-        if "{{" in name or not set(volume["stacks"]) - {"", "registry"}:
+        if "{{" in name or name == postgres.VOLUME or not set(volume["stacks"]) - {"", "registry"}:
             continue
         if any(fnmatch.fnmatchcase(one, pattern) for one in names for pattern in patterns):
             continue

@@ -49,6 +49,7 @@ class Case:
     storage: Mapping[str, str] = field(default_factory=dict)
     preflight: Sequence[Finding] = ()  # the findings of site.yml's preflight
     updates: Mapping[str, Pending] = field(default_factory=dict)
+    postgres: Sequence[Finding] = ()
 
     @property
     def encrypted(self) -> bool:

@@ -12,15 +12,16 @@ from ..model.findings import Finding
 REGISTERED = "__postgres_status"
 
 
-def best_report(hostvars: Mapping[str, Any], nodes: Iterable[str]) -> Mapping[str, Any]:
+def best_report(results: Iterable[Mapping[str, Any]]) -> Mapping[str, Any]:
     """Return the report that has the most members: a partitioned member sees none."""
-    results = (hostvars[name].get(REGISTERED) or {} for name in nodes)
     reports = [result for result in results if result.get("status")]
     return max(reports, key=lambda report: len(report["status"]["members"]), default={})
 
 
 def findings(report: Mapping[str, Any]) -> list[Finding]:
-    return [Finding.from_json({**data, "where": "PostgreSQL"}) for data in report.get("findings", ())]
+    return [
+        Finding.from_json({**data, "where": "PostgreSQL"}) for data in report.get("findings", ())
+    ]
 
 
 def lines(report: Mapping[str, Any]) -> list[str]:

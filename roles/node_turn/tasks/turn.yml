@@ -2,6 +2,11 @@
 # The work that the role guard brackets: the probe goes on until the node is back, or put back.
 - name: Maintain the drained node
   block:
+    - name: Move PostgreSQL's primary off the node
+      monsterstack.swarm._pgcluster:
+        command: leave
+      when: "'postgres_pgcluster' in survey_host.volumes | default([], true) and not node_turn_force | bool"
+
     - name: Drain the node
       monsterstack.swarm.node_drain:
         node: "{{ node_turn_id }}"

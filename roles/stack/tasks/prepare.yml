@@ -40,6 +40,10 @@
     obstacles: "{{ stack_plan.work.prepare.leftovers }}"
   when: stack_plan.work.prepare.leftovers | length > 0
 
+- name: Prepare | Provide the databases
+  ansible.builtin.include_tasks: databases.yml
+  when: stack_plan.work.prepare.databases
+
 - name: Prepare | Run the jobs
   ansible.builtin.include_tasks: before.yml
   loop: "{{ stack_plan.work.prepare.steps }}"

@@ -59,6 +59,7 @@ STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
 NETWORK_TYPES = ("nfs", "nfs4", "cifs", "smb3", "ceph")
 SHARED_ROOT = "/mnt/shared"
 REGISTRY_VOLUME = "registry_data"  # archives have it
+POSTGRES_VOLUME = "postgres_pgcluster"  # pgBackRest has it; a copy of its files would be invalid
 ANONYMOUS = re.compile("[0-9a-f]{64}")
 IN_VOLUME = r".*/volumes/[^/]+/_data(?:/|$)"
 # Paths that are no data. module_utils/model/mounts.py has the same, for restores.
@@ -744,7 +745,8 @@ def left_out(config: Json, seconds: float = LOOK_SECONDS) -> list[LeftOut]:
         anonymous = ANONYMOUS.fullmatch(name)
         name = f"{use.service}:{use.target}" if anonymous else name
         in_memory = (volume.get("Options") or {}).get("type") == "tmpfs"
-        if not use.writes or in_memory or name == REGISTRY_VOLUME or matches(name, exclude):
+        has_own_backup = name in (REGISTRY_VOLUME, POSTGRES_VOLUME)
+        if not use.writes or in_memory or has_own_backup or matches(name, exclude):
             continue
         if anonymous:
             # Images declare volumes that nothing ever writes to.
@@ -843,7 +845,9 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
         name = plain_name(volume.name)
         hooks = [one for one in stack_settings() if plain_name(one["name"]) == name]
         host = SHARED_HOST if volume.shared else node
-        if matches(name, config["exclude"]) or (is_path(name) and name in saved):
+        if matches(name, [*config["exclude"], POSTGRES_VOLUME]) or (
+            is_path(name) and name in saved
+        ):
             continue
         if volume.shared and not is_path(name):
             saved.add(volume.path)  # also if another node takes it

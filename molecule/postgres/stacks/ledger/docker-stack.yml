@@ -22,6 +22,7 @@ services:
       - >-
         psql "$$(cat /run/secrets/main_url)" -c "CREATE TABLE IF NOT EXISTS ledger (writer text, number integer);
         DROP TABLE IF EXISTS version; CREATE TABLE version AS SELECT '${TAG:-1}' AS tag"
+    deploy: {mode: replicated-job, restart_policy: {condition: none}}
 
 volumes:
   log:

@@ -9,7 +9,12 @@ from pathlib import Path
 import psycopg2
 
 URL = Path("/run/secrets/main_url").read_text()
-LIMITS = {"connect_timeout": 4, "tcp_user_timeout": 8000, "keepalives_idle": 3, "keepalives_interval": 2}
+LIMITS = {
+    "connect_timeout": 4,
+    "tcp_user_timeout": 8000,
+    "keepalives_idle": 3,
+    "keepalives_interval": 2,
+}
 WRITER = uuid.uuid4().hex[:8]
 DEADLINE = time.monotonic() + 4 * 3600
 numbers = itertools.count(1)

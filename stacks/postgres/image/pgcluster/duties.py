@@ -61,5 +61,7 @@ class BackupSchedule:
 
     def _drill_if_due(self, primary: Session) -> None:
         last = journal.last_result(primary, Chore.DRILL)
-        if self._drill_seconds and (last.error or last.age is None or last.age > self._drill_seconds):
+        if self._drill_seconds and (
+            last.error or last.age is None or last.age > self._drill_seconds
+        ):
             log(f"the drill has read {len(recovery.drill(primary))} databases")

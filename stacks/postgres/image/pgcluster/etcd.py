@@ -68,6 +68,15 @@ def quorum() -> tuple[str, list[Peer]]:
     raise ClusterError("etcd has no quorum")
 
 
+def wait_for_quorum() -> None:
+    while True:
+        with contextlib.suppress(ClusterError):
+            quorum()
+            return
+        log("waiting for etcd's quorum")
+        time.sleep(3)
+
+
 def voters() -> list[Peer]:
     return [peer for peer in quorum()[1] if not peer.learner]
 

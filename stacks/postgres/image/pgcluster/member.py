@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from . import duties, journal, metrics, patroni, recovery, repository, switchover, system, tls
+from . import duties, etcd, journal, metrics, patroni, recovery, repository, switchover, system, tls
 from .settings import Settings
 from .sql import Session
 from .system import CREATE_POSTGRES, PGDATA, RUNTIME, ClusterError, log
@@ -102,6 +102,7 @@ def serve(settings: Settings) -> int:
     tls.issue(address)
     if settings.repository:
         repository.configure(settings)
+    etcd.wait_for_quorum()  # without it, Patroni exits at its start
     _clear_interrupted_work()
     configuration = patroni.configuration(settings, address)
     if CREATE_POSTGRES.exists():

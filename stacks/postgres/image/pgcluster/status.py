@@ -106,7 +106,7 @@ class Status:
         if any(member.pending_restart for member in self.members):
             problem = "a changed parameter needs another restart"
             remedy = "ansible-playbook playbooks/restart.yml -e stack=postgres -e service=member"
-            found.append(Finding("warning", "postgres-restart", problem, remedy))
+            found.append(Finding("warning", "postgres-member", problem, remedy))
         return found
 
 

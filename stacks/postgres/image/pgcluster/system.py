@@ -38,7 +38,9 @@ def log(text: str) -> None:
     print(f"pgcluster: {text}", file=sys.stderr, flush=True)
 
 
-def run(*command: str | Path, timeout: float | None = None, environment: dict[str, str] | None = None) -> str:
+def run(
+    *command: str | Path, timeout: float | None = None, environment: dict[str, str] | None = None
+) -> str:
     """Run a program and return its output. Raises ClusterError with the end of its errors."""
     try:
         done = subprocess.run(

@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the controller knows of the stack postgres and of the stacks that use it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.template import Templar
+
+from ..module_utils.model import databases
+from ..module_utils.model.databases import POSTGRES
+from ..module_utils.model.definition import VARIABLE
+from ..module_utils.model.findings import Finding, error
+from . import plain_stacks
+from .stack_files import listed_stacks
+
+
+def is_cluster(inputs: Mapping[str, Any]) -> bool:
+    """Return whether a stack is the bundled one or a copy. Users have other stacks of its name."""
+    return Path(inputs["folder"], "image/pgcluster").is_dir()
+
+
+def proxy_image(templar: Templar) -> str:
+    given = templar.available_variables.get("postgres_proxy_image")
+    return str(templar.template(given) if given else databases.PROXY_IMAGE)
+
+
+def check_databases(
+    templar: Templar, stack: Mapping[str, str], definition: Mapping[str, Any]
+) -> list[Finding]:
+    """Return the errors of a definition's `databases` that do not depend on its stack file."""
+    where = f"{stack['file']}: {VARIABLE}.databases"
+    secrets = [*definition["secrets"], *definition["derived_secrets"]]
+    findings = databases.check_names(where, stack["name"], definition["databases"], secrets)
+    if not plain_stacks.is_plain(stack["folder"]):
+        findings.append(error(where, "it does not work with a template", "Use a plain stack file."))
+    if all(entry.name != POSTGRES for entry in listed_stacks(templar.available_variables, templar)):
+        remedy = f"Add {POSTGRES} to `stacks`: docs/postgres.md."
+        findings.append(error(where, f"the inventory has no stack {POSTGRES}", remedy))
+    return findings

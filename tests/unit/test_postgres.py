@@ -1,0 +1,190 @@
+"""The collection's side of the stack postgres. tests/postgres runs its image."""
+
+import json
+import os
+
+import pytest
+import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import postgres as checks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgres import (
+    CREATE_ETCD,
+    CREATE_POSTGRES,
+    VOLUME,
+    Disk,
+    Seed,
+    SeedError,
+    plan_seed,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import databases
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from tests.unit.playing import ansible_playbook
+from tests.unit.stand_ins import PROJECT
+from tests.unit.test_release_recordings import AS_SITE, PLAIN, release
+
+EMPTY, ALONE, OF_THREE = Disk(), Disk(True, True, 1), Disk(True, True, 3)
+NEW = Seed("a", [CREATE_POSTGRES, CREATE_ETCD])
+
+
+def seed(disks, accepts_loss=False, was_released=True):
+    """The nodes a, b and c are members, and d is none."""
+    return plan_seed(dict(zip("abcd", disks, strict=False)), "abc", was_released, accepts_loss)
+
+
+SEEDS = {
+    "first release": ([EMPTY] * 4, {"was_released": False}, NEW),
+    "growth": ([EMPTY, ALONE, EMPTY], {"accepts_loss": True}, Seed()),
+    "others still copy": ([OF_THREE, Disk(etcd=True), EMPTY], {"accepts_loss": True}, Seed()),
+    "one lost": ([EMPTY, OF_THREE, OF_THREE], {"accepts_loss": True}, Seed()),
+    "one lost, one unreachable": ([EMPTY, None, OF_THREE], {"accepts_loss": True}, Seed()),
+    "two lost": ([EMPTY, EMPTY, OF_THREE], {"accepts_loss": True}, Seed("c", [CREATE_ETCD])),
+    "all lost": ([EMPTY] * 3, {"accepts_loss": True}, NEW),
+    "etcd never started": ([Disk(postgres=True), EMPTY, EMPTY], {}, Seed("a", [CREATE_ETCD])),
+}
+
+
+@pytest.mark.parametrize(("disks", "options", "expected"), SEEDS.values(), ids=SEEDS)
+def test_where_a_cluster_is_created(disks, options, expected):
+    assert seed(disks, **options) == expected
+
+
+DOUBTS = {
+    "all lost": ([EMPTY] * 3, False),
+    "two lost": ([EMPTY, EMPTY, OF_THREE], False),
+    "unreachable": ([EMPTY, EMPTY, None], True),
+    "data on another node": ([EMPTY, EMPTY, EMPTY, ALONE], True),
+    "only etcd is left": ([EMPTY, EMPTY, Disk(etcd=True)], True),
+}
+
+
+@pytest.mark.parametrize(("disks", "accepts_loss"), DOUBTS.values(), ids=DOUBTS)
+def test_no_cluster_is_created_in_doubt(disks, accepts_loss):
+    with pytest.raises(SeedError) as rejection:
+        seed(disks, accepts_loss)
+    assert ("data=lost" in str(rejection.value)) != accepts_loss
+
+
+@pytest.mark.parametrize(
+    ("running", "wanted", "levels"),
+    [
+        ("", "t---", set()),
+        ("", "----", {"error"}),
+        ("", "tt--", {"warning"}),
+        ("", "tttt", {"error"}),
+        ("a", "ttt-", set()),
+        ("a", "ft--", {"error"}),
+        ("abc", "fttt", set()),
+        ("abc", "-ttt", {"error"}),
+        ("abc", "tff-", {"error"}),
+    ],
+)
+def test_the_members_labels(running, wanted, levels):
+    labels = {"t": {"postgres": "true"}, "f": {"postgres": "false"}, "-": {}}
+    nodes = [{"hostname": name, "labels": labels["t"]} for name in running]
+    facts = {"swarm": {"nodes": nodes}, "stacks": {"postgres": {}}, "volumes": [VOLUME]}
+    hosts = [
+        InventoryHost(name, "managers", labels=labels[key], info={**facts, "hostname": name})
+        for name, key in zip("abcd", wanted, strict=True)
+    ]
+    findings = checks.check_members("postgres", hosts) + checks.check_relabelling(hosts)
+    assert {finding.level.value for finding in findings} == levels
+
+
+@pytest.mark.parametrize(
+    ("operation", "given", "errors"),
+    [
+        ("list", "", 0),
+        ("lsit", "", 1),
+        ("drop", "", 1),
+        ("drop", "on_database to_time", 1),
+        ("restore", "on_database", 1),
+        ("restore", "on_database to_time", 0),
+        ("restore", "on_database to_time before_release", 1),
+    ],
+)
+def test_the_variables_of_an_operation(operation, given, errors):
+    assert len(checks.check_operation({"do": operation, **dict.fromkeys(given.split())})) == errors
+
+
+@pytest.mark.parametrize(
+    ("stack", "name"),
+    [("shop", "eu_main"), ("shop", 1), ("pg", "main"), ("s" * 43, "main"), ("shop", "db")],
+)
+def test_a_wrong_name_is_rejected(stack, name):
+    (finding,) = databases.check_names("databases", stack, [name], ["db_password"])
+    assert finding.where == f"databases.{name}"
+
+
+def test_only_the_listed_services_get_a_database():
+    given = {"services": {"web": {"secrets": ["token"]}, "cache": {}}}
+    services = databases.connected(given, {"main": {"services": ["web"]}})["services"]
+    assert services["web"]["secrets"] == ["token", "main_url", "main_password"]
+    assert set(services["web"]["networks"]) == {"default", databases.PROXY}
+    assert services["cache"] == {}
+    assert databases.check_document("here", given, {"main": {"services": ["wbe"]}}, ())
+
+
+@pytest.mark.parametrize(
+    ("stack", "part"),
+    [
+        ("postgres", "prometheus.port"),
+        ("ledger", "debian-haproxy"),
+        ("monitoring", "swarm/postgres.yml"),
+    ],
+)
+def test_the_stacks_pass_the_lint(tmp_path, stack, part):
+    report, rendered = tmp_path / "lint.json", tmp_path / "stack.yml"
+    given = {"stack": stack, "stacks": ["ledger", "postgres", "monitoring"], "offline": True}
+    given |= {"report": str(report), "render": str(rendered), "credentials_dir": str(tmp_path)}
+    inventory = ("-i", "molecule/postgres/inventory")
+    done = ansible_playbook(*inventory, "playbooks/lint.yml", "-e", json.dumps(given))
+    assert done.returncode == 0, done.stdout
+    findings = json.loads(report.read_text())["findings"]
+    assert [finding for finding in findings if finding["severity"] != "notice"] == []
+    assert part in rendered.read_text()
+
+
+@pytest.fixture
+def requests(tmp_path, monkeypatch):
+    """A stand-in for Docker's client, with one member. Returns the file with its requests."""
+    (client := tmp_path / "docker").write_text(
+        '#!/bin/sh\n[ "$1" = ps ] && exec echo member\n'
+        f"cat >>{tmp_path}/requests\n"
+        """echo '{"changed": true, "lines": ["the member has answered"]}'\n"""
+    )
+    client.chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    return tmp_path / "requests"
+
+
+def test_site_releases_postgres_first_and_then_creates_the_database(tmp_path, requests):
+    (tmp_path / "stacks/postgres/image/pgcluster").mkdir(parents=True)
+    (tmp_path / "stacks/postgres/stack.yml").write_text("services: {web: {image: 'web:1'}}")
+    definition = {"stack_definition": {"databases": {"main": {"services": ["web"]}}}}
+    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    survey["vars"] = {**AS_SITE[0]["vars"], "survey_stacks": True}
+    done = release(
+        *(tmp_path, [survey, each_stack, AS_SITE[1]], "-v"),
+        files={**PLAIN, "definition.yml": json.dumps(definition)},
+        stacks=["shop", "postgres"],
+        node_labels={"postgres": "true"},
+        postgres_proxy_image="web:2",
+    )
+    assert done.code == 0, done.output
+    steps = [
+        *done.order("stack_verdict", "docker_stack"),
+        done.of("docker_stack")[0]["args"]["name"],
+    ]
+    assert steps == ["docker_stack", "stack_verdict", "docker_stack", "stack_verdict", "postgres"]
+    password = databases.password("shop_main", "k" * 64)
+    assert json.loads(requests.read_text())["passwords"] == {"shop_main": password}
+    assert password not in done.output
+
+
+def test_the_playbook_passes_a_restore_to_a_member(tmp_path, requests):
+    typed = "do=restore on_database=shop_main before_release=3"
+    done = release(tmp_path, "postgres.yml", "--check", "-e", typed)
+    assert done.code == 0, done.output
+    wanted = {"database": "shop_main", "release": 3, "dry": True}
+    assert json.loads(requests.read_text()).items() >= wanted.items()
+    assert "the member has answered" in done.output
