@@ -28,7 +28,8 @@ stack_definition:
       services: [grafana, check-dashboards]
       target: /etc/grafana/dashboards/Custom
     # Only in a cluster that has the bundled stack postgres.
-    - folder: &postgres "{{ 'postgres' if (groups['managers'] + groups['workers'] | default([])) | map('extract', hostvars, ['node_labels', 'postgres']) | select('defined') | list
+    - folder: &postgres "{{ 'postgres' if (groups['managers'] + groups['workers'] | default([]))
+        | map('extract', hostvars, ['node_labels', 'postgres']) | select('defined') | list
         and 'postgres' in stacks | default([]) + stacks | default([]) | map(attribute='name', default='') else '' }}"
       endings: [.yml]
       services: [prometheus, check-rules]

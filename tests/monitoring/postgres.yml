@@ -2,6 +2,7 @@
 rule_files: [../../stacks/monitoring/postgres/postgres.yml]
 tests:
   - name: PostgresNoPrimary
+    interval: 1m
     input_series:
       - {series: postgres_primary, values: "0x20"}
     promql_expr_test:
@@ -10,6 +11,7 @@ tests:
         exp_samples: [{labels: '{alertname="PostgresNoPrimary"}', value: 1}]
 
   - name: PostgresMemberMissing
+    interval: 1m
     input_series:
       - {series: postgres_members, values: "3x20"}
       - {series: postgres_members_in_service, values: "2x20"}
@@ -19,6 +21,7 @@ tests:
         exp_samples: [{labels: '{alertname="PostgresMemberMissing"}', value: 1}]
 
   - name: PostgresReplicaBehind
+    interval: 1m
     input_series:
       - {series: postgres_replica_lag_bytes, values: "300000000x20"}
     promql_expr_test:
@@ -27,6 +30,7 @@ tests:
         exp_samples: [{labels: '{alertname="PostgresReplicaBehind"}', value: 1}]
 
   - name: PostgresArchiveStalled
+    interval: 1m
     input_series:
       - {series: postgres_archive_waiting_seconds, values: "0+60x20"}
     promql_expr_test:
@@ -35,6 +39,7 @@ tests:
         exp_samples: [{labels: '{alertname="PostgresArchiveStalled"}', value: 1}]
 
   - name: PostgresBackupFailed
+    interval: 1m
     input_series:
       - {series: postgres_backup_failed, values: "1x20"}
     promql_expr_test:
@@ -43,6 +48,7 @@ tests:
         exp_samples: [{labels: '{alertname="PostgresBackupFailed"}', value: 1}]
 
   - name: PostgresDrillFailed
+    interval: 1m
     input_series:
       - {series: postgres_drill_failed, values: "1x20"}
     promql_expr_test:
@@ -51,6 +57,7 @@ tests:
         exp_samples: [{labels: '{alertname="PostgresDrillFailed"}', value: 1}]
 
   - name: a failover and a reboot raise nothing
+    interval: 1m
     input_series:
       - {series: 'postgres_primary{node="a"}', values: 1 1 0x18}
       - {series: 'postgres_primary{node="b"}', values: 0 0 0 1x17}
