@@ -53,7 +53,7 @@ def test_a_power_loss(name, undo):
     postgres.wait_for_writes(others(victim))
     note("postgres", f"power loss of {name}", role=role, gap=postgres.longest_gap(others(victim)))
     if name == "m3":
-        assert "postgres-member" in {finding["rule"] for finding in Doctor().report["findings"]}
+        assert "PostgreSQL" in {finding["where"] for finding in Doctor().report["findings"]}
 
 
 def test_a_partitioned_primary_acknowledges_nothing(undo):

@@ -60,7 +60,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("registry-login", check_logins(case)),
         *named("node-disk", check_capacity(case)),
         *named("host-updates", updates.findings(case.updates)),
-        *case.postgres,
+        *named("postgres-status", case.postgres),
         *named("backup-status", backups.check_nodes(facts)),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),

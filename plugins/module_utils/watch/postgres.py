@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 
 REGISTERED = "__postgres_status"
 
@@ -20,7 +20,8 @@ def best_report(results: Iterable[Mapping[str, Any]]) -> Mapping[str, Any]:
 
 def findings(report: Mapping[str, Any]) -> list[Finding]:
     return [
-        Finding.from_json({**data, "where": "PostgreSQL"}) for data in report.get("findings", ())
+        Finding(Level(data["level"]), "PostgreSQL", data["problem"], data["remedy"])
+        for data in report.get("findings", ())
     ]
 
 
