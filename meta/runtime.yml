@@ -61,6 +61,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _patches_info:
       action_plugin: monsterstack.swarm._print_failure
+    _postgres_seed:
+      action_plugin: monsterstack.swarm._print_failure
     _standby_images:
       action_plugin: monsterstack.swarm._print_failure
     cis_checks:

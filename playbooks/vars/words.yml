@@ -130,7 +130,7 @@ commands:
   postgres.yml:
     optional: [do, on_database]
     explains: {do: "list (the default), backup, drill, restore, drop, switchover or resync", node: the replica for resync}
-    suggests: {do: [list, backup, drill, restore, drop, switchover, resync]}
+    suggests: {do: [list, backup, drill, switchover]}
     asks_if: {do: resync}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
