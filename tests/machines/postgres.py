@@ -15,7 +15,7 @@ from tests.machines.cluster import ARTIFACTS, Node, Run, cluster, extra, until
 
 MEMBER = "postgres_member"
 LOG = "/var/lib/docker/volumes/ledger_log/_data/writes"
-CONTROLLER = "198.18.40.1"
+CONTROLLER = "198.18.40.254"
 
 
 def play(playbook: str, *variables: str) -> Run:

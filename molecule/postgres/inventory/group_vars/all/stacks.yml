@@ -7,7 +7,7 @@ other_variables: [suite_members]
 
 postgres_env:
   DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"
-  REPOSITORY: s3://198.18.40.1:9000/backups/postgres
+  REPOSITORY: s3://198.18.40.254:9000/backups/postgres
   START_PERIOD: 5m
 postgres_repository_login:
   access_key: backups
