@@ -52,7 +52,7 @@ services:
         reservations: {memory: 128M}
       labels:
         monsterstack.swarm.shared-edge: "true"  # it scrapes the proxies there
-        monsterstack.swarm.deferred: deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids configs.tasks-05530b
+        monsterstack.swarm.deferred: deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids configs.tasks-05530b configs.jobs-2186b5
 
   alertmanager:
     <<: *confined
