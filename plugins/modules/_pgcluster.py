@@ -61,7 +61,8 @@ from ..module_utils.engine.commands import run
 from ..module_utils.model.databases import MEMBER
 
 # The exit codes of pgcluster for a command that needs another member, and of timeout.
-OTHER_MEMBER, TIMED_OUT = 3, 124
+OTHER_MEMBER = 3
+TIMED_OUT = 124
 # These take as long as the data needs. Others would wait for ever for a synchronous replica.
 LONG_COMMANDS = ("backup", "drill", "restore")
 SECONDS = 180
