@@ -16,6 +16,7 @@ from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cluster impo
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
 from tests.unit.playing import CONCISE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
+from tests.unit.test_wiring import play
 
 MODULE = """
 from ansible.module_utils.basic import AnsibleModule
@@ -153,7 +154,8 @@ def test_old_images_stay_on_a_node_that_went_down_during_the_release(tmp_path):
     summary = {"old_images": {"w1": ["web@sha256:1"]}}
     primary = {"name": "m1", "groups": "swarm_primary", "release_summary": summary}
     first = {"hosts": "m1", "gather_facts": False, "tasks": [{"ansible.builtin.add_host": primary}]}
-    done, result = cluster.play([first, plays_of("release.yml")[-1]])
+    removal = play("release.yml", "Remove images that no release names any more")
+    done, result = cluster.play([first, removal])
     assert done.code == 0, done.output
     assert (result["succeeded"], result["unreachable"]) == (True, ["w1"])
 
