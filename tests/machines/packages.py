@@ -1,6 +1,6 @@
 """A small apt repository, with a security update for an ordinary package and an engine's."""
 
-ORDINARY, ENGINE, HELD = "patch-me", "docker-ce-rootless-extras", "hold-me"
+ORDINARY, ENGINE, HELD = "patch-me", "docker-buildx-plugin", "hold-me"
 
 
 def repository_script(folder):
