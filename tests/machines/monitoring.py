@@ -21,7 +21,7 @@ from tests.machines.cluster import Node, Run, cluster, until
 
 DOMAIN = "monsterstack.local"
 PORTS = {"prometheus": 9090, "alertmanager": 9093, "map": 8090}
-RECEIVER = ("198.18.30.254", 9099)
+RECEIVER_PORT = 9099
 # The receiver listens only while a test runs, so deliveries between two runs fail. Three machines
 # on two cores are always busy.
 EXPECTED = ("Heartbeat", "NotificationsFailing", "CpuBusy")
@@ -59,7 +59,6 @@ def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, byte
 
     `login` is admin's password."""
     host = f"{name}.{DOMAIN}".lstrip(".")
-    context = ssl.create_default_context(cafile=cluster().credentials / "edge_ca.pem")
     headers = {}
     if login:
         headers["Authorization"] = "Basic " + base64.b64encode(f"admin:{login}".encode()).decode()
@@ -67,6 +66,7 @@ def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, byte
         port = 443 if has_edge() else PORTS[name]
         connection.sock = socket.create_connection((home().address, port), timeout=20)
         if has_edge():
+            context = ssl.create_default_context(cafile=cluster().credentials / "edge_ca.pem")
             connection.sock = context.wrap_socket(connection.sock, server_hostname=host)
         connection.request("GET", path, headers=headers)
         response = connection.getresponse()
@@ -140,7 +140,8 @@ def receiver() -> Iterator[Inbox]:
             self.send_response(200)
             self.end_headers()
 
-    with ThreadingHTTPServer(RECEIVER, Handler) as server:
+    controller = cluster().nodes[0].address.rpartition(".")[0] + ".254"
+    with ThreadingHTTPServer((controller, RECEIVER_PORT), Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield inbox

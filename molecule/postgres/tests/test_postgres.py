@@ -1,11 +1,12 @@
 """No acknowledged write is lost, whatever happens to one node."""
 
 import json
+import time
 
 import pytest
 
-from tests.machines import postgres
-from tests.machines.cluster import cluster, note
+from tests.machines import monitoring, postgres
+from tests.machines.cluster import cluster, note, until
 from tests.machines.doctor import Doctor
 from tests.machines.life import boot_id
 from tests.machines.postgres import MEMBER, others, play, query, succeed
@@ -44,16 +45,43 @@ def test_a_second_run_changes_nothing_and_nothing_is_published():
         assert not cluster().service(service)["EndpointSpec"].get("Ports")
 
 
-@pytest.mark.parametrize("name", ["m1", "m2", "m3"])
-def test_a_power_loss(name, undo):
-    victim = cluster().node(name)
-    role = "primary" if victim == postgres.primary() else "replica"
-    undo(cluster().lab, "on", name)
-    cluster().lab("off", name)
-    postgres.wait_for_writes(others(victim))
-    note("postgres", f"power loss of {name}", role=role, gap=postgres.longest_gap(others(victim)))
-    if name == "m3":
-        assert "PostgreSQL" in {finding["where"] for finding in Doctor().report["findings"]}
+class TestWithAlerts:
+    @pytest.fixture(scope="class")
+    def inbox(self):
+        """Yield the receiver's alerts. Monitoring then stops, which speeds the later tests up."""
+        with monitoring.receiver() as inbox:
+            succeed("start.yml", "stack=monitoring")
+            monitoring.wait_until_healthy()
+            yield inbox
+        succeed("stop.yml", "stack=monitoring")
+
+    @pytest.mark.usefixtures("inbox")
+    def test_prometheus_has_the_metrics_and_the_rules(self):
+        until(lambda: monitoring.query("postgres_members_in_service == 3"), 60, "three members")
+        assert len(monitoring.query("postgres_primary")) == 3
+        assert len(monitoring.query("postgres_replica_lag_bytes")) == 2
+        assert monitoring.query("postgres_backup_age_seconds")
+        assert "postgres" in {group["name"] for group in monitoring.api("rules")["groups"]}
+
+    @pytest.mark.parametrize("name", ["m1", "m2", "m3"])
+    def test_a_power_loss_is_reported_once_and_writes_go_on(self, name, inbox):
+        victim = cluster().node(name)
+        roles = {"primary": victim == postgres.primary(), "prometheus": victim == monitoring.home()}
+        inbox.alerts.clear()
+        since = time.monotonic()
+        cluster().lab("off", name)
+        try:
+            postgres.wait_for_writes(others(victim))
+            alert = inbox.wait(since, 240, alertname="NodeDown", node=name)
+            gap = postgres.longest_gap(others(victim))
+            note("postgres", f"power loss of {name}", **roles, gap=gap, alert=alert)
+            if name == "m3":
+                assert "PostgreSQL" in {finding["where"] for finding in Doctor().report["findings"]}
+        finally:
+            cluster().lab("on", name)
+        monitoring.wait_until_healthy()
+        down = [labels["node"] for _at, labels in inbox.alerts if labels["alertname"] == "NodeDown"]
+        assert down == [name]
 
 
 def test_a_partitioned_primary_acknowledges_nothing(undo):

@@ -9,7 +9,6 @@ monitoring_env:
   GRAFANA_IMAGE: "{{ lab_mirror }}/stand-in-grafana:1"
   SOCKET_IMAGE: "{{ lab_mirror }}/debian-haproxy:3.0"
   PYTHON_IMAGE: "{{ lab_mirror }}/debian-python:3.13"
-  WATCHDOG: true
   RETENTION: "{{ own_retention | default('15d') }}"
   RULES_DIR: "{{ own_rules | default(hostvars.m1.inventory_dir ~ '/../rules') }}"
   DASHBOARDS_DIR: "{{ own_dashboards | default(hostvars.m1.inventory_dir ~ '/../dashboards') }}"

@@ -2,4 +2,4 @@
 lab_name: postgres
 lab_subnet: 198.18.40.0/24
 lab_mirror: 198.18.40.1:5000
-lab_memory: 1500
+lab_memory: 2000
