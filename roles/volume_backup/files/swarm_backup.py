@@ -98,6 +98,11 @@ CAUSES = (
         "The repository is unreachable: check its server and volume_backup_repository",
     ),
     (
+        "unable to start the sftp session",  # restic may exit before it has copied ssh's message
+        "The SSH connection failed: check the server, volume_backup_known_hosts and "
+        "volume_backup_ssh_key",
+    ),
+    (
         "does not exist|unable to open config file",
         "There is no repository: check volume_backup_repository. A path must be the same storage "
         "on every node",
