@@ -52,7 +52,9 @@ services:
         reservations: {memory: 128M}
       labels:
         monsterstack.swarm.shared-edge: "true"  # it scrapes the proxies there
-        monsterstack.swarm.deferred: deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids configs.tasks-05530b configs.jobs-2186b5
+        monsterstack.swarm.deferred: >-
+          deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids
+          configs.tasks-05530b configs.jobs-2186b5 configs.cluster-2727c4
 
   alertmanager:
     <<: *confined

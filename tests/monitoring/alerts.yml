@@ -52,6 +52,21 @@ tests:
               summary: The node w1 is down.
               command: ansible-playbook playbooks/doctor.yml
 
+  - name: the alert of a dead leader lasts through a slow election
+    interval: 10s
+    input_series:
+      - {series: 'swarm_api_up', values: 1 0x7 1x9}
+      - {series: 'up{job="node", node="m1"}', values: 1 0x17}
+      - {series: 'up{job="node", node="m2"}', values: 1x18}
+      - {series: 'swarm_node_up{node="m1"}', values: 1x11 0x6}
+      - {series: 'swarm_node_state{node="m1", state="unknown"}', values: 0x8 1x2 0x6}
+      - {series: 'swarm_node_state{node="m2", state="unknown"}', values: 0x8 1x2 0x6}
+    promql_expr_test:
+      - expr: &down count by (node) (ALERTS{alertname="NodeDown", alertstate="firing"})
+        eval_time: 80s
+        exp_samples: [{labels: '{node="m1"}', value: 1}]
+      - {expr: *down, eval_time: 110s, exp_samples: [{labels: '{node="m1"}', value: 1}]}
+
   - name: the only manager loses power
     interval: 10s
     input_series:

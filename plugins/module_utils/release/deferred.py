@@ -115,7 +115,11 @@ def _restore(body: dict[str, Any], old: Document, keys: list[str]) -> bool:
 
 def _revert_config(document: dict[str, Any], recorded: Document, name: str, config: str) -> bool:
     """Unmount a new config, or keep the earlier content of one that no other service mounts."""
-    users = [other for other, body in document["services"].items() if _mounts(body, config)]
+    users = [
+        other
+        for other, body in document["services"].items()
+        if _mounts(body, config) and not str(_value(body, ["deploy", "mode"])).endswith("-job")
+    ]
     if name not in users:
         return False
     if _mounts(recorded["services"][name], config):

@@ -20,10 +20,12 @@ groups:
           summary: Prometheus and Alertmanager work. This alert always fires, and only monitoring_heartbeat receives it.
 
       # A reinstalled node may have a stale entry of the same name. Without managers the exporters tell which nodes are gone.
+      # They also do after an election, while Swarm has no state for the node: else the alert would end and fire again.
       - alert: NodeDown
         expr: >-
           (max by (node) (swarm_node_up) == 0
-          or (max by (node) (max_over_time(up{job=~"node|cadvisor"}[40s])) == 0 and on () swarm_api_up == 0))
+          or (max by (node) (max_over_time(up{job=~"node|cadvisor"}[40s])) == 0 and on () swarm_api_up == 0)
+          or (max by (node) (max_over_time(up{job=~"node|cadvisor"}[40s])) == 0 and on (node) swarm_node_state{state="unknown"} == 1))
           unless node:drained
         for: 10s
         labels: {severity: critical}

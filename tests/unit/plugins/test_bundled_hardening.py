@@ -78,11 +78,11 @@ def test_a_takeover_changes_only_what_swarm_updates_in_place(stack, earlier):
     assert images_of(new["services"]) == images
     assert set(images_of(before).values()) <= set(images.values())
     running = {name: {"image": image} for name, image in images.items()}
-    found = deferred.defer(new, {"compose": old}, running)
+    with_jobs = new | {"services": new["services"] | before}
+    found = deferred.defer(with_jobs, {"compose": old}, running)
+    deployed = jobs.split(found.document, list(before))[0]
     assert set(found.waiting) == set(images)
-    changed = {
-        key for keys in changes.changed_settings(old, found.document).values() for key in keys
-    }
+    changed = {key for keys in changes.changed_settings(old, deployed).values() for key in keys}
     assert {key.split()[0] for key in changed} <= {"deploy.labels", "deploy.update_config"}
 
 
