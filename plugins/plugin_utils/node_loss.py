@@ -23,6 +23,11 @@ REMEDIES = {
 }
 SERVICE_REMEDIES = {
     "registry": "Only new images need it. To avoid that, use registry_mode: external.",
+    **dict.fromkeys(("postgres_member", "postgres_etcd"), "Run three members: docs/postgres.md."),
+    **dict.fromkeys(
+        ("monitoring_watchdog", "monitoring_watchdog-alertmanager"),
+        "Prometheus itself reports this failure.",
+    ),
     **dict.fromkeys(
         (f"monitoring_{name}" for name in ("prometheus", "alertmanager", "swarm", "grafana")),
         "With WATCHDOG: true in monitoring_env, another node reports this failure.",

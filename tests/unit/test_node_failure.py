@@ -76,9 +76,14 @@ def test_each_outage_is_reported_with_a_remedy(places, template, outcomes):
 
 @pytest.mark.parametrize(
     ("service", "page"),
-    [("edge_proxy", "edge.md"), ("my_shop_edge-relay", "edge.md"), ("shop_proxy", "nodes.md")],
+    [
+        ("edge_proxy", "edge.md"),
+        ("my_shop_edge-relay", "edge.md"),
+        ("shop_proxy", "nodes.md"),
+        ("postgres_member", "postgres.md"),
+    ],
 )
-def test_the_edge_has_its_own_remedy(service, page):
+def test_bundled_services_have_their_own_remedies(service, page):
     services = [{"ID": "web", "Spec": {"Name": service, "TaskTemplate": {}}}]
     reduced = topology.extract([node("m1"), node("w1")], services, [task("m1")])
     assert page in node_loss.estimate(reduced, str)[0].outages[0].remedy
