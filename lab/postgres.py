@@ -1,4 +1,4 @@
-"""The base image of the stack postgres. Pure."""
+"""The base image of the stack postgres."""
 
 from __future__ import annotations
 

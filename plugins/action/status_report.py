@@ -61,15 +61,15 @@ class ActionModule(ActionBase):
         asked = [task_vars["hostvars"][name].get("__backups") or {} for name in args["managers"]]
         listed = next((one for one in asked if "snapshots" in one or "error" in one), None)
         ages = backups.ages(listed, time.time()) if listed else []
-        view = status_page.make_view(found[1], found[0], time.time(), newest, ages)
+        members = (host.get(postgres.REGISTERED) or {} for host in task_vars["hostvars"].values())
+        view = status_page.make_view(found[1], found[0], time.time(), newest, ages, members)
         view["updates"] = [
             {"node": name, "summary": result["summary"], **result["pending"]}
             for name, variables in task_vars["hostvars"].items()
             if "pending" in (result := variables.get(updates.REGISTERED) or {})
         ]
         table = status_page.table(view)
-        members = (host.get(postgres.REGISTERED) or {} for host in task_vars["hostvars"].values())
-        lines = table.splitlines() + postgres.lines(postgres.best_report(members))
+        lines = table.splitlines()
         if args["page"]:
             page = status_page.render(view, Path(args["template"]).read_text(encoding="utf-8"))
             if problem := reports.write(args["page"], page):

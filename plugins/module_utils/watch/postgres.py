@@ -23,10 +23,3 @@ def findings(report: Mapping[str, Any]) -> list[Finding]:
         Finding(Level(data["level"]), "PostgreSQL", data["problem"], data["remedy"])
         for data in report.get("findings", ())
     ]
-
-
-def lines(report: Mapping[str, Any]) -> list[str]:
-    if not report:
-        return []
-    problems = [f"{finding.level}: {finding.problem}" for finding in findings(report)]
-    return ["", "PostgreSQL", *(f"  {line}" for line in (*report["lines"], *problems))]

@@ -17,7 +17,7 @@ from ..model.findings import Level
 from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
 from ..model.text import table_lines
-from . import edge, scheduled_jobs
+from . import edge, postgres, scheduled_jobs
 from .status import NO_PLACE, has_no_place, nodes_by_zone
 
 Data = dict[str, Any]
@@ -61,11 +61,12 @@ def make_view(
     now: float,
     newest: Iterable[Mapping[str, Any]] = (),
     backups: Sequence[Mapping[str, str]] = (),
+    postgres_results: Iterable[Mapping[str, Any]] = (),
 ) -> Data:
     """Return the data that the table and the page show.
 
     `newest` is image_info's result for the deployed tags, if it was requested. `backups` are the
-    rows of `backups.ages`.
+    rows of `backups.ages`, and `postgres_results` the reports of PostgreSQL's members.
     """
     nodes, tasks = status["nodes"], status["tasks"]
     wanted = [task for task in tasks if task["desired"] in ("running", "ready")]
@@ -102,9 +103,10 @@ def make_view(
         {"level": one["level"], "text": one["problem"]} for one in backups if one["problem"]
     ]
     jobs = status.get("jobs") or []
+    database = postgres.best_report(postgres_results)
     problems += [
         {"level": "bad" if finding.level is Level.ERROR else "warn", "text": str(finding)}
-        for finding in scheduled_jobs.findings_of(jobs)
+        for finding in (*scheduled_jobs.findings_of(jobs), *postgres.findings(database))
     ]
     return {
         "seen_by": seen_by,
@@ -117,6 +119,7 @@ def make_view(
         "certificates": certificates,
         "backups": list(backups),
         "jobs": jobs,
+        "postgres": database.get("lines", []),
         "drift": drift,
         "updates": [],  # the nodes report these, so the caller adds them
         "events": _events(status, names, now),
@@ -415,6 +418,7 @@ def table(view: Data) -> str:
         _section(["HOST", "PACKAGES"], updates),
         _section(["HTTPS", "EXPIRES", "SERVED BY"], certificates),
         scheduled_jobs.table(view["jobs"]),
+        _section(["POSTGRESQL"], [[line] for line in view["postgres"]]),
         _section(["VOLUME", "LAST BACKUP"], backups),
         _section(["WHEN", "SUBJECT", "RESULT", "DETAILS"], events),
     ]  # fmt: skip

@@ -282,3 +282,14 @@ def test_the_release_of_a_stopped_stack_does_not_run() -> None:
 @pytest.mark.parametrize(("other", "label"), [("blog_db", "web.1"), ("blog_web", "shop_web.1")])
 def test_a_task_has_its_stack_in_its_label_where_that_is_needed(other, label):
     assert status_page._task_label({"service": "shop_web", "slot": 1}, ["shop_web", other]) == label
+
+
+@pytest.mark.parametrize(("levels", "expected"), [([], "good"), (["error"], "bad")])
+def test_postgres_is_shown_and_counts_for_the_level(levels, expected):
+    findings = [{"level": level, "problem": "no primary", "remedy": ""} for level in levels]
+    report = {"status": {"members": [{}]}, "lines": ["m2: synchronous"], "findings": findings}
+    partitioned = {"status": {"members": []}, "lines": []}
+    seen = status_page.make_view(status_sample.well(), "m1", NOW, (), (), [{}, partitioned, report])
+    assert seen["level"] == expected
+    assert "m2: synchronous" in status_page.table(seen)
+    assert "m2: synchronous" in status_page.render(seen, TEMPLATE.read_text())
