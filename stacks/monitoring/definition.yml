@@ -47,6 +47,8 @@ stack_definition:
       basic_auth_users:
         {{ 'admin' | monsterstack.swarm.htpasswd(secret.prometheus_password, seed=secret.prometheus_password) | replace(':', ': ') }}
     # A secret, because receivers have tokens and passwords.
+    # Prometheus repeats a resolved alert for 15 minutes, and Alertmanager then sends its whole group again. So each node
+    # gets its own group. That comes with the watchdog, because a changed secret restarts an existing Alertmanager.
     alertmanager: |
       templates: [/etc/alertmanager/messages.tmpl]
       route:
@@ -57,6 +59,9 @@ stack_definition:
         repeat_interval: 4h
         routes:
           - {matchers: [alertname = Heartbeat], receiver: heartbeat, repeat_interval: 50s}
+      {% if (monitoring_env | default({}, true)).WATCHDOG | default('') | string | lower == 'true' %}
+          - {matchers: [alertname = NodeDown], group_by: [alertname, node]}
+      {% endif %}
       inhibit_rules:
         - {source_matchers: [alertname = NodeDown], target_matchers: [severity = warning], equal: [node]}
       receivers:

@@ -1,8 +1,10 @@
 """The watchdog of stacks/monitoring, run by the real Prometheus and Alertmanager on loopback."""
 
+import json
 import queue
 import socket
 import subprocess
+import urllib.request
 from http.server import ThreadingHTTPServer
 
 from tests.monitoring.test_receivers import Web, alertmanager, configuration, serving
@@ -55,3 +57,29 @@ def test_it_reports_the_monitoring_node_but_no_other_or_drained_node(tmp_path, m
     assert [alert["labels"] for alert in message["alerts"]] == [
         {"alertname": "NodeDown", "node": "home", "severity": "critical"}
     ]
+
+
+def test_an_earlier_node_that_is_back_does_not_repeat_the_alert_of_a_dead_one(tmp_path):
+    inbox = queue.Queue()
+
+    def send(name, **times):
+        body = json.dumps([{"labels": {"alertname": "NodeDown", "node": name}, **times}]).encode()
+        headers = {"Content-Type": "application/json"}
+        urllib.request.urlopen(
+            urllib.request.Request(f"{url}/api/v2/alerts", body, headers)
+        ).close()
+
+    def next_message():
+        return [alert["labels"]["node"] for alert in inbox.get(timeout=60)[1]["alerts"]]
+
+    with serving(ThreadingHTTPServer, Web, inbox) as web:
+        receivers = {"webhook_configs": [{"url": f"http://{web}"}]}
+        file = configuration(
+            tmp_path, monitoring_receivers=receivers, monitoring_env={"WATCHDOG": True}
+        )
+        with alertmanager(file) as url:
+            send("dead")
+            assert next_message() == ["dead"]
+            send("back", endsAt="2020-01-01T00:00:00Z")
+            send("next")
+            assert next_message() == ["next"]
