@@ -65,6 +65,7 @@ def main() -> int:
     options = parser.parse_args()
     runs = range(options.runs)
     with postgres.deployed():
+        postgres.succeed("stop.yml", "stack=monitoring")  # it would take much of the lab's cores
         postgres.wait_until_whole()
         samples = {
             "idle member, MB": [memory(node) for node in cluster().nodes],

@@ -1,4 +1,4 @@
 ---
-# PostgreSQL on three managers, while a client numbers its writes. The tests deploy it, because they run its S3 server.
+# PostgreSQL and alerts on three managers, while a client numbers its writes. The tests deploy it, because they run its S3 server.
 scenario:
   test_sequence: [destroy, syntax, create, verify, destroy]

@@ -12,6 +12,7 @@ from tests.machines.life import boot_id
 from tests.machines.postgres import MEMBER, others, play, query, succeed
 
 pytestmark = pytest.mark.machines
+sampled = pytest.mark.sampled(1, "operations")  # each takes five to eight minutes
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -29,20 +30,6 @@ def _nothing_is_lost():
     yield
     postgres.wait_until_whole()
     assert not postgres.lost()
-
-
-def test_the_check_finds_a_lost_write():
-    writer, number = (row := postgres.writes(cluster().nodes[0])[0].row).split()
-    query(f"DELETE FROM ledger WHERE writer = '{writer}' AND number = {number}")
-    assert postgres.lost() == {row}
-    postgres.forget_writes()
-
-
-def test_a_second_run_changes_nothing_and_nothing_is_published():
-    assert succeed("site.yml").changed == 0
-    assert f"{postgres.primary().name}: primary" in succeed("status.yml").text
-    for service in (MEMBER, "postgres_etcd", "ledger_postgres-proxy"):
-        assert not cluster().service(service)["EndpointSpec"].get("Ports")
 
 
 class TestWithAlerts:
@@ -84,6 +71,20 @@ class TestWithAlerts:
         assert down == [name]
 
 
+def test_the_check_finds_a_lost_write():
+    writer, number = (row := postgres.writes(cluster().nodes[0])[0].row).split()
+    query(f"DELETE FROM ledger WHERE writer = '{writer}' AND number = {number}")
+    assert postgres.lost() == {row}
+    postgres.forget_writes()
+
+
+def test_a_second_run_changes_nothing_and_nothing_is_published():
+    assert succeed("site.yml").changed == 0
+    assert f"{postgres.primary().name}: primary" in succeed("status.yml").text
+    for service in (MEMBER, "postgres_etcd", "ledger_postgres-proxy"):
+        assert not cluster().service(service)["EndpointSpec"].get("Ports")
+
+
 def test_a_partitioned_primary_acknowledges_nothing(undo):
     victim = postgres.primary()
     undo(cluster().lab, "join", victim.name)
@@ -100,20 +101,6 @@ def test_a_rolling_reboot():
     assert before.isdisjoint(boot_id(node) for node in cluster().nodes)
 
 
-def test_a_wrong_parameter_is_rejected_and_a_right_one_is_rolled_out():
-    def release(value):
-        return play(
-            "site.yml", "stack=postgres", json.dumps({"postgres_parameters": {"work_mem": value}})
-        )
-
-    tasks = cluster().stack_tasks("postgres")
-    assert release("much").code != 0
-    assert cluster().stack_tasks("postgres") == tasks
-    assert release("6MB").verdicts["member"] == "converged"
-    assert query("SHOW work_mem") == "6MB"
-    note("postgres", "release", gap=postgres.longest_gap(cluster().nodes))
-
-
 def test_a_restore_undoes_a_migration():
     before = query("TABLE version")
     number = succeed("rolling_update.yml", f"tag={before}1").release["number"]
@@ -127,6 +114,7 @@ def test_a_restore_undoes_a_migration():
     succeed("postgres.yml", "do=backup")
 
 
+@sampled
 def test_a_preview_has_its_own_database_until_its_teardown():
     image = cluster().service("ledger_writer")["TaskTemplate"]["ContainerSpec"]["Image"]
     preview = {"name": "pr-1", "from": "ledger", "env": {"IMAGE": image, "TAG": "preview"}}
@@ -139,14 +127,14 @@ def test_a_preview_has_its_own_database_until_its_teardown():
     assert {"ledger_main", "pr-1_main"} & set(postgres.databases()) == {"ledger_main"}
 
 
-@pytest.mark.sampled(1, "losses")
+@sampled
 def test_a_reinstalled_node_gets_a_new_copy():
     for verb in ("wipe", "on"):
         cluster().lab(verb, "m3")
     succeed("node_replace.yml", "node=m3")
 
 
-@pytest.mark.sampled(1, "losses")
+@sampled
 def test_the_cluster_comes_back_from_the_repository():
     version = query("TABLE version")
     succeed("postgres.yml", "do=backup")
@@ -160,3 +148,19 @@ def test_the_cluster_comes_back_from_the_repository():
     succeed("site.yml", "data=lost")
     postgres.wait_for_writes(cluster().nodes)
     assert query("TABLE version") == version
+
+
+# It is the last test, because a later site.yml would restart the members again.
+@sampled
+def test_a_wrong_parameter_is_rejected_and_a_right_one_is_rolled_out():
+    def release(value):
+        return play(
+            "site.yml", "stack=postgres", json.dumps({"postgres_parameters": {"work_mem": value}})
+        )
+
+    tasks = cluster().stack_tasks("postgres")
+    assert release("much").code != 0
+    assert cluster().stack_tasks("postgres") == tasks
+    assert release("6MB").verdicts["member"] == "converged"
+    assert query("SHOW work_mem") == "6MB"
+    note("postgres", "release", gap=postgres.longest_gap(cluster().nodes))
