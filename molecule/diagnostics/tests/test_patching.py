@@ -61,6 +61,8 @@ def test_pending_work_is_shown_and_only_its_node_is_patched(undo, tmp_path):
     patch = ("playbooks/maintenance.yml", "-e", "do=patch", "-e", "rebalance=false")
     undo(wait_until_whole)
     undo(succeed, "playbooks/rebalance.yml")
+    assert ORDINARY in succeed(*patch, "--check").text
+    assert (set(versions().values()), engine_starts()) == ({"1"}, before)
     succeed(*patch)
     assert versions() == {ORDINARY: "2", ENGINE: "1", HELD: "1"}
     assert [name for name, start in engine_starts().items() if start != before[name]] == ["w1"]
@@ -73,6 +75,7 @@ def test_nightly_updates_install_all_but_the_engine(undo):
     undo(succeed, *site)
     for node in cluster().nodes:
         undo(node.run, f"systemctl mask --now {TIMERS}; dpkg --purge unattended-upgrades")
+    assert succeed(*site, *NIGHTLY, "--check").changed > 0
     succeed(*site, *NIGHTLY)
     assert succeed(*site, *NIGHTLY).changed == 0
     assert cluster().node("w1").run(f"systemctl is-active {TIMERS}").split() == ["active"] * 2
