@@ -101,9 +101,10 @@ class ActionModule(ActionBase):
             updates={
                 name: Pending(**result["pending"]) for name, result in found["updates"].items()
             },
-            postgres=postgres.findings(postgres.best_report(found["postgres"].values())),
             preflight=[Finding.from_json(data) for data in args["preflight"]],
         )
+        database = postgres.best_report(found["postgres"].values())
+        case = replace(case, postgres=postgres.findings(database, case.status.get("services", ())))
         paths = args["paths"]
         if paths:
             mtu = swarm_mtu(hostvars, [host.name for host in hosts])

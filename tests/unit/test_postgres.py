@@ -18,6 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgre
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import databases
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import postgres as watch
 from tests.unit.playing import ansible_playbook
 from tests.unit.stand_ins import PROJECT
 from tests.unit.test_release_recordings import AS_SITE, PLAIN, release
@@ -188,3 +189,13 @@ def test_the_playbook_passes_a_restore_to_a_member(tmp_path, requests):
     wanted = {"database": "shop_main", "release": 3, "dry": True}
     assert json.loads(requests.read_text()).items() >= wanted.items()
     assert "the member has answered" in done.output
+
+
+@pytest.mark.parametrize(
+    ("names", "is_missing"),
+    [(["my_shop_main"], False), (None, False), ([], True), (["my_main", "my_shop_main~1"], True)],
+)
+def test_a_stack_without_its_database_is_reported(names, is_missing):
+    services = [{"stack": "my_shop", "name": databases.PROXY}, {"stack": "blog", "name": "web"}]
+    found = watch.findings({"status": {"database_names": names}}, services)
+    assert [finding.where for finding in found] == ["stack my_shop"] * is_missing

@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..model.findings import Finding, Level
+from ..model.databases import PROXY
+from ..model.findings import Finding, Level, error
 
 REGISTERED = "__postgres_status"
 
@@ -18,8 +19,20 @@ def best_report(results: Iterable[Mapping[str, Any]]) -> Mapping[str, Any]:
     return max(reports, key=lambda report: len(report["status"]["members"]), default={})
 
 
-def findings(report: Mapping[str, Any]) -> list[Finding]:
-    return [
+def findings(report: Mapping[str, Any], services: Iterable[Mapping[str, Any]]) -> list[Finding]:
+    """Return a report's findings, and one for each stack that has a proxy but no database."""
+    found = [
         Finding(Level(data["level"]), "PostgreSQL", data["problem"], data["remedy"])
         for data in report.get("findings", ())
     ]
+    if (names := report.get("status", {}).get("database_names")) is None:
+        return found
+    owners = {name.rpartition("_")[0] for name in names if "~" not in name}  # ~ marks a copy
+    users = {service["stack"] for service in services if service["name"] == PROXY}
+    for stack in sorted(users - owners):
+        remedy = (
+            "Restore it (docs/postgres.md), or create an empty one: "
+            f"ansible-playbook rolling_update.yml -e stack={stack}"
+        )
+        found.append(error(f"stack {stack}", "its database does not exist", remedy))
+    return found

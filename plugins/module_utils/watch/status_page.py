@@ -106,7 +106,7 @@ def make_view(
     database = postgres.best_report(postgres_results)
     problems += [
         {"level": "bad" if finding.level is Level.ERROR else "warn", "text": str(finding)}
-        for finding in (*scheduled_jobs.findings_of(jobs), *postgres.findings(database))
+        for finding in (*scheduled_jobs.findings_of(jobs), *postgres.findings(database, services))
     ]
     return {
         "seen_by": seen_by,

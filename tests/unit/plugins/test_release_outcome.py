@@ -359,3 +359,19 @@ def test_every_value_of_a_release_survives_json():
         # An enum equals its text, so the representations are compared.
         assert repr(encode(value)) == repr(data)
         assert repr(decode(type(value), data)) == repr(value)
+
+
+@pytest.mark.parametrize(
+    ("asked", "provides"),
+    [
+        ({}, False),
+        ({"defer": False}, True),
+        ({"defer": False, "dry": True}, True),
+        ({"defer": False, "recorded": 1}, False),
+        ({"defer": False, "databases": {}}, False),
+    ],
+)
+def test_only_an_update_creates_the_databases_of_an_unchanged_stack(asked, provides):
+    plan = planned({"databases": {"main": {}}, **asked}, SAME)
+    assert (plan.prepare.prepares, plan.prepare.databases) == (provides, provides)
+    assert not plan.deploys

@@ -49,15 +49,21 @@ def _list(settings: Settings, _request: Request) -> Response:
             lines.append(f"{name}: {size}")
             for release, at, _lsn in journal.restore_points(primary, name)[-10:]:
                 lines.append(f"  before release {release}: {at:%Y-%m-%dT%H:%M:%S.%fZ}")
+    lines = lines or ["There are no databases."]
     if settings.repository and (backups := repository.backups()):
         lines.append(f"A restore can go back to {backups[0].first_target}.")
-    return Response(False, lines or ["There are no databases."])
+    return Response(False, lines)
 
 
 def _provide(settings: Settings, request: Request) -> Response:
     """Create a stack's databases, and set their restore points if a `release` is given."""
     lines = []
     with sql.on_primary() as primary:
+        if request.dry:
+            missing = sorted(request.passwords.keys() - databases.names(primary))
+            return Response(
+                bool(missing), [f"database {name}: would be created" for name in missing]
+            )
         for name, password in request.passwords.items():
             if databases.provide(primary, name, password):
                 lines.append(f"database {name}: created")

@@ -6,7 +6,7 @@ import contextlib
 import json
 from dataclasses import dataclass, field
 
-from . import etcd, journal, patroni
+from . import databases, etcd, journal, patroni
 from .journal import Chore, LastResult
 from .patroni import Member
 from .repository import DAY
@@ -57,6 +57,7 @@ class Status:
     members: list[Member] = field(default_factory=list)
     strict: bool = False
     archive: Archive | None = None  # None without a primary
+    database_names: list[str] | None = None
 
     @classmethod
     def read(cls, settings: Settings) -> Status:
@@ -69,6 +70,7 @@ class Status:
             status.strict = shared.get("synchronous_mode_strict", False)
             with Session(patroni.primary().host) as primary:
                 status.archive = Archive.read(primary)
+                status.database_names = databases.names(primary)
         return status
 
     def lines(self) -> list[str]:
