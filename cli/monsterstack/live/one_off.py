@@ -1,4 +1,4 @@
-"""`run`: a Swarm job that copies a service's task, and exists only while the command runs."""
+"""`run`: a job that copies a service's task, and exists only while the command runs."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 import click
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, references
 
 from .cluster import Api, Cluster, first_result
 from .execute import print_output
@@ -66,8 +66,8 @@ def job_spec(service: Api, command: Sequence[str], node: str | None) -> Api:
     constraints = (template.get("Placement") or {}).get("Constraints") or []
     return {
         "Name": f"{service['Name'][:50]}-run-{os.urandom(4).hex()}",
-        "Labels": labels,
-        "Mode": {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 1}},
+        "Labels": {**labels, modes.RUNS_ONCE: "true"},
+        "Mode": {"Replicated": {"Replicas": 1}},
         "TaskTemplate": {
             "ContainerSpec": {
                 **template["ContainerSpec"],

@@ -16,6 +16,7 @@ from dataclasses import dataclass, replace
 from ..engine.specs import same_node
 from ..model import mounts
 from ..model.api import Api
+from ..model.modes import mode_name
 from ..model.networks import parse_services, task_ids
 from ..model.nodes import MAINTENANCE, node_name
 from ..model.placement import (
@@ -84,7 +85,7 @@ def _constraints(service: Api) -> Sequence[str]:
 
 def mode_of(service: Api) -> str:
     """Return a service's mode: Replicated, Global, ReplicatedJob or GlobalJob."""
-    return str(next(iter(service["Spec"].get("Mode") or {"Replicated": {}})))
+    return mode_name(service["Spec"])
 
 
 def replicas_of(service: Api) -> int:

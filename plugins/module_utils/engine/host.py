@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..model import mounts, objects, stopped
+from ..model.modes import mode_name
 from . import swarm_spec
 
 # The role docker_engine writes this file before a host joins a cluster, so an engine without it was
@@ -132,7 +133,7 @@ def summarise_services(services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
         spec = service["Spec"]
         stack = (spec.get("Labels") or {}).get(STACK_LABEL, "")
         template, mode = spec.get("TaskTemplate") or {}, spec.get("Mode") or {}
-        kind = next(iter(mode), "Replicated")
+        kind = mode_name(spec)
         cpus, memory = reservation(template)
         # The endpoint also has the ports that Swarm chose itself.
         ports = (service.get("Endpoint") or {}).get("Ports") or []

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .modes import mode_name
+
 Spec = Mapping[str, Any]
 
 LABEL = "monsterstack.swarm.stopped"
@@ -24,7 +26,7 @@ def is_stopped(spec: Spec) -> bool:
 
 def can_stop(spec: Spec) -> bool:
     """Return False for a job, which ends by itself and would run again when started."""
-    return not next(iter(spec.get("Mode") or {"Replicated": {}})).endswith("Job")
+    return not mode_name(spec).endswith("Job")
 
 
 def stopped(spec: Spec) -> dict[str, Any]:

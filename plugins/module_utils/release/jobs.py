@@ -3,8 +3,7 @@
 """Plan the steps before a release's services change: jobs, and services that others wait for.
 
 Jobs run once, to completion, and are not compared, recorded or rolled back. A finished job is
-removed, so that no later update can start it again. (Swarm restarts a job with each update, even
-one that changes nothing: swarmkit, manager/controlapi/service.go.)
+removed, so that no later update can start it again.
 """
 
 from __future__ import annotations
@@ -15,6 +14,7 @@ from typing import Any
 
 from ..model import compose, start_order
 from ..model.compose import ComposeError
+from ..model.modes import RUNS_ONCE
 from ..model.references import familiar, parse_reference
 from . import deployable, history, sequence, timing
 
@@ -56,7 +56,7 @@ def with_conditions(given: Document, text: str) -> dict[str, Any]:
 
 
 def split(document: Document, before: Sequence[str]) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Return (the compose file without its jobs, the Swarm jobs by name in running order).
+    """Return (the compose file without its jobs, the jobs by name in running order).
 
     Jobs are the services of `before`, and those that another one waits for to complete. Raises
     ComposeError for a name that no service has.
@@ -95,6 +95,16 @@ def _as_job(body: Mapping[str, Any], is_awaited: bool) -> dict[str, Any]:
         # The image's health check is for a server, so Swarm would stop the job as unhealthy.
         "healthcheck": {"disable": True},
         "deploy": deploy,
+    }
+
+
+def _as_service(job: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a job as the ordinary service that runs it. model/modes.py has the reason."""
+    deploy = job["deploy"]
+    labels = {**(deploy.get("labels") or {}), RUNS_ONCE: "true"}
+    return {
+        **job,
+        "deploy": {**deploy, "mode": deploy["mode"].removesuffix("-job"), "labels": labels},
     }
 
 
@@ -185,7 +195,10 @@ def steps(
     begun: dict[str, Any] = {}
     for stage in sequence.stages(given, list(jobs), run, work):
         for names, starts in _new_before_global(stage, given, work):
-            bodies = {name: jobs.get(name) or given["services"][name] for name in starts}
+            bodies = {
+                name: _as_service(jobs[name]) if name in jobs else given["services"][name]
+                for name in starts
+            }
             begun |= bodies
             made = [f"service {stack}_{name}" for name in sorted(work.new & begun.keys())]
             made += _networks(stack, given, begun.values()) if is_first else []

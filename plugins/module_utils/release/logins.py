@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ..model import references
+from ..model.modes import mode_name
 from ..model.objects import UNDER_WAY
 
 
@@ -29,8 +30,7 @@ def at_registries(
         registry = references.registry_of(references.parse_reference(image).name)
         if not image or registry not in registries:
             continue
-        mode = spec.get("Mode") or {}
-        if "ReplicatedJob" in mode or "GlobalJob" in mode:
+        if mode_name(spec).endswith("Job"):
             continue
         state = (service.get("UpdateStatus") or {}).get("State")
         if state in UNDER_WAY:

@@ -16,6 +16,7 @@ from typing import Any
 from ..engine.client import short_name
 from ..model import compose
 from ..model.api import Api
+from ..model.modes import mode_name
 from .ports import ports_of
 
 MODES = {
@@ -73,7 +74,7 @@ def find(
     going: dict[str, str] = {}
 
     for name in sorted(own.keys() & parsed.services.keys()):
-        before = MODES[next(iter(own[name]["Spec"].get("Mode") or MODES))]
+        before = MODES[mode_name(own[name]["Spec"])]
         if before != (after := parsed.services[name].mode):
             going[name] = f"Swarm cannot change its mode from {before} to {after}"
     if blocked := sorted(going.keys() & guarded):

@@ -11,6 +11,7 @@ from functools import cached_property
 
 from ..engine.client import Engine, epoch, short_name
 from ..model.api import Api
+from ..model.modes import mode_name
 from ..model.nodes import node_name
 
 # Task states. "shutdown", "remove" and "orphaned" are the orchestrator's doing, so not failures.
@@ -117,8 +118,7 @@ def has_failed(task: Api, service: Api) -> bool:
 def mode_of(service: Api) -> tuple[str, Api]:
     """Return the name of a service's mode, and the mode's settings."""
     mode = service["Spec"].get("Mode") or {"Replicated": {"Replicas": 1}}
-    name = next(iter(mode))
-    return name, mode[name] or {}
+    return mode_name(service["Spec"]), next(iter(mode.values())) or {}
 
 
 def is_job(service: Api) -> bool:

@@ -20,6 +20,7 @@ __scheduled_jobs_sources:
   - model/schedule.py
   - model/stack_yaml.py
   - model/start_order.py
+  - model/modes.py
   - model/stopped.py
   - model/text.py
   - release/codec.py

@@ -8,10 +8,13 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    history,
     jobs,
     sequence,
+    snapshot,
     staging,
 )
 
@@ -250,3 +253,15 @@ def test_no_job_starts_with_an_image_that_was_set_by_hand() -> None:
     engine: Any = Manager()
     assert staging.relabel(engine, "shop", ["web", "migrate"], False) is True
     assert engine.log == ["POST /services/web/update", "DELETE /services/migrate"]
+
+
+def test_a_job_runs_as_an_ordinary_service_and_still_counts_as_a_job():
+    document, made = jobs.split(GIVEN, ["migrate"])
+    (step,) = jobs.steps("shop", GIVEN, made, True, sequence.Work(new=frozenset()))
+    deploy = json.loads(step["text"])["services"]["migrate"]["deploy"]
+    assert (deploy["mode"], deploy["restart_policy"]) == ("replicated", {"condition": "none"})
+    spec = {"Name": "shop_migrate", "Labels": deploy["labels"], "Mode": {"Replicated": {}}}
+    service = {"Spec": {**spec, "TaskTemplate": {}}, "Version": {"Index": 1}}
+    assert not snapshot.has_failed({"Status": {"State": "complete"}}, service)
+    assert drain.mode_of(service) == "ReplicatedJob"
+    assert jobs.unrecorded(history.running_state("shop", [service]), document, None) == ["migrate"]
