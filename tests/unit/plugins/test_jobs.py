@@ -264,4 +264,4 @@ def test_a_job_runs_as_an_ordinary_service_and_still_counts_as_a_job():
     service = {"Spec": {**spec, "TaskTemplate": {}}, "Version": {"Index": 1}}
     assert not snapshot.has_failed({"Status": {"State": "complete"}}, service)
     assert drain.mode_of(service) == "ReplicatedJob"
-    assert jobs.unrecorded(history.running_state("shop", [service]), document, None) == ["migrate"]
+    assert jobs.unrecorded(history.running_state([service], "shop"), document, None) == ["migrate"]
