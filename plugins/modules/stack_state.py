@@ -101,7 +101,8 @@ def run(module: AnsibleModule, engine: Engine) -> None:
             kept = drain.replicas_of({"Spec": spec if stops else stopped.started(spec)})
             tasks = "one on each node" if drain.mode_of(service) == "Global" else str(kept)
             would = "would be " if module.check_mode else ""
-            lines.append(f"{name}: {would}{module.params['state']}, tasks: {tasks}")
+            label = "tasks before" if stops else "tasks"
+            lines.append(f"{name}: {would}{module.params['state']}, {label}: {tasks}")
             if not module.check_mode:
                 wanted = stopped.stopped if stops else stopped.started
                 update(engine, f"/services/{service['ID']}", wanted)

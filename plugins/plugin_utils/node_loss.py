@@ -12,8 +12,8 @@ MORE_MANAGERS = "Keep three managers running: docs/nodes.md."
 # The keys are the causes in stacks/map/swarmwatch/impact.py.
 REMEDIES = {
     "no other node may run it": (
-        "Let a second node meet its constraints. Its data must be on shared storage "
-        "(docs/storage.md), or replicated to another service."
+        "Let a second node meet its constraints. Files then need shared storage "
+        "(docs/storage.md), and a database needs replicas (docs/postgres.md)."
     ),
     "without a quorum nothing is rescheduled": MORE_MANAGERS,
     "its restart policy is none": "Set deploy.restart_policy.condition to any.",

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from .settings import Settings, cluster_key
-from .system import PGDATA, RUNTIME, ClusterError, run
+from .system import PGDATA, RUNTIME, ClusterError, log, run
 
 DAY = 86400
 RESTORE = ("pgbackrest", "--stanza=postgres", "restore")
@@ -125,7 +125,12 @@ def check(settings: Settings) -> None:
             f"postgres_env.REPOSITORY: {settings.repository} on {settings.node} is not writable. "
             "Give that folder to the user 999."
         )
-    backups()
+    if found := backups():
+        log(
+            f"the last backup is from {found[-1].first_target}; a new cluster restores it and its WAL"
+        )
+    else:
+        log("the repository has no backup, so a new cluster starts empty")
 
 
 def require(settings: Settings) -> None:

@@ -133,4 +133,5 @@ def _archive_findings(archive: Archive) -> list[Finding]:
 def _ago(result: LastResult) -> str:
     if result.age is None:
         return "none yet"
-    return f"{result.age // 3600} h {result.age % 3600 // 60} min ago"
+    hours, minutes = divmod(result.age // 60, 60)
+    return f"{hours} h {minutes} min ago" if hours else f"{minutes} min ago"
