@@ -90,6 +90,7 @@ class Evidence:
     # With either of these, `settle` also applies to an update that Swarm calls completed.
     had_failures: bool = False
     lacks_health_check: bool = False
+    since: float = 0.0  # tasks that ended earlier do not explain why the service is not ready yet
 
 
 def evaluate(service: Api, snapshot: Snapshot, evidence: Evidence) -> Result:
@@ -222,6 +223,8 @@ class _Evaluation:
         """Return a result that names the failed task, if there is one."""
         result = self._plain(verdict, message, final)
         tasks, reason = self.tasks if self.state else self.current, self.evidence.rollback_reason
+        since = 0.0 if final else self.evidence.since
+        tasks = [task for task in tasks if state_of(task) not in GONE or changed_at(task) >= since]
         failure = last_failure(self.service, tasks, reason, self.snapshot.node_names)
         if not failure:
             return result

@@ -144,6 +144,7 @@ class Watch:
             settle = max(settle, monitor_seconds(service))
         if not health_check(service):
             settle = max(settle, monitor_seconds(service), UNCHECKED_SETTLE)
+        is_release = name in self.before or update_status(service)
         evidence = Evidence(
             unchanged=not self._is_touched(name, service),
             rollback_reason=history.rollback_reason,
@@ -151,6 +152,7 @@ class Watch:
             keeps_failing=self._keeps_failing(history, current, snapshot.now),
             had_failures=bool(history.failures),
             lacks_health_check=not health_check(service),
+            since=0.0 if is_release else epoch(service.get("UpdatedAt") or ""),
         )
         result = evaluate(service, snapshot, evidence)
         # An update of any service may free capacity in a moment.
@@ -202,7 +204,7 @@ class Watch:
         if self._is_touched(name, service):
             began = epoch(update_status(service).get("StartedAt") or "")
         if not began and name not in self.before:
-            began = epoch(service.get("CreatedAt") or "")
+            began = epoch(service.get("UpdatedAt") or service.get("CreatedAt") or "")
         return min(self.started, began - EARLY_TASK_SECONDS) if began else self.started
 
 

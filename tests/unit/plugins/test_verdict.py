@@ -1133,3 +1133,16 @@ def test_the_next_snapshot_is_taken_when_monitoring_ends(
 ) -> None:
     results = look([task("a", age=age)], update=update, replicas=replicas)
     assert verdict.next_pause(results.values(), NOW) == pytest.approx(pause, abs=0.001)
+
+
+@pytest.mark.parametrize(("age", "is_reported"), [(600, False), (1, True)])
+def test_a_started_service_is_not_blamed_for_failures_before_its_stop(age, is_reported):
+    started = service(replicas=1) | {"CreatedAt": at(900), "UpdatedAt": at(10)}
+    tasks = [task("a", "failed", age=age, err="exit"), task("b", "starting", age=0)]
+    seen, watch = (
+        Snapshot([started], tasks, frozenset("ab"), NODES, NOW),
+        Watch("shop", started=NOW),
+    )
+    results = watch.evaluate(seen)
+    assert bool(results["web"].last_error) == is_reported
+    assert bool(watch.crashed_tasks(results, seen)) == is_reported

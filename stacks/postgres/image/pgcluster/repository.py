@@ -126,9 +126,7 @@ def check(settings: Settings) -> None:
             "Give that folder to the user 999."
         )
     if found := backups():
-        log(
-            f"the last backup is from {found[-1].first_target}; a new cluster restores it and its WAL"
-        )
+        log(f"the last backup is from {found[-1].first_target}; a new cluster starts from it")
     else:
         log("the repository has no backup, so a new cluster starts empty")
 
