@@ -8,6 +8,6 @@ minor_changes:
   - Nodes pull the images of the current and the previous release in advance, so tasks can move while the cluster's registry is down.
   - With ``WATCHDOG`` in ``monitoring_env``, the failure of Prometheus's own node raises an alert.
 bugfixes:
-  - A job before a release ran twice if the leading manager had been the leader before.
+  - A job before a release ran several times if the leading manager had been the leader before.
   - The alert ``NodeDown`` could end and fire again during a slow leader election.
   - "``start.yml`` reported the failures of tasks from before the stop."

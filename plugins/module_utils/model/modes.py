@@ -3,7 +3,7 @@
 """A service's mode, and the label that makes an ordinary service count as a job.
 
 The collection's jobs avoid Swarm's job modes. A manager keeps its job orchestrator when it loses
-the leadership, so it runs each job twice once it leads again (swarmkit, manager/manager.go).
+the leadership, so it repeats each job once it leads again (swarmkit, manager/manager.go).
 """
 
 from __future__ import annotations
