@@ -148,13 +148,15 @@ def check_restart(service: Service) -> Iterator[Finding]:
         yield service_finding("restart-none", service, text, remedy)
     elif restart.condition == "none":
         text = "a task that ends, for whatever reason, is never replaced under 'none'"
-        remedy = "A server needs condition: any, and work that ends deploy.mode: replicated-job."
+        remedy = (
+            "A server needs condition: any, and work that ends goes under stack_definition.before."
+        )
         yield service_finding("restart-none", service, text, remedy)
     elif restart.condition != "any":
         text = f"a task that ends with exit code 0 is never replaced under {restart.condition!r}"
         remedy = (
             "A server needs condition: any (most exit with 0 on SIGTERM, also when unhealthy), and "
-            "work that ends deploy.mode: replicated-job."
+            "work that ends goes under stack_definition.before."
         )
         yield service_finding("restart-on-failure", service, text, remedy)
     if restart.condition != "none" and restart.max_attempts and not restart.window:
