@@ -11,7 +11,7 @@
       credentials: "{{ credentials_folder }}"
       given: "{{ __inputs.given_secrets }}"
       differs: "{{ stack_plan.work.changes | default(false)
-        or (stack_plan.work.prepare.databases | default(false) and __stack_provided.changed | default(false)) }}"
+        or (stack_plan.work.prepare.databases | default(false) and stack_provided.changed | default(false)) }}"
       scheduled: "{{ stack_plan.request.config.schedule | default({}) | list }}"
       is_instance: "{{ __instance }}"
     images: "{{ stack_plan.request.config.images if stack_plan is defined else images_resolved | default(__inputs.known) }}"

@@ -9,6 +9,6 @@
     __stack_members: "{{ stack_plan.request.config.cluster.postgres or [inventory_hostname] }}"
   loop: "{{ __stack_members }}"
   loop_control:
-    break_when: [__stack_provided is failed or __stack_provided.lines is defined]
+    break_when: [stack_provided is failed or stack_provided.lines is defined]
   delegate_to: "{{ item }}"
-  register: __stack_provided
+  register: stack_provided
