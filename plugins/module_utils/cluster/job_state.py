@@ -195,8 +195,8 @@ def _released_job(service: Api, configs: Sequence[Api]) -> Job | None:
     stored = own[str(record["number"])]
     job.release, job.released_at = record["number"], epoch(stored["CreatedAt"])
     recorded = (record["images"].get(name), record["spec_hashes"].get(name))
-    # Specs are compared only if the service changed after its record was written, because another
-    # engine may print the same spec differently.
+    # Specs are compared only if the service changed after the release, because a spec's hash can
+    # differ between Docker versions.
     if service["Version"]["Index"] > stored["Version"]["Index"]:
         specs = [spec for spec in specs if (image_of(spec), history.spec_hash(spec)) == recorded]
     job.spec = specs[0] if specs else None

@@ -99,7 +99,7 @@ def _as_job(body: Mapping[str, Any], is_awaited: bool) -> dict[str, Any]:
 
 
 def _as_service(job: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a job as the ordinary service that runs it. model/modes.py has the reason."""
+    """Return a job as a labelled ordinary service, because Swarm's job modes can repeat it."""
     deploy = job["deploy"]
     labels = {**(deploy.get("labels") or {}), RUNS_ONCE: "true"}
     return {

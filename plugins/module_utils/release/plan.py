@@ -164,7 +164,7 @@ class ReleasePlan:
             current=request.state.current,
             changes=changes,
             deploys=deploys,
-            settled=bool(comparison.settled and is_tidy and not (changes or phases.repairs)),
+            settled=bool(comparison.settled and is_tidy and not changes),
             lines=_lines(request, comparison, lint) if lint else [],
             rejections=rejections,
             hooks=phases.hooks,
@@ -184,9 +184,6 @@ class _Phases:
         self.hooks = request.config.hooks if deploys else {}
         self.obstacles = comparison.obstacles if deploys else {}
         self.paced = deploys and comparison.pace is not None
-        # rolling_update.yml without a tag creates missing databases, even if no service changes.
-        is_asked = request.purpose is Purpose.RELEASE and not request.config.defer
-        self.repairs = is_asked and bool(request.config.databases) and not comparison.deploy_needed
 
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
         steps = self.comparison.steps if self.deploys else []
@@ -194,9 +191,10 @@ class _Phases:
         leftovers = self.obstacles if self.obstacles.get("harmless") else {}
         logs_in = self.deploys and self.request.login
         config, last = self.request.config, self.request.state.last or RecordId()
-        databases = (
-            (self.deploys or self.repairs) and bool(config.databases) and not config.recorded
-        )
+        # rolling_update.yml without a tag creates missing databases, even if no service changes.
+        is_update = self.request.purpose is Purpose.RELEASE and not config.defer
+        repairs = is_update and not self.comparison.deploy_needed
+        databases = (self.deploys or repairs) and bool(config.databases) and not config.recorded
         migrates = databases and any(step["job"] for step in steps)
         if inspect.lints or "before" in self.hooks:
             staged = []
