@@ -96,6 +96,15 @@ def test_each_failure_since_the_start_counts_once(swarm, poller, mode, end, coun
     assert bool(replicas(poller.state, "shop_web")) == (mode == "Replicated")
 
 
+@pytest.mark.parametrize("mode", ["Replicated", "Global"])
+def test_a_completed_job_of_a_release_is_no_failure_and_lacks_no_replica(swarm, poller, mode):
+    swarm.service("shop_migrate", "w1", mode=mode)["Spec"]["Labels"][model.RUNS_ONCE] = "true"
+    poller.poll()
+    swarm.end(swarm.wanted("shop_migrate")[0], "complete")
+    assert values(poller.poll(), "service_task_failures_total", service="shop_migrate") == [0]
+    assert not replicas(poller.state, "shop_migrate")
+
+
 def test_a_release_that_was_rolled_back_is_the_last_and_not_the_current(swarm, poller):
     swarm.release("monsterstack", 10, "2.0", "rolled_back")
     swarm.release("monsterstack", 9, "1.1")

@@ -7,7 +7,7 @@ from urllib.parse import unquote
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import nodes, stopped
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, nodes, stopped
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 from stacks.map.swarmwatch import model
 from stacks.map.swarmwatch.config import Config, ConfigError, Login
@@ -22,7 +22,7 @@ def test_labels_are_those_of_the_collection():
     assert (model.LOCK, model.LEASE, model.STACK) == (lock.CLUSTER, lock.LEASE, lock.STACK)
     assert (model.LOCK, model.LONGEST_LEASE) == (lock.LABEL, lock.OLD_SECONDS)
     assert (model.MAINTENANCE, model.STOPPED) == (nodes.MAINTENANCE, stopped.LABEL)
-    assert model.RELEASE == history.RELEASE_LABEL
+    assert (model.RELEASE, model.RUNS_ONCE) == (history.RELEASE_LABEL, modes.RUNS_ONCE)
 
 
 def test_recorded_releases_are_read_as_the_collection_reads_them():

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import standby
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import topology
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import node_loss
@@ -87,6 +88,12 @@ def test_bundled_services_have_their_own_remedies(service, page):
     services = [{"ID": "web", "Spec": {"Name": service, "TaskTemplate": {}}}]
     reduced = topology.extract([node("m1"), node("w1")], services, [task("m1")])
     assert page in node_loss.estimate(reduced, str)[0].outages[0].remedy
+
+
+def test_a_running_job_is_no_outage():
+    spec = {"Name": "migrate", "Labels": {modes.RUNS_ONCE: "true"}, "TaskTemplate": {}}
+    reduced = topology.extract([node("m1")], [{"ID": "web", "Spec": spec}], [task("m1")])
+    assert [loss.outages for loss in node_loss.estimate(reduced, str)] == [[]]
 
 
 def record(number, verdict="converged"):

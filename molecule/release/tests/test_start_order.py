@@ -93,15 +93,17 @@ def test_work_that_ends_runs_once_and_a_worker_comes_back(make_stack, undo):
         "failure": shell(note("failure"), restart="on-failure", **after),
         "none": shell(note("none"), deploy=never, **after),
     }
-    optional = {"warm": {**DONE, "required": False}}
+    jobs = {"warm": {**DONE, "required": False}, "each": DONE}
     services = {
         "db": database(deploy={"placement": {"constraints": ["node.role == manager"]}}),
         "warm": shell("exit 1", **after),
-        "worker": shell(SLEEP, restart="no", deploy=on_workers, depends_on=optional),
+        "each": shell("redis-cli -h db incr nodes", deploy={"mode": "global"}, **after),
+        "worker": shell(SLEEP, restart="no", deploy=on_workers, depends_on=jobs),
     }
     write(stack, **services, **once)
     verdicts = stack.succeed(UPDATE).verdicts
-    assert verdicts == {**dict.fromkeys([*once, "db", "worker"], "converged"), "warm": "failed"}
+    assert verdicts == {**dict.fromkeys([*once, *services], "converged"), "warm": "failed"}
+    assert int(stack.inside("redis-cli", "get", "nodes", name="db")) == len(cluster().nodes)
     ran = tasks(stack, *once)
     assert stack.succeed(UPDATE).changed == 0
 

@@ -12,6 +12,7 @@ from ..engine.client import epoch, short_name
 from ..engine.host import STACK_LABEL
 from ..model import routes
 from ..model.api import Api
+from ..model.modes import RUNS_ONCE
 from ..model.networks import MTU_OPTION
 from ..model.references import parse_reference
 from ..model.stopped import is_stopped
@@ -89,6 +90,8 @@ def _has_finished(task: Api, spec: Api, serves: bool) -> bool:
     status = task.get("Status") or {}
     if status.get("State") != "complete":
         return False
+    if RUNS_ONCE in (spec.get("Labels") or {}):
+        return True
     policy = (spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
     if policy.get("Condition") == "on-failure":
         # A release records in this label that the stack file says `restart: "no"`.

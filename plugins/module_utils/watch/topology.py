@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..model.api import Api
+from ..model.modes import mode_name
 
 _ALL = None
 _DRIVER = {"Name": _ALL, "Options": {"type": _ALL, "device": _ALL}}
@@ -46,7 +47,7 @@ _TASK = {
 
 def extract(nodes: Sequence[Api], services: Sequence[Api], tasks: Sequence[Api]) -> dict[str, Any]:
     """Return the nodes, the services, and their current tasks without those of jobs."""
-    known = {service["ID"] for service in services}
+    known = {item["ID"] for item in services if not mode_name(item["Spec"]).endswith("Job")}
     current = [
         task
         for task in tasks

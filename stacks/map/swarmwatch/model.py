@@ -19,6 +19,7 @@ from .engine import Api
 STACK = "com.docker.stack.namespace"
 MAINTENANCE = "monsterstack.swarm.maintenance"
 RUN = "monsterstack.swarm.job.run"
+RUNS_ONCE = "monsterstack.swarm.runs-once"
 STOPPED = "monsterstack.swarm.stopped"
 RELEASE = "monsterstack.swarm.release"
 LOCK = "monsterstack.swarm.lock"
@@ -169,6 +170,8 @@ def read_service(service: Api) -> Service:
     container, resources = template.get("ContainerSpec") or {}, template.get("Resources") or {}
     limits, reserved = resources.get("Limits") or {}, resources.get("Reservations") or {}
     mode, options = next(iter((spec.get("Mode") or {"Replicated": {}}).items()))
+    if RUNS_ONCE in labels:
+        mode = f"{mode.removesuffix('Job')}Job"
     return Service(
         id=service["ID"],
         name=spec["Name"],

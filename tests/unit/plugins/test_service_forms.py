@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import networks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, networks
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, restarts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
     diagnosis,
@@ -86,9 +86,14 @@ def ran_for_hours(_service, tasks):
         )
 
 
-def test_long_work_with_restart_no_has_completed():
+@pytest.mark.parametrize(
+    "labels",
+    [{deferred.LABEL: restarts.PATH}, {modes.RUNS_ONCE: "true"}],
+    ids=["restart: no", "job"],
+)
+def test_long_work_has_completed(labels):
     def change(service, tasks):
-        service["Spec"]["Labels"] = {deferred.LABEL: restarts.PATH}
+        service["Spec"]["Labels"] = labels
         ran_for_hours(service, tasks)
 
     cluster = cluster_with("retried", change)
