@@ -9,7 +9,8 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
-from ..module_utils.model import definition, objects
+from ..module_utils.checks.definition_keys import check_lint
+from ..module_utils.model import objects
 from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
@@ -53,7 +54,7 @@ class ActionModule(StackAction):
                 return result
         else:
             rules = {"strict": False, "ignore": {}, **config.lint_rules}
-            if findings := definition.check_lint("lint", rules):
+            if findings := check_lint("lint", rules):
                 return printing.refuse(self, [str(finding) for finding in findings])
         return self._call_manager(step, request, text, {})
 

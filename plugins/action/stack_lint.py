@@ -13,7 +13,8 @@ from ansible.errors import AnsibleOptionsError
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils.checks import lint, swarmkit
-from ..module_utils.model import compose, definition
+from ..module_utils.checks.definition_keys import check_lint
+from ..module_utils.model import compose
 from ..module_utils.model.check_names import rejections
 from ..module_utils.release import jobs
 from ..plugin_utils import deprecated, lint_report, printing
@@ -47,7 +48,7 @@ class ActionModule(printing.Speaking):
         """Lint against the swarm that the inventory describes, and return the result."""
         _validation, args = self.validate_argument_spec(argument_spec=lint.SPEC)
         wishes = {key: args[key] for key in ("strict", "ignore")}
-        if wrong := rejections("stack-files", definition.check_lint("lint", wishes)):
+        if wrong := rejections("stack-files", check_lint("lint", wishes)):
             return printing.refuse(self, wrong)
         swarm = lint.of_inventory(task_vars, args["pins"])
         with suppress(AnsibleOptionsError):  # preflight reports an invalid list

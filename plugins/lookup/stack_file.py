@@ -60,10 +60,11 @@ from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 
 from ..module_utils.checks.command_line import check_typed_words
+from ..module_utils.checks.definition_keys import check_definition
 from ..module_utils.checks.stack_folders import has_services
 from ..module_utils.checks.variables import stack_names
 from ..module_utils.checks.words import Word, check_words
-from ..module_utils.model.definition import FILE, FORMER_FILE, check_definition, is_stack_file
+from ..module_utils.model.definition import FILE, FORMER_FILE, is_stack_file
 from ..plugin_utils import _compat, as_typed
 from ..plugin_utils.stack_files import (
     NO_DEFINITION,

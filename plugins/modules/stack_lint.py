@@ -216,9 +216,10 @@ findings:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.checks import cluster_lint, lint
+from ..module_utils.checks.definition_keys import check_lint
 from ..module_utils.engine.cached import CachedEngine
 from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
-from ..module_utils.model import compose, definition
+from ..module_utils.model import compose
 from ..module_utils.model.text import as_lines, headline
 
 
@@ -226,7 +227,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec={**lint.SPEC, **ENGINE_OPTIONS}, supports_check_mode=True)
     stack = module.params["stack"]
     wishes = {key: module.params[key] for key in ("strict", "ignore")}
-    if wrong := [str(one) for one in definition.check_lint("lint", wishes)]:
+    if wrong := [str(one) for one in check_lint("lint", wishes)]:
         module.fail_json(msg=headline(wrong), findings=as_lines(wrong))
     try:
         result = cluster_lint.run(CachedEngine(module.params["docker_host"]), module.params)

@@ -14,6 +14,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ..module_utils.checks import definition_names
+from ..module_utils.checks.definition_keys import check_evaluated
 from ..module_utils.checks.edge import check_edge_values
 from ..module_utils.checks.inventory import check_tags
 from ..module_utils.checks.refusals import typed_replicas
@@ -21,7 +22,7 @@ from ..module_utils.checks.stacks import check_pins
 from ..module_utils.checks.variables import check_overrides, check_services
 from ..module_utils.model import databases
 from ..module_utils.model.compose import ComposeError
-from ..module_utils.model.definition import ENV, FILE, VARIABLE, check_evaluated, inventory_variable
+from ..module_utils.model.definition import ENV, FILE, VARIABLE, inventory_variable
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.stack_file import TEMPLATE

@@ -7,8 +7,10 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+    check_definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    definition,
     routes,
     stack_file,
 )
@@ -43,7 +45,7 @@ def test_an_example(title, order):
     stack = stack_file.read(files, {"DB_PASSWORD": "new", "OLD_DB_PASSWORD": "old"}, str)
     assert stack.findings + stack.remarks == []
     defined = yaml.safe_load({**BLOCKS[BASE], **BLOCKS[title]}["definition.yml"])
-    assert definition.check_definition("definition.yml", defined) == []
+    assert check_definition("definition.yml", defined) == []
     labels = routes.labels_of("shop", defined["stack_definition"]["routes"])
     assert labels.keys() <= stack.document["services"].keys()
 

@@ -13,10 +13,10 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.monsterstack.swarm.plugins.lookup import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
     check_definition,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.plain_stacks import files_of
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.test_refusals import refused_first, run

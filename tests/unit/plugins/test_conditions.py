@@ -7,6 +7,9 @@ import datetime
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import conditions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+    check_evaluated,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
     check_host_variables,
 )
@@ -14,9 +17,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certifi
     LIFE,
     issue,
     make_ca,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
-    check_evaluated,
 )
 
 NOW = datetime.datetime.now(datetime.UTC)

@@ -9,10 +9,12 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+    check_definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
     SCHEMA,
     Key,
-    check_definition,
     is_stack_file,
 )
 from tests.unit.playing import PROJECT

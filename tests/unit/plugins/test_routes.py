@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
     check_evaluated,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
     balanced,
     beside,
