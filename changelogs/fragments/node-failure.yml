@@ -7,6 +7,7 @@ minor_changes:
   - The doctor says what stops if a node dies, with the remedy.
   - Nodes pull the images of the current and the previous release in advance, so tasks can move while the cluster's registry is down.
   - With ``WATCHDOG`` in ``monitoring_env``, the failure of Prometheus's own node raises an alert.
+  - A plain stack's ``derived_secrets`` can use ``stack_env``.
 bugfixes:
   - A job before a release ran several times if the leading manager had been the leader before.
   - The alert ``NodeDown`` could end and fire again during a slow leader election.

@@ -30,7 +30,7 @@ from ..module_utils.cluster.context import (
 )
 from ..module_utils.model import databases
 from ..module_utils.model.compose import ComposeError, parse
-from ..module_utils.model.definition import inventory_variable
+from ..module_utils.model.definition import VARIABLE, inventory_variable
 from ..module_utils.model.references import parse_reference
 from ..module_utils.model.registries import OWN_PORT, image_in, read_logins
 from ..module_utils.model.relay import Edge
@@ -51,7 +51,7 @@ from ..module_utils.release.inputs import needs_login
 from ..module_utils.release.schedules import without_replicas
 from . import plain_stacks, stack_inputs
 from .documents import complete_stack, compose_document
-from .stack_files import asked_stack, defined, listed_stacks
+from .stack_files import asked_stack, content_of, defined, listed_stacks
 from .variables import Variables
 
 DEFAULT_STACK = "monsterstack"
@@ -369,7 +369,11 @@ class Context:
         stack = self._registered.get(self.run.stack) or self.locate(self.run.stack)
         if stack.get("unread") or stack.get("problem"):
             return {}
-        return dict(defined(self._loader, self.values.templar, stack["file"], [key]).get(key) or {})
+        templar, content = self.values.templar, content_of(self._loader, stack["file"])[VARIABLE]
+        # `secrets` cannot have stack_env, whose values may use a secret.
+        if key == "derived_secrets" and key in content:
+            templar = stack_inputs.with_env(templar, stack, content)[0]
+        return dict(defined(self._loader, templar, stack["file"], [key]).get(key) or {})
 
     def _edge_ca(self) -> str:
         """Return the CA that the edge's clients trust. It is empty with ACME, whose certificate

@@ -264,16 +264,7 @@ def _resolve_stack(
     templar = templar.copy_with_new_env(
         available_variables={**templar.available_variables, VARIABLE: content}
     )
-    env = {}
-    if plain_stacks.is_plain(stack["folder"]):
-        # describe() reports what is wrong with these values.
-        env = of_inventory(templar, name, ("env",))[0].get("env", {})
-        values = plain_stacks.values_of(
-            stack["folder"], content, plain_stacks.given_values(env, "")[0]
-        )
-        templar = templar.copy_with_new_env(
-            available_variables={**templar.available_variables, ENV: values}
-        )
+    templar, env = with_env(templar, stack, content)
     definition = defined(loader, templar, stack["file"], content.keys() - SECRET)
     for key in SECRET:
         values = content.get(key) or {}
@@ -337,6 +328,21 @@ def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
     """Return findings in the form that preflight takes, with `more` of their fields."""
     keys = ("where", "problem", "remedy", *more)
     return [{key: finding.to_json()[key] for key in keys} for finding in findings]
+
+
+def with_env(
+    templar: Templar, stack: Mapping[str, str], content: Mapping[str, Any]
+) -> tuple[Templar, object]:
+    """Return a templar that has a plain stack's `stack_env`, and the inventory's part of it.
+
+    `content` is the unevaluated definition. `describe` reports the errors in these values.
+    """
+    if not plain_stacks.is_plain(stack["folder"]):
+        return templar, {}
+    env = of_inventory(templar, stack["name"], ("env",))[0].get("env", {})
+    values = plain_stacks.values_of(stack["folder"], content, plain_stacks.given_values(env, "")[0])
+    variables = {**templar.available_variables, ENV: values}
+    return templar.copy_with_new_env(available_variables=variables), env
 
 
 def of_inventory(

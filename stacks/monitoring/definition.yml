@@ -59,7 +59,7 @@ stack_definition:
         repeat_interval: 4h
         routes:
           - {matchers: [alertname = Heartbeat], receiver: heartbeat, repeat_interval: 50s}
-      {% if (monitoring_env | default({}, true)).WATCHDOG | default('') | string | lower == 'true' %}
+      {% if stack_env.WATCHDOG == 'true' %}
           - {matchers: [alertname = NodeDown], group_by: [alertname, node]}
       {% endif %}
       inhibit_rules:

@@ -28,6 +28,7 @@ def configuration(folder, **inventory):
     definition = yaml.safe_load((STACK / "definition.yml").read_text())["stack_definition"]
     jinja = jinja2.Environment(undefined=jinja2.StrictUndefined)
     jinja.filters["to_json"] = json.dumps
+    inventory.setdefault("stack_env", {"WATCHDOG": "false"})
     text = jinja.from_string(definition["derived_secrets"]["alertmanager"]).render(inventory)
     (folder / "alertmanager.yml").write_text(text.replace("/etc/alertmanager", str(STACK)))
     return folder / "alertmanager.yml"

@@ -75,7 +75,7 @@ def test_an_earlier_node_that_is_back_does_not_repeat_the_alert_of_a_dead_one(tm
     with serving(ThreadingHTTPServer, Web, inbox) as web:
         receivers = {"webhook_configs": [{"url": f"http://{web}"}]}
         file = configuration(
-            tmp_path, monitoring_receivers=receivers, monitoring_env={"WATCHDOG": True}
+            tmp_path, monitoring_receivers=receivers, stack_env={"WATCHDOG": "true"}
         )
         with alertmanager(file) as url:
             send("dead")

@@ -463,6 +463,7 @@ stack_definition:
   renewable: [token]
   derived_secrets:
     url: "postgres://shop:{{ secret.db }}@db/shop"
+    site: "{{ stack_env.SCHEME }}://{{ stack_env.SITE }}"
     nonce: "{{ range(10 ** 9) | random }}"
 """
 
@@ -473,6 +474,7 @@ def test_a_secret_whose_value_the_stacks_own_file_has(controller: Controller) ->
     folder = controller.folder / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "definition.yml").write_text(SHOP)
+    (folder / ".env").write_text("SCHEME=https\nSITE=default.test\n")
     (folder / "docker-stack.yml").write_text("services: {web: {image: web:1}}\n")
     controller.put()
     services = {"web": {"secrets": ["shop_token_0123456789ab", "shop_url_123456789abc"]}}
@@ -480,11 +482,12 @@ def test_a_secret_whose_value_the_stacks_own_file_has(controller: Controller) ->
         "stacks": {**STACKS, "shop": {"services": services}},
         "stack": "shop",
         "stacks_dir": folder.parent,
-        "given": {"vault_token": "token-of-the-test"},
+        "given": {"vault_token": "token-of-the-test", "shop_env": {"SITE": "shop.test"}},
     }
     done = controller.run(**how)
     assert done.returncode == 0, done.stdout
     assert objects.full_name("shop", "token", KEY, "token-of-the-test") in done.stdout
+    assert objects.full_name("shop", "site", KEY, "https://shop.test") in done.stdout
 
     # No service uses `db` itself, so another one would have been made, and the url with it.
     (controller.credentials / "shop.db").unlink()
