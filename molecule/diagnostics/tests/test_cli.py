@@ -47,7 +47,8 @@ def start(command, *words):
 def test_a_shell_has_the_terminals_size_keys_and_exit_code():
     with start("shell", "web") as terminal:
         terminal.expect("[#$] ")
-        terminal.type("while sleep 1; do stty size; done\r")
+        # The loop is one job, because bash continues its own loop if Ctrl-C meets an exiting stty.
+        terminal.type("sh -c 'while sleep 1; do stty size; done'\r")
         terminal.expect("24 80")
         termios.tcsetwinsize(terminal.keyboard, (31, 99))
         terminal.expect("31 99")
