@@ -55,10 +55,10 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.model.definition import ENV, VARIABLE, inventory_variable
+from ..module_utils.model.definition import VARIABLE, inventory_variable
 from ..plugin_utils import plain_stacks
 from ..plugin_utils.stack_files import content_of, defined
-from ..plugin_utils.stack_inputs import of_inventory
+from ..plugin_utils.stack_inputs import with_env
 
 
 class LookupModule(LookupBase):
@@ -72,16 +72,11 @@ class LookupModule(LookupBase):
         folder, name = terms[0], self.get_option("name")
         if not plain_stacks.is_plain(folder):
             return [{}]
-        given, _wrong = of_inventory(self._templar, name, ("env",))
-        variable = inventory_variable(name, "env")
-        values, _findings = plain_stacks.given_values(given.get("env", {}), variable)
         file = self.get_option("file")
         own = content_of(self._loader, file)[VARIABLE] if file else {}
-        env = plain_stacks.values_of(folder, own, values)
+        templar, given = with_env(self._templar, {"name": name, "folder": folder}, own)
+        values, _findings = plain_stacks.given_values(given, inventory_variable(name, "env"))
         keys = ("files", "profiles", "tag_variable", "config_folders", "databases")
-        templar = self._templar.copy_with_new_env(
-            available_variables={**self._templar.available_variables, ENV: env}
-        )
         definition = defined(self._loader, templar, file, keys) if file else {}
         if (tag := self.get_option("tag")) is not None:
             values[str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)] = tag

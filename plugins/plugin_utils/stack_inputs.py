@@ -333,7 +333,7 @@ def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
 def with_env(
     templar: Templar, stack: Mapping[str, str], content: Mapping[str, Any]
 ) -> tuple[Templar, object]:
-    """Return a templar that has a plain stack's `stack_env`, and the inventory's part of it.
+    """Return (a templar with the variable `stack_env`, the inventory's NAME_env).
 
     `content` is the unevaluated definition. `describe` reports the errors in these values.
     """

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..model.api import Api
-from ..model.modes import mode_name
+from ..release.snapshot import is_job
 
 _ALL = None
 _DRIVER = {"Name": _ALL, "Options": {"type": _ALL, "device": _ALL}}
@@ -47,7 +47,7 @@ _TASK = {
 
 def extract(nodes: Sequence[Api], services: Sequence[Api], tasks: Sequence[Api]) -> dict[str, Any]:
     """Return the nodes, the services, and their current tasks without those of jobs."""
-    known = {item["ID"] for item in services if not mode_name(item["Spec"]).endswith("Job")}
+    known = {service["ID"] for service in services if not is_job(service)}
     current = [
         task
         for task in tasks
