@@ -6,10 +6,11 @@ import itertools
 import os
 import random
 import re
+import sys
 
 import pytest
 
-from tests.machines import evidence, health, sampling
+from tests.machines import containment, evidence, health, sampling
 from tests.machines.cluster import ARTIFACTS, cluster
 from tests.machines.storage import Stack
 from tests.machines.tiny import Tiny
@@ -23,6 +24,10 @@ SEED = os.environ.get("SEED") or str(random.randrange(10_000))
 CULPRIT = pytest.StashKey[str | None]()
 # The next run on the same lab may begin while the last one's networks are still being removed.
 NUMBERS = itertools.count(random.randrange(600))
+
+
+def pytest_configure():
+    sys.addaudithook(containment.audit)
 
 
 @pytest.fixture
