@@ -291,7 +291,8 @@ release:
 running:
   description:
     - What the swarm has, by short service name, with C(image), C(tag), C(digest), C(mode),
-      C(replicas), C(spec_hash), C(version), C(update_state) and C(mounts), names of secrets and
+      C(replicas), C(spec_hash), C(other_spec_hash) (as other Docker versions would give it),
+      C(version), C(update_state) and C(mounts), names of secrets and
       configs.
     - C(drift) names what differs from RV(current), of image, replicas and spec. C(drifted) says
       whether anything does.

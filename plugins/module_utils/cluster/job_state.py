@@ -194,11 +194,15 @@ def _released_job(service: Api, configs: Sequence[Api]) -> Job | None:
         return None
     stored = own[str(record["number"])]
     job.release, job.released_at = record["number"], epoch(stored["CreatedAt"])
-    recorded = (record["images"].get(name), record["spec_hashes"].get(name))
-    # Specs are compared only if the service changed after the release, because a spec's hash can
-    # differ between Docker versions.
+    image, digest = record["images"].get(name), record["spec_hashes"].get(name)
+    # A higher version is no proof of an edit: every leader election raises it too.
     if service["Version"]["Index"] > stored["Version"]["Index"]:
-        specs = [spec for spec in specs if (image_of(spec), history.spec_hash(spec)) == recorded]
+        specs = [
+            spec
+            for spec in specs
+            if image_of(spec) == image
+            and digest in (history.spec_hash(spec), history.other_spec_hash(spec))
+        ]
     job.spec = specs[0] if specs else None
     job.pause = Pause.STOPPED if stopped.is_stopped(service["Spec"]) else None
     if job.schedule.preview:

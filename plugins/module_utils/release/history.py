@@ -64,6 +64,14 @@ def spec_hash(spec: Api) -> str:
     return sha256(rest)
 
 
+def other_spec_hash(spec: Api) -> str:
+    """Hash a Spec as other engines report it: Docker 29.0 and 29.1 add a null MemorySwappiness."""
+    resources = dict(spec["TaskTemplate"].get("Resources") or {})
+    if (value := resources.pop("MemorySwappiness", "absent")) is not None:
+        resources["MemorySwappiness"] = None if value == "absent" else value
+    return spec_hash({**spec, "TaskTemplate": {**spec["TaskTemplate"], "Resources": resources}})
+
+
 def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, Any]]:
     """Return the state of a stack's services by short name.
 
@@ -88,6 +96,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
             "mode": kind.lower(),
             "replicas": (mode[kind] or {}).get("Replicas") if kind == "Replicated" else None,
             "spec_hash": spec_hash(spec),
+            "other_spec_hash": other_spec_hash(spec),
             "version": service["Version"]["Index"],
             "update_state": (service.get("UpdateStatus") or {}).get("State"),
             "stopped": stopped.is_stopped(service["Spec"]),
@@ -108,7 +117,10 @@ def drift(name: str, running: Api, record: Record | None) -> list[str]:
         found.append("image")
     if running["replicas"] != record["replicas"].get(name):
         found.append("replicas")
-    if running["spec_hash"] != record["spec_hashes"].get(name):
+    if record["spec_hashes"].get(name, "") not in (
+        running["spec_hash"],
+        running.get("other_spec_hash"),
+    ):
         found.append("spec")
     return found
 

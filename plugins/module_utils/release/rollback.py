@@ -76,7 +76,7 @@ def is_beyond(summary: Mapping[str, Any], earlier: str = "previous") -> bool:
         return any(image != before.get(name) for name, image in images.items())
     specs = previous.get("spec_hashes") or {}
     return any(
-        live["spec_hash"] != specs.get(name)
+        specs.get(name, "") not in (live["spec_hash"], live.get("other_spec_hash"))
         if "spec" in live["drift"]
         else name not in now and name not in before
         for name, live in running.items()

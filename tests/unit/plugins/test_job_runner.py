@@ -85,10 +85,10 @@ class Swarm:
         version = {"Index": next(self.versions)}
         self.service.update(PreviousSpec=self.service.get("Spec"), Spec=spec, Version=version)
 
-    def release(self, image, schedule=EVERY_TEN, verdict="converged"):
+    def release(self, image, schedule=EVERY_TEN, verdict="converged", **template):
         labels = {lock.STACK: "shop", **({LABEL: schedule.label()} if schedule else {})}
         spec = {"Name": "shop_mail", "Labels": labels, "Mode": {"Replicated": {"Replicas": 0}}}
-        self.update({**spec, "TaskTemplate": {"ContainerSpec": {"Image": image}}})
+        self.update({**spec, "TaskTemplate": {"ContainerSpec": {"Image": image}, **template}})
         document = {"services": {"mail": {"image": image, "deploy": {"labels": labels}}}}
         about = {"tag": "1", "verdict": verdict, "who": "", "when": "", "secrets": []}
         running, number = history.running_state([self.service], "shop"), next(self.versions)
@@ -274,3 +274,22 @@ def test_the_role_installs_all_that_the_program_imports(tmp_path):
         shutil.copy(PROJECT / "plugins/module_utils" / name, tmp_path / "swarm_jobs" / name)
     command = [sys.executable, "-ESc", "import swarm_jobs.cluster.job_runner"]
     subprocess.run(command, cwd=tmp_path, check=True)
+
+
+@pytest.mark.parametrize(
+    ("released", "reported", "is_same"),
+    [
+        pytest.param({}, {"MemorySwappiness": None}, True, id="upgraded to 29.1"),
+        pytest.param({"MemorySwappiness": None}, {}, True, id="upgraded from 29.1"),
+        pytest.param({}, {"MemorySwappiness": 0}, False, id="edited"),
+    ],
+)
+def test_another_engine_after_an_election_is_no_edit(swarm, released, reported, is_same):
+    swarm.release("mail:2", Resources=released)
+    record = history.current_record(history.read_records(swarm.get("/configs")))
+    swarm.service["Spec"]["TaskTemplate"]["Resources"] = reported
+    swarm.service["Version"] = {"Index": next(swarm.versions)}
+    swarm.tick(10)
+    assert swarm.started == ["mail:2"] * is_same
+    running = history.running_state([swarm.service], "shop")["mail"]
+    assert history.drift("mail", running, record) == ([] if is_same else ["spec"])
