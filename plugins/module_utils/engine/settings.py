@@ -92,15 +92,23 @@ def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: 
             "live-restore is on, and an engine with live-restore cannot be in a Swarm. Set it to "
             "false or null in docker_engine_config."
         )
-    if str(settings.get("firewall-backend") or "").startswith("nftables"):
+    engine, features = info["engine"], settings.get("features")
+    version = versions.parse(engine["version"] or "")
+    # An older engine ignores the feature, and would restart outside its swarm.
+    has_feature = (
+        version
+        and version >= (29, 10, 0)
+        and isinstance(features, Mapping)
+        and features.get("swarm-nftables")
+    )
+    if str(settings.get("firewall-backend") or "").startswith("nftables") and not has_feature:
         found.append(
-            "firewall-backend is nftables, and an engine with it cannot be in a Swarm. Set it to "
+            "firewall-backend is nftables, and an engine with it cannot be in a Swarm, except "
+            "Docker 29.10 or newer with the experimental feature swarm-nftables. Set it to "
             "null or iptables in docker_engine_config."
         )
-    engine = info["engine"]
     if not 576 <= engine_mtu(settings) <= 65535:
         found.append(f"{engine_mtu(settings)} is not an MTU. Set swarm_mtu to one like 1450.")
-    version = versions.parse(engine["version"] or "")
     if version and version < (24, 0, 0) and "default-network-opts" in settings:
         found.append(
             f"the cluster's MTU is {engine_mtu(settings)}, and Docker {engine['version']} cannot "

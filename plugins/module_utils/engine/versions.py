@@ -37,6 +37,13 @@ KNOWN_BUGS = (
     ),
     KnownBug((29, 0, 0), (29, 2, 0), _NO_ESP, "moby/moby#51798", encrypted=True),
     KnownBug(
+        (29, 1, 0),
+        (29, 4, 3),
+        "a large Raft snapshot is corrupted on its way to a new or lagging manager",
+        "moby/moby#52441",
+        blocks=False,
+    ),
+    KnownBug(
         (29, 6, 0),
         (29, 6, 99),
         "a task fails when its pull is denied, although the node has the image",
@@ -48,6 +55,13 @@ KNOWN_BUGS = (
         (29, 8, 2),
         "a published port cannot be reached from inside its own node",
         "moby/moby#53713",
+        blocks=False,
+    ),
+    KnownBug(
+        (29, 9, 0),
+        (29, 9, 99),
+        "tasks cannot reach a published port of their own node if it runs ufw",
+        "moby/moby#54006",
         blocks=False,
     ),
 )

@@ -72,7 +72,10 @@ def test_untested_engines(version, untested):
     assert versions.is_untested(version) is untested
 
 
-@pytest.mark.parametrize(("version", "bugs"), [("29.8.1", 1), ("29.8.2", 1), ("29.9.0", 0)])
+@pytest.mark.parametrize(
+    ("version", "bugs"),
+    [("29.8.1", 1), ("29.8.2", 1), ("29.9.0", 1), ("29.10.0", 0), ("29.4.3", 1), ("29.5.0", 0)],
+)
 def test_the_bug_of_29_8(version, bugs):
     assert len(versions.bugs_of(version)) == bugs
 

@@ -226,9 +226,9 @@ RELEASES = {
         True,
         [],
     ),
-    "bad engine joins": ([node("a"), node("b", version="29.1.3")], stack(True), True, ["error"]),
-    "bad engine is in": ([node("a"), node("b", True, "29.1.3")], stack(True), True, ["warning"]),
-    "bad engine, harmless": ([node("a"), node("b", version="29.1.3")], stack(), True, []),
+    "bad engine joins": ([node("a"), node("b", version="29.0.4")], stack(True), True, ["error"]),
+    "bad engine is in": ([node("a"), node("b", True, "29.0.4")], stack(True), True, ["warning"]),
+    "bad engine, harmless": ([node("a"), node("b", version="29.0.4")], stack(), True, []),
 }
 
 

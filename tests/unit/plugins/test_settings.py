@@ -122,6 +122,17 @@ def test_no_setting_parts_an_engine_from_its_data(
     assert refusal in "".join(said)
 
 
+@pytest.mark.parametrize(
+    ("version", "feature", "rejections"),
+    [("29.10.0", True, 0), ("29.10.0", False, 1), ("29.5.0", True, 1)],
+)
+def test_nftables_needs_an_engine_with_the_feature(version, feature, rejections):
+    facts = machine("w1")
+    facts["engine"]["version"] = version
+    wished = {"firewall-backend": "nftables", "features": {"swarm-nftables": feature}}
+    assert len(engine_refusals(wished, facts, "w1")) == rejections
+
+
 def test_an_empty_engine_gets_any_folder() -> None:
     assert engine_refusals({"data-root": "/srv/docker"}, machine("w1"), "w1") == []
 
