@@ -87,7 +87,9 @@ networks:
   type: list
   elements: dict
 neighbours:
-  description: The doctor's findings about services that meet another stack's in a network.
+  description:
+    - The doctor's findings about services that meet another stack's in a network, and about
+      networks that are nearly full.
   returned: with O(neighbours=true), if the manager answers
   type: list
   elements: dict
@@ -156,6 +158,7 @@ from ..module_utils.cluster import endpoint_state, job_runs, job_state
 from ..module_utils.engine import host, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.frames import demultiplex
+from ..module_utils.model import subnets
 from ..module_utils.model.schedule import is_run
 from ..module_utils.watch import drift, edge, scheduled_jobs, status, topology
 
@@ -204,6 +207,9 @@ def read_swarm(
     }
     if with_neighbours:
         findings = neighbours.check_running(services, networks)
+        pool = subnets.Pool.of(info.get("Cluster") or {})
+        used = subnets.uses(networks, with_runs, tasks, nodes)
+        findings += subnets.check_running(pool, networks, used)
         found["neighbours"] = [finding.to_json() for finding in findings]
     if with_topology:
         found["topology"] = topology.extract(nodes, services, tasks)

@@ -10,9 +10,10 @@ from typing import Any
 
 from ..engine import host
 from ..engine.client import Engine, EngineError, short_name, stack_filter
-from ..model import compose, placement, references, relay
+from ..model import compose, placement, references, relay, subnets
 from ..model.findings import Finding
 from ..model.routes import EDGE, are_read, claims
+from ..model.schedule import labels_of
 from ..release import volumes
 from . import data, lint, neighbours, swarmkit
 from .capacity import room_lines
@@ -45,12 +46,22 @@ def containerd_version(engine: Engine) -> str:
     return next((part["Version"] for part in parts if part.get("Name") == "containerd"), "")
 
 
-def subnet_size(engine: Engine) -> int | None:
-    """The prefix length of networks that name no subnet; None where the engine does not say."""
+def address_pool(engine: Engine) -> subnets.Pool:
+    """Return the swarm's pool, which is empty where the engine does not report it."""
     try:
-        return int(engine.get("/swarm").get("SubnetSize") or 0) or None
+        return subnets.Pool.of(engine.get("/swarm"))
     except EngineError:
-        return None
+        return subnets.Pool.of({})
+
+
+def used_by_others(engine: Engine, stack: str) -> dict[str, subnets.Use]:
+    """Return by network what the services outside a stack use."""
+    return subnets.uses(
+        engine.get("/networks", filters={"scope": ["swarm"]}),
+        [one for one in engine.get("/services") if labels_of(one).get(host.STACK_LABEL) != stack],
+        engine.get("/tasks", filters={"desired-state": ["running"]}),
+        engine.get("/nodes"),
+    )
 
 
 def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -> Swarm:
@@ -191,7 +202,10 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
         found, prepared = lint.lint(document, stack, swarm), data.Outcome(swarm.free)
     else:
         found, prepared = lint.with_data(release_of(engine, params, document), swarm, said, hooked)
-    found += swarmkit.check(stack, given, swarm.free, swarm.networks, hooked, subnet_size(engine))
+    pool, others = address_pool(engine), used_by_others(engine, stack)
+    found += swarmkit.check(
+        stack, given, swarm.free, swarm.networks, hooked, pool.size, others, pool
+    )
     found += _check_names(engine, stack, given)
     has_workers = any(node.role == "worker" for node in swarm.free)
     wishes = {key: params[key] for key in ("strict", "ignore")}

@@ -24,10 +24,10 @@ from ..model.compose import Service
 from ..model.findings import Finding, Level
 from ..model.placement import Node, eligible, read_constraints
 from ..model.rules import RULES
+from ..model.subnets import NETWORK_REMEDY, POOL_REMEDY, Pool, Subnet, Use, capacity, held, parsed
 
 Body = Mapping[str, Any]
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)
-Subnet = ipaddress.IPv4Network
 
 MIB = 2**20
 NAMESPACE = "com.docker.stack.namespace"
@@ -70,6 +70,8 @@ class _Stack:
     name: str
     parsed: compose.Compose
     nodes: Sequence[Node]
+    others: Mapping[str, Use]
+    pool: Pool | None
 
     def places(self, service: Service) -> list[Node]:
         return eligible(self.nodes, read_constraints(service.constraints)[0])
@@ -91,13 +93,16 @@ def check(
     networks: Mapping[str, Body] | None = None,
     hooked: bool = False,
     subnet_size: int | None = None,
+    others: Mapping[str, Use] | None = None,
+    pool: Pool | None = None,
 ) -> list[Finding]:
     """Return the findings of a stack file. Raises ComposeError.
 
     `networks` are the engine's entries by name. `hooked` says that tasks of the stack's own run
     first, which may install plugins. `subnet_size` is the prefix length of new networks.
+    `others` has by network what the services outside this stack use.
     """
-    stack = _Stack(name, compose.parse(document), nodes)
+    stack = _Stack(name, compose.parse(document), nodes, others or {}, pool)
     found: list[Finding] = []
     for key, service in stack.parsed.services.items():
         body, where = document["services"][key] or {}, f"service {key}"
@@ -317,7 +322,8 @@ def _networks(stack: _Stack, there: Mapping[str, Body], size: int | None) -> Ite
         for key in service.networks or ("default",):
             members.setdefault(key, []).append(service)
     # A network that the allocator has failed on has no driver, and holds no addresses.
-    taken = {name: _held(one) for name, one in there.items() if one.get("Driver") == "overlay"}
+    taken = {name: held(one) for name, one in there.items() if one.get("Driver") == "overlay"}
+    from_pool = 0
     # Docker's client creates only the networks that a service uses.
     for key, services in members.items():
         body = stack.parsed.networks.get(key, {})
@@ -330,15 +336,17 @@ def _networks(stack: _Stack, there: Mapping[str, Body], size: int | None) -> Ite
             texts = _texts([one["subnet"] for one in configs if one and one.get("subnet")])
             overlay = (body.get("driver") or "overlay") == "overlay"
             yield from _found("network-rejected", where, _subnets(texts, taken if overlay else {}))
-            taken[full] = _parsed(texts) if overlay else []
+            taken[full] = parsed(texts) if overlay else []
             chosen = [Subnet((0, size))] if overlay and size and not configs else []
-        yield from _check_size(stack, where, services, taken.get(full) or chosen)
+            from_pool += len(chosen)
+        yield from _check_size(stack, full, services, taken.get(full) or chosen)
+    yield from _check_pool(stack, from_pool, [one for some in taken.values() for one in some])
     published = [
         service
         for service in stack.parsed.services.values()
         if any(port.mode != "host" for port in service.ports)
     ]
-    yield from _check_size(stack, f"network {INGRESS}", published, taken.get(INGRESS, []))
+    yield from _check_size(stack, INGRESS, published, taken.get(INGRESS, []))
 
 
 def _name(stack: _Stack, full: str, body: Body, there: Body | None) -> Problems:
@@ -354,55 +362,51 @@ def _name(stack: _Stack, full: str, body: Body, there: Body | None) -> Problems:
         yield "exists and is not this stack's, so the stack cannot create it", remedy
 
 
-def _held(network: Body) -> list[Subnet]:
-    return _parsed(
-        [one.get("Subnet", "") for one in (network.get("IPAM") or {}).get("Config") or ()]
-    )
-
-
-def _parsed(texts: Sequence[str]) -> list[Subnet]:
-    """Parse IPv4 subnets. Skip 0.0.0.0/N, whose address newer engines choose themselves."""
-    found = []
-    for text in texts:
-        if "/" in text and not text.startswith("0.0.0.0/"):
-            try:
-                found.append(Subnet(text, strict=False))
-            except ValueError:
-                continue
-    return found
-
-
 def _subnets(texts: Sequence[str], taken: Mapping[str, Sequence[Subnet]]) -> Problems:
     for text in texts:
         if ":" in text or text.startswith("0.0.0.0/"):
             continue
-        if not (parsed := _parsed([text])):
+        if not (valid := parsed([text])):
             yield f"{text} is not a subnet", "Write it like 10.20.0.0/24."
-        elif str(parsed[0]) != text:
-            yield f"{text} is not a subnet", f"Write {parsed[0]}."
+        elif str(valid[0]) != text:
+            yield f"{text} is not a subnet", f"Write {valid[0]}."
         else:
             for name, others in taken.items():
-                for other in filter(parsed[0].overlaps, others):
+                for other in filter(valid[0].overlaps, others):
                     problem = f"its subnet {text} overlaps {other} of the network {name}"
                     yield problem, "Choose another subnet, or leave `ipam` out."
 
 
+def _check_pool(stack: _Stack, needed: int, taken: Sequence[Subnet]) -> Iterator[Finding]:
+    if needed and stack.pool and stack.pool.ranges and needed > (free := stack.pool.free(taken)):
+        text = f"has {free} free subnets, and the stack's new networks need {needed}"
+        finding = Finding(Level.ERROR, "address pool", text, POOL_REMEDY, "network-full")
+        yield by_internals(finding, stack.nodes)
+
+
 def _check_size(
-    stack: _Stack, where: str, services: Sequence[Service], subnets: Sequence[Subnet]
+    stack: _Stack, name: str, services: Sequence[Service], subnets: Sequence[Subnet]
 ) -> Iterator[Finding]:
     """Check a network's size: each task, virtual IP and node with a task takes an address."""
     running = [one for one in services if not one.mode.endswith("-job")]
     if not subnets or not running:
         return
-    free = sum(max(one.num_addresses - 3, 0) for one in subnets)  # network, gateway, broadcast
+    free, others = capacity(subnets), stack.others.get(name, Use())
     tasks = sum(map(stack.tasks, running))
     least = tasks + sum(one.endpoint_mode != "dnsrr" for one in running)
-    nodes = min(tasks, len({node.name for one in running for node in stack.places(one)}))
+    least += len(others.addresses)
+    places = [node for one in running for node in stack.places(one)]
+    joining = {node.name for node in places if node.node_id not in others.nodes}
+    nodes = len(others.nodes) + min(tasks, len(joining))
     most = least + nodes + sum(one.update.order == "start-first" for one in running)
-    least += min(tasks, 1)
+    least += len(others.nodes) or min(tasks, 1)
     if max(least, most) > free:
         rule, needed = ("network-full", least) if least > free else ("network-tight", most)
         text = f"has {free} addresses, and tasks, virtual IPs and nodes need "
         text += f"{'at least' if least > free else 'up to'} {needed}"
         remedy = "Use fewer replicas, or a network with a larger subnet under `ipam`."
-        yield by_internals(Finding(RULES[rule].level, where, text, remedy, rule), stack.nodes)
+        if others.addresses:
+            text += f", of which other stacks use {len(others.addresses)}"
+            remedy = NETWORK_REMEDY
+        finding = Finding(RULES[rule].level, f"network {name}", text, remedy, rule)
+        yield by_internals(finding, stack.nodes)

@@ -104,7 +104,9 @@ RULES: dict[str, Rule] = {
     "network-rejected": _error(
         "a network whose name or subnet is invalid or taken, so that Swarm cannot create it"
     ),
-    "network-full": _error("a subnet with too few addresses for the tasks"),
+    "network-full": _error(
+        "a subnet with too few addresses for the tasks of all stacks, or a full address pool"
+    ),
     "network-tight": _warning("a subnet that is full when tasks spread, or during an update"),
     # What Swarm or the engine rejects
     "spec-rejected": _error(

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..engine.client import Engine, EngineError, stack_filter
 from ..engine.specs import update
-from ..model import objects, stopped
+from ..model import objects, stopped, subnets
 from . import history
 
 
@@ -52,8 +52,13 @@ def create_networks(engine: Engine, names: Collection[str], encrypted: bool) -> 
     options = {"encrypted": "true"} if encrypted else {}
     created = missing()
     for name in created:
+        pool = subnets.Pool.of(engine.get("/swarm"))
+        subnet = pool.large_subnet(name, subnets.held(*engine.get("/networks")))
+        ipam = (
+            {"IPAM": {"Driver": "default", "Config": [{"Subnet": str(subnet)}]}} if subnet else {}
+        )
         try:
-            engine.post("/networks/create", {**body, "Name": name, "Options": options})
+            engine.post("/networks/create", {**body, **ipam, "Name": name, "Options": options})
         except EngineError:
             if name in missing():  # else the release of another stack was faster
                 raise
