@@ -61,6 +61,7 @@ nav:
   - Cluster:
       - nodes.md
       - patching.md
+      - unattended.md
       - node-failure.md
       - bastion.md
       - credentials.md

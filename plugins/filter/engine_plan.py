@@ -64,6 +64,9 @@ options:
   updates:
     description: The mode of automatic updates, V(unmanaged), V(nightly) or V(never).
     type: str
+  metrics:
+    description: Whether the host gets the timer that writes its metrics.
+    type: bool
   firewall:
     description: Whether the firewall is wanted, which needs a package.
     type: bool
@@ -85,7 +88,7 @@ RETURN = r"""
 _value:
   description:
     - C(parts) is what this host needs, of V(peers), V(install), V(configure), V(kernel), V(idle),
-      V(updates).
+      V(updates), V(metrics).
     - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
     - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
       node of a running cluster gets new ones.

@@ -319,6 +319,11 @@ backups:
     - Null without scheduled backups.
   returned: always
   type: dict
+metrics_timer:
+  description: Whether the timer that writes the host's metrics is enabled; null without systemd.
+  returned: always
+  type: bool
+  version_added: 0.2.0
 job_timer:
   description: Whether the timer of scheduled jobs runs; null if it is not installed.
   returned: always
@@ -387,6 +392,7 @@ from ..module_utils.engine import (
     host,
     host_parsers,
     idle,
+    metrics_timer,
     peer_rules,
     sysctl,
     system,
@@ -423,6 +429,7 @@ WRITTEN_BY_ROLES = (
     host.UNCHECKED_FILE,
     idle.PROGRAM,
     idle.UNIT,
+    *metrics_timer.WRITTEN,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",
     "/var/lib/monsterstack-swarm/stacks/*/compose.yml",
 )
@@ -571,6 +578,7 @@ def main() -> None:
             "restic": module.get_bin_path("restic") is not None,
         },
         backups=backups.look(),
+        metrics_timer=metrics_timer.is_enabled(),
         job_timer=job_timer_runs(),
         files=file_hashes(),
         exposed=exposed(),

@@ -122,7 +122,9 @@ root_certificate_not_after:
   returned: always
   type: str
 registries:
-  description: Registries that the engine trusts by a CA of its own, with C(not_after) or C(error).
+  description:
+    - Registries that the engine trusts by a CA of its own, with C(not_before), C(not_after) and
+      C(ca_not_after), or with C(error).
   returned: always
   type: dict
 disks:
@@ -332,8 +334,14 @@ def read_registry_certificates() -> dict[str, dict[str, str | None]]:
                 context.wrap_socket(plain, server_hostname=registry) as secure,
             ):
                 der = secure.getpeercert(binary_form=True) or b""
-            not_after = parse_certificate(ssl.DER_cert_to_PEM_cert(der))["not_after"]
-            found[name] = {"not_after": not_after, "error": None}
+            served = parse_certificate(ssl.DER_cert_to_PEM_cert(der))
+            authority = parse_certificate(Path(path).read_text("utf-8", "replace"))
+            found[name] = {
+                "not_before": served["not_before"],
+                "not_after": served["not_after"],
+                "ca_not_after": authority["not_after"],
+                "error": None,
+            }
         except (OSError, ValueError) as error:
             found[name] = {"not_after": None, "error": str(error)}
     return found

@@ -54,7 +54,7 @@ services:
         monsterstack.swarm.shared-edge: "true"  # it scrapes the proxies there
         monsterstack.swarm.deferred: >-
           deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids
-          configs.tasks-05530b configs.jobs-2186b5 configs.cluster-2727c4 configs.postgres-2d3b12
+          configs.tasks-05530b configs.jobs-2186b5 configs.cluster-2727c4@2 configs.postgres-2d3b12 configs.expiry-8c06b5
 
   alertmanager:
     <<: *confined
@@ -95,6 +95,8 @@ services:
       - --web.external-url=https://prometheus.${DOMAIN}
       - --storage.tsdb.path=/tmp/data
       - --storage.tsdb.retention.time=2h
+      # By default a compaction allocates 512 MiB, and a tmpfs counts against the memory limit.
+      - --storage.tsdb.max-block-chunk-segment-size=1MB
     user: "65534:65534"
     secrets: [web, prometheus_password]
     volumes:
@@ -109,6 +111,8 @@ services:
       update_config: {<<: *update, order: start-first}
       resources:
         limits: {cpus: "0.50", memory: 256M, pids: 500}
+      labels:
+        monsterstack.swarm.deferred: command.--storage.tsdb.max-block-chunk-segment-size
 
   watchdog-alertmanager:
     <<: *confined

@@ -23,8 +23,8 @@ DOMAIN = "monsterstack.local"
 PORTS = {"prometheus": 9090, "alertmanager": 9093, "map": 8090}
 RECEIVER_PORT = 9099
 # The receiver listens only while a test runs, so deliveries between two runs fail. Three machines
-# on two cores are always busy.
-EXPECTED = ("Heartbeat", "NotificationsFailing", "CpuBusy")
+# on two cores are always busy, and nobody patches their image.
+EXPECTED = ("Heartbeat", "NotificationsFailing", "CpuBusy", "SecurityUpdatesPending")
 
 
 @functools.cache

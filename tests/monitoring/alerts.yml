@@ -250,6 +250,24 @@ tests:
               summary: The certificate of a.example.com expires in 10d 0h 0m 0s.
               command: ansible-playbook playbooks/doctor.yml
 
+  - name: a long-lived certificate gets two months' notice
+    interval: 5m
+    input_series:
+      - {series: 'swarm_certificate_expiry_timestamp_seconds{host="due"}', values: 5098560+0x5}
+      - {series: 'swarm_certificate_start_timestamp_seconds{host="due"}', values: -66181440+0x5}
+      - {series: 'swarm_certificate_expiry_timestamp_seconds{host="early"}', values: 5271360+0x5}
+      - {series: 'swarm_certificate_start_timestamp_seconds{host="early"}', values: -66008640+0x5}
+      - {series: 'swarm_certificate_expiry_timestamp_seconds{host="short"}', values: 3456960+0x5}
+      - {series: 'swarm_certificate_start_timestamp_seconds{host="short"}', values: -4319040+0x5}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: CertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, host: due}
+            exp_annotations:
+              summary: The certificate of due expires in 59d 0h 0m 0s.
+              command: ansible-playbook playbooks/doctor.yml
+
   - name: a tenth of the requests fail
     interval: 10s
     input_series:

@@ -5,11 +5,14 @@ from __future__ import annotations
 import json
 import subprocess
 import threading
+from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import support
 
 HERE = Path(__file__).parent
 STACK = HERE.parents[1] / "stacks/monitoring"
@@ -28,17 +31,40 @@ def alerts():
 
 
 def test_the_cases_pass():
-    promtool("test", "rules", HERE / "alerts.yml", HERE / "postgres.yml")
+    promtool("test", "rules", HERE / "alerts.yml", HERE / "expiry.yml", HERE / "postgres.yml")
 
 
 def test_each_alert_fires_in_a_case_and_has_a_command_and_a_row_in_the_docs():
     cases = yaml.safe_load((HERE / "alerts.yml").read_text())["tests"]
+    cases += yaml.safe_load((HERE / "expiry.yml").read_text())["tests"]
     checks = [check for case in cases for check in case.get("alert_rule_test", [])]
     assert {check["alertname"] for check in checks if check.get("exp_alerts")} == set(alerts())
     bare = [name for name, rule in alerts().items() if "command" not in rule["annotations"]]
     assert bare == ["Heartbeat"]
     page = (HERE.parents[1] / "docs/monitoring.md").read_text()
     assert [name for name in alerts() if f"| `{name}` |" not in page] == []
+
+
+def test_the_alert_has_the_same_ends_of_support_as_the_doctor(tmp_path):
+    series, expected = [], []
+    for product in support.PRODUCTS:
+        limits = [limit for span in product.spans for limit in (span.first, span.last)]
+        tags = {f"v{a}.{min(b + step, 99)}.1" for a, b in limits for step in range(-b, 2)}
+        tags |= {"latest", *(f"{major}-alpine" for major in range(15))}
+        days = sorted(span.end for span in product.spans)
+        for path in (*product.paths, f"other/{product.paths[0]}"):
+            for tag in tags:
+                image = path if "alpine" in tag else f"mirror:5000/{path}"
+                name = f'swarm_service_info{{image="{image}", tag="{tag}"}}'
+                series.append({"series": name, "values": "1"})
+                ends = [day for day in days if support.unsupported(image, tag, day + timedelta(1))]
+                name = f'service:support_end:date{{path="{path}", tag="{tag}"}}'
+                expected += [{"labels": name, "value": int(f"{day:%Y%m%d}")} for day in ends[:1]]
+    check = {"expr": "service:support_end:date", "eval_time": "1m", "exp_samples": expected}
+    case = {"interval": "1m", "input_series": series, "promql_expr_test": [check]}
+    file = {"rule_files": [str(STACK / "rules/expiry.yml")], "tests": [case]}
+    (tmp_path / "cases.yml").write_text(json.dumps(file))
+    promtool("test", "rules", tmp_path / "cases.yml")
 
 
 def node(name, state):

@@ -7,6 +7,8 @@ import subprocess
 import urllib.request
 from http.server import ThreadingHTTPServer
 
+import yaml
+
 from tests.monitoring.test_receivers import Web, alertmanager, configuration, serving
 from tests.monitoring.test_rules import HERE, STACK, SWARM, Docker, node, promtool
 
@@ -57,6 +59,28 @@ def test_it_reports_the_monitoring_node_but_no_other_or_drained_node(tmp_path, m
     assert [alert["labels"] for alert in message["alerts"]] == [
         {"alertname": "NodeDown", "node": "home", "severity": "critical"}
     ]
+
+
+def test_a_compaction_fits_into_the_memory_limit(tmp_path):
+    """A limit on the size of files stands in for the tmpfs. The first compaction takes a minute."""
+    service = yaml.safe_load((STACK / "docker-stack.yml").read_text())["services"]["watchdog"]
+    limit = int(service["deploy"]["resources"]["limits"]["memory"].removesuffix("M")) * 2**20
+    rules = "groups: [{name: a, interval: 1s, rules: [{record: a, expr: vector(1)}]}]"
+    (tmp_path / "rules.yml").write_text(rules)
+    (tmp_path / "prometheus.yml").write_text("rule_files: [rules.yml]")
+    command = ["timeout", "300", "prlimit", f"--fsize={limit // 2}", "prometheus"]
+    command += [flag.replace("/tmp", ".") for flag in service["command"] if "--storage" in flag]
+    command += ["--config.file=prometheus.yml", "--web.listen-address=127.0.0.1:0"]
+    command += ["--storage.tsdb.min-block-duration=10s"]
+    with subprocess.Popen(command, cwd=tmp_path, stderr=subprocess.PIPE, text=True) as process:
+        ends = (
+            one
+            for one in process.stderr
+            if "Head GC completed" in one or "compaction failed" in one
+        )
+        outcome = next(ends, "")
+        process.terminate()
+    assert list(tmp_path.glob("data/*/meta.json")), outcome
 
 
 def test_an_earlier_node_that_is_back_does_not_repeat_the_alert_of_a_dead_one(tmp_path):

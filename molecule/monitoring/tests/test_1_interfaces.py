@@ -156,3 +156,15 @@ def test_the_memory_of_monitoring_is_noted():
     megabytes = {one["metric"]["service"]: round(float(one["value"][1]) / 1e6) for one in found}
     note("monitoring", "memory in MB", total=sum(megabytes.values()), **megabytes)
     assert len(megabytes) == 6
+
+
+def test_the_timer_reports_the_registrys_expiry():
+    home().run("systemctl is-active swarm-metrics.timer && systemctl start swarm-metrics.service")
+    days = "(swarm_registry_certificate_expiry_timestamp_seconds - time()) / 86400"
+    wanted = f"{days} > 820 < 826 and on (node) swarm_host_reboot_required == 0"
+    until(lambda: bool(query(wanted)), 120, "the timer's metrics")
+
+
+def test_the_shared_networks_are_large():
+    command = "docker network inspect edge monitoring -f '{{(index .IPAM.Config 0).Subnet}}'"
+    assert cluster().managers[0].run(command).split() == ["10.204.224.0/20", "10.204.208.0/20"]

@@ -87,7 +87,7 @@ def expiry_remarks(values: Values, now: datetime.datetime) -> list[str]:
         end = certificates.load(pair).not_valid_after_utc if pair else None
     except CertificateError:
         return []  # check_certificates reports it
-    days = whole(values.get("registry_certificate_renew_days", 30))
+    days = whole(values.get("registry_certificate_renew_days", 60))
     if end is None or end >= now + datetime.timedelta(days=days):
         return []
     return [f"registry_certificate expires on {end:%Y-%m-%d}: give {NEW_CERTIFICATE}"]

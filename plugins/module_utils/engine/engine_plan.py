@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ..model.addresses import own_addresses
-from . import auto_updates, idle, packages, peer_rules, sysctl
+from . import auto_updates, idle, metrics_timer, packages, peer_rules, sysctl
 from .host import SYSCTL_FILE
 from .settings import engine_refusals, engine_settings
 
@@ -19,7 +19,8 @@ class Wanted:
     """The role's inputs. `settings` are keyword arguments of engine_settings, and `peers` those
     of peer_rules.wanted: without them the host's ufw or firewalld is left alone. `idle` are those
     of idle.plan: without them the timeout of idle connections is left alone. `updates` is the
-    mode of automatic updates; None leaves their configuration alone."""
+    mode of automatic updates; None leaves their configuration alone. `metrics` asks for the timer
+    that writes the host's metrics."""
 
     packages: Sequence[str] = ()
     python_packages: Sequence[str] = ()
@@ -35,6 +36,7 @@ class Wanted:
     peers: Mapping[str, Any] | None = None
     idle: Mapping[str, Any] | None = None
     updates: str | None = None
+    metrics: bool = False
 
 
 @dataclass(frozen=True)
@@ -44,7 +46,8 @@ class Plan:
     means that an engine set up by others keeps its settings, and `restarts` that a running cluster
     node gets new ones. `install`, `upgrade`, `idle` and `updates` hold a packages.Packages, a
     packages.Upgrade, an idle.Plan and an auto_updates.Plan.
-    `peer_commands` open the host's ufw or firewalld."""
+    `peer_commands` open the host's ufw or firewalld. `metrics` holds a metrics_timer.Plan, for
+    the step of that name."""
 
     parts: list[str]
     packages: list[str]
@@ -58,6 +61,7 @@ class Plan:
     peer_commands: list[list[str]]
     idle: dict[str, Any]
     updates: dict[str, Any]
+    metrics: dict[str, Any]
 
 
 def make_plan(
@@ -79,6 +83,7 @@ def make_plan(
     updates = (
         auto_updates.Plan() if wanted.updates is None else auto_updates.plan(seen, wanted.updates)
     )
+    metrics = metrics_timer.plan(seen) if wanted.metrics else metrics_timer.Plan()
     kernel = wanted.sysctl_sha256 if wanted.sysctl is None else sysctl.digest(wanted.sysctl)
     written = engine["daemon_json"] or {}
     settings = engine_settings(written, flags=engine["flags"], **wanted.settings)
@@ -96,6 +101,7 @@ def make_plan(
         "kernel": seen.get("sysctl_sha256", files.get(SYSCTL_FILE)) != kernel and not kept,
         "idle": timeout.work,  # also for a kept engine, because this restarts nothing
         "updates": updates.work,
+        "metrics": bool(metrics.files),
     }
     return Plan(
         parts=[part for part, is_needed in needed.items() if is_needed],
@@ -114,6 +120,7 @@ def make_plan(
         peer_commands=peer_commands,
         idle=asdict(timeout),
         updates=asdict(updates),
+        metrics=asdict(metrics),
     )
 
 

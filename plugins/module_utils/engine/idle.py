@@ -71,7 +71,7 @@ def plan(seen: Mapping[str, Any], timeout: object, program: str) -> Plan:
         )
         return Plan(refusals=[refusal])
     seconds, found = int(str(timeout)), seen["files"]
-    command = [_python(seen.get("python_path", "")), "-IS", PROGRAM]
+    command = [lasting_python(seen.get("python_path", "")), "-IS", PROGRAM]
     if not seconds:
         reset = [*command, str(KERNEL_DEFAULT), "--once"]
         return Plan(work=UNIT in found or PROGRAM in found, reset=reset)
@@ -84,6 +84,6 @@ def plan(seen: Mapping[str, Any], timeout: object, program: str) -> Plan:
     return Plan(work=not (written and state.get("running") and state.get("enabled")), files=files)
 
 
-def _python(path: str) -> str:
+def lasting_python(path: str) -> str:
     """Prefer /usr/bin/python3 to Ansible's python3.N, which a distribution upgrade removes."""
     return "/usr/bin/python3" if not path or path.startswith("/usr/bin/python3") else path

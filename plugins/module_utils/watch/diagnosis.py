@@ -67,7 +67,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("backup-status", backups.check_nodes(facts)),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),
-        *named("service-tasks", support.check_images(case.status.get("services") or [], case.now)),
+        *named("image-support", support.check_images(case.status.get("services") or [], case.now)),
     ]
     findings += from_preflight.added(case.preflight, findings, bool(explained.nodes))
     findings = skipped(findings, skip)

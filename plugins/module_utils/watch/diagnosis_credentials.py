@@ -4,12 +4,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ..engine.client import epoch
+from ..model.api import Api
 from ..model.findings import Finding, error, warning
 from . import edge
 from .diagnosis_case import Case, Explained
 
 DAY = 86400
+CHECK = "cluster-certificates"  # listed in model/check_names.py
 
 
 def check_certificates(case: Case, explained: Explained) -> list[Finding]:
@@ -30,7 +34,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         elif left < 0.15 * lifetime:  # swarmkit renews between half and four fifths of the time
             text = f"its certificate in the Swarm expires in {_duration(left)} and was not renewed"
             remedy = "On it: systemctl restart docker; it must reach 2377/tcp of a manager."
-            findings.append(warning(host.name, text, remedy))
+            findings.append(warning(host.name, text, remedy, CHECK))
         root = case.checkups[host.name]["root_certificate_not_after"]
         if root:
             roots.setdefault(root, []).append(host.name)
@@ -48,7 +52,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
                 if left > 0
                 else "the CA has expired"
             )
-            findings.append(warning("swarm", text, "Run rotate_ca.yml: it makes a new one."))
+            findings.append(warning("swarm", text, "Run rotate_ca.yml: it makes a new one.", CHECK))
     if len(roots) > 1:
         listing = "; ".join(
             f"{', '.join(names)} until {root}" for root, names in sorted(roots.items())
@@ -62,7 +66,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         for port in service["ports"]
         if service["full_name"] in stranded
     }
-    for (name, not_after, problem), nodes in registries.items():
+    for (name, _not_after, problem), nodes in registries.items():
         if (problem and name.rpartition(":")[2] in stranded_ports) or not _is_used(case, name):
             continue
         where = f"registry {name}"
@@ -73,10 +77,23 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
                 "hands out its CA again."
             )
             findings.append(error(where, text, remedy))
-        elif not_after and (left := epoch(not_after) - case.now) < 20 * DAY:
-            text = f"its certificate expires in {_duration(left)}"
-            findings.append(warning(where, text, "Run site.yml: it makes a new one in time."))
+        else:
+            findings += _expiring(where, case.checkups[nodes[0]]["registries"][name], case.now)
     return findings
+
+
+def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:
+    """Warn of the certificate and the CA of one of node_checkup's registries."""
+    if registry["not_after"] and edge.is_late({"not_before": None, **registry}, now):
+        text = f"its certificate expires in {_duration(epoch(registry['not_after']) - now)}"
+        remedy = (
+            "Run site.yml: it makes a new one. If the inventory has the certificate, as it does "
+            "after export_credentials.yml, follow docs/credentials.md."
+        )
+        yield warning(where, text, remedy, CHECK)
+    if (end := registry.get("ca_not_after")) and (left := epoch(end) - now) < edge.NOTICE:
+        text = f"its CA expires in {_duration(left)}"
+        yield warning(where, text, "Replace it: see docs/unattended.md.", CHECK)
 
 
 def _is_used(case: Case, registry: str) -> bool:
@@ -122,7 +139,7 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
             "edge_certificates."
         )
         level = warning if certificate["left"] > 0 and certificate["late"] else error
-        findings.append(level(f"https://{certificate['host']}", text, remedy))
+        findings.append(level(f"https://{certificate['host']}", text, remedy, "edge-certificates"))
     return findings
 
 
@@ -138,7 +155,7 @@ def check_logins(case: Case) -> list[Finding]:
                 failures.setdefault(key, []).append(name)
             elif login["ending"]:
                 remedy = "Put a new registry password into the inventory, then run site.yml."
-                findings.append(warning(where, login["ending"], remedy))
+                findings.append(warning(where, login["ending"], remedy, "registry-login"))
     for (where, username, kind, message), names in failures.items():
         if kind == "unauthorized":
             text = f"it rejects the login of {username} that the inventory has ({message})"

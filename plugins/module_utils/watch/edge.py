@@ -23,6 +23,9 @@ DAY = 86400
 # Renewal starts when a third of the lifetime is left. This limit marks it as overdue.
 SPARE = 1 / 4
 SPARE_MOST = 21 * DAY
+# A certificate with a longer life is usually renewed by a person, who needs more notice.
+LONG_LIFE = 180 * DAY
+NOTICE = 60 * DAY
 
 
 def proxies(status: Mapping[str, Any]) -> dict[str, str]:
@@ -131,4 +134,5 @@ def in_words(certificate: Mapping[str, Any], ending: str = "") -> str:
 def is_late(certificate: Mapping[str, Any], now: float) -> bool:
     """Return whether the renewal of a certificate {not_before, not_after} is overdue."""
     begin, end = epoch(certificate["not_before"] or ""), epoch(certificate["not_after"] or "")
-    return end - now < min(SPARE * (end - begin), SPARE_MOST)
+    life = end - begin
+    return end - now < (NOTICE if life > LONG_LIFE else min(SPARE * life, SPARE_MOST))

@@ -3,6 +3,7 @@
 """The doctor's findings about running images that get no more security fixes.
 
 The dates are from the projects' release policies. A version that is not listed gets no finding.
+stacks/monitoring/rules/expiry.yml has the same dates for the alert, which a test enforces.
 """
 
 from __future__ import annotations
@@ -124,6 +125,7 @@ def check_images(services: Iterable[Mapping[str, Any]], now: float) -> list[Find
             f"service {service['full_name']}",
             f"it runs {product.title} {service['tag']}, which gets no more security fixes",
             _remedy(product, service, today),
+            "image-support",
         )
         for service in services
         if (product := unsupported(service.get("image", ""), service.get("tag", ""), today))

@@ -47,6 +47,10 @@
       ansible.builtin.include_tasks: auto_updates.yml
       when: "'updates' in __docker_engine_plan.parts"
 
+    - name: Export the host's metrics
+      ansible.builtin.include_tasks: metrics.yml
+      when: "'metrics' in __docker_engine_plan.parts"
+
     - name: Configure the firewall
       ansible.builtin.include_tasks: firewall.yml
       when: __docker_engine_guards

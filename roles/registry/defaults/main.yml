@@ -42,7 +42,7 @@ registry_secret_key: "{{ lookup('monsterstack.swarm.credential', 'secret_key', f
   length=64, chars=['hexdigits']) }}"
 
 # Days before its end at which the registry's certificate is made anew.
-registry_certificate_renew_days: 30
+registry_certificate_renew_days: 60
 
 # The registry's own image, and the archive (made with `docker save`) on the controller that holds
 # it where no network does. Empty: docker.io/library/registry:3, but a registry that runs

@@ -72,7 +72,7 @@ argument_specs:
         description: Key with which the names of secrets are made from their contents. By default one is made once and kept in O(registry_credentials_dir).
       registry_certificate_renew_days:
         type: int
-        default: 30
+        default: 60
         description: Days before its end at which the certificate is made anew.
       registry_image:
         type: str

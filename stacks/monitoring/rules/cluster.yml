@@ -125,10 +125,13 @@ groups:
           command: ansible-playbook playbooks/stats.yml
 
       # A certificate is renewed when a third of its life is left, so at a quarter the renewal is late.
+      # One that lives for over 180 days is usually renewed by a person, who needs more notice.
       - alert: CertificateExpiring
         expr: >-
           min by (host) (swarm_certificate_expiry_timestamp_seconds - time()
-          < clamp_max((swarm_certificate_expiry_timestamp_seconds - swarm_certificate_start_timestamp_seconds) / 4, 21 * 86400))
+          < clamp_max((swarm_certificate_expiry_timestamp_seconds - swarm_certificate_start_timestamp_seconds) / 4, 21 * 86400)
+          or swarm_certificate_expiry_timestamp_seconds - time() < 60 * 86400
+          and swarm_certificate_expiry_timestamp_seconds - swarm_certificate_start_timestamp_seconds > 180 * 86400)
         for: 15m
         labels: {severity: warning}
         annotations:

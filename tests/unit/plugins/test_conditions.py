@@ -131,7 +131,7 @@ def test_an_expired_certificate_stops_only_a_run_that_deploys_it():
     assert not places(given, env=ACME, now=later, deploys=False)
 
 
-@pytest.mark.parametrize(("days", "remarks"), [(31, 0), (29, 1)])
+@pytest.mark.parametrize(("days", "remarks"), [(61, 0), (59, 1)])
 def test_an_expiry_is_announced(days, remarks):
     now = NOW + LIFE - datetime.timedelta(days=days)
     assert len(conditions.expiry_remarks(REGISTRY, now)) == remarks

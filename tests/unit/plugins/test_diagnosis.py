@@ -508,6 +508,14 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
                    for one in c.checkups.values()],
         [("warning", ["registry registry:5443: its certificate expires in 6 days", "site.yml"])],
     ),
+    "the registry's certificate ends in two months": (
+        set_in("checkups/m1/registries/registry:5443/not_after", "2027-01-22T22:40:00Z"),
+        [("warning", ["its certificate expires in 59 days", "export_credentials"])],
+    ),
+    "the registry's CA ends": (
+        set_in("checkups/m1/registries/registry:5443/ca_not_after", "2027-01-22T22:40:00Z"),
+        [("warning", ["its CA expires in 59 days"])],
+    ),
     "the registry is not trusted": (
         set_in("checkups/w2/registries/registry:5443/error", "certificate verify failed"),
         [("error", ["registry registry:5443: w2 cannot talk to it: certificate verify failed"])],

@@ -96,7 +96,11 @@ JUDGED: dict[str, tuple[list[dict[str, Any]], list[tuple[list[str], str]]]] = {
         [(["m1"], "it should have been renewed by now")],
     ),
     "short ones are renewed late": ([entry("m1", 6, 2)], [(["m1"], "")]),
-    "long ones too": ([entry("m1", 825, 30)], [(["m1"], "")]),
+    "long ones too": ([entry("m1", 825, 61)], [(["m1"], "")]),
+    "two months' notice": (
+        [entry("m1", 200, 59)],
+        [(["m1"], "it should have been renewed by now")],
+    ),
     "one node has an old one": (
         [entry("m1", 90, 60), entry("m2", 90, 5)],
         [(["m1"], ""), (["m2"], "it should have been renewed by now")],

@@ -59,7 +59,10 @@ STACKS = {
     "postgres": Stack(Path("stacks/postgres"), {"files": ["docker-stack.yml", "monitored.yml"]}),
     "monitoring": Stack(
         Path("stacks/monitoring"),
-        {"profiles": ["grafana"], "before": ["check-rules", "check-receivers", "check-dashboards"]},
+        {
+            "profiles": ["grafana", "watchdog"],
+            "before": ["check-rules", "check-receivers", "check-dashboards"],
+        },
     ),
     "map": Stack(Path("stacks/map")),
     "application": Stack(NOTES, env={"IMAGE": "notes:1"}),

@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The timer that runs node_metrics.py on every node."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ..model.api import Api
+from .idle import lasting_python
+
+NAME = "swarm-metrics"
+FOLDER = f"/usr/local/lib/{NAME}"
+PACKAGE = f"{FOLDER}/swarm_metrics"
+UNITS = "/etc/systemd/system"
+WRITTEN = (f"{PACKAGE}/*.py", f"{UNITS}/{NAME}.*")
+# The program and everything that it imports. A test imports it with only these files.
+SOURCES = (
+    "auto_updates",
+    "commands",
+    "node_certificate",
+    "node_metrics",
+    "packages",
+    "patches",
+    "system",
+    "versions",
+)
+
+_HEADER = """\
+# Written by monsterstack.swarm: edits are lost with its next run.
+[Unit]
+Description=Metrics of pending patches and the registry's certificate
+
+"""
+_SERVICE = """\
+[Service]
+Type=oneshot
+WorkingDirectory={folder}
+ExecStart={python} -m swarm_metrics.node_metrics
+Nice=19
+TimeoutStartSec=10min
+"""
+_TIMER = """\
+[Timer]
+OnActiveSec=15min
+OnUnitActiveSec=1h
+
+[Install]
+WantedBy=timers.target
+"""
+
+
+@dataclass(frozen=True)
+class Plan:
+    """`files` has the texts by path. It is empty if the host needs no work."""
+
+    files: dict[str, str] = field(default_factory=dict)
+    folder: str = PACKAGE
+    timer: str = f"{NAME}.timer"
+
+
+def is_enabled() -> bool | None:
+    """Return whether the timer is enabled, or None on a host without systemd."""
+    if not os.path.isdir("/run/systemd/system"):
+        return None
+    return os.path.exists(f"{UNITS}/timers.target.wants/{NAME}.timer")
+
+
+def plan(seen: Api) -> Plan:
+    """Plan the timer from host_info's result. It reads the sources, so it needs the controller."""
+    if seen.get("metrics_timer") is None:
+        return Plan()
+    here, python = Path(__file__).parent, lasting_python(seen.get("python_path", ""))
+    files = {f"{PACKAGE}/{name}.py": (here / f"{name}.py").read_text("utf-8") for name in SOURCES}
+    files[f"{UNITS}/{NAME}.service"] = _HEADER + _SERVICE.format(folder=FOLDER, python=python)
+    files[f"{UNITS}/{NAME}.timer"] = _HEADER + _TIMER
+    is_written = all(
+        seen["files"].get(path) == hashlib.sha256(text.encode()).hexdigest()
+        for path, text in files.items()
+    )
+    return Plan() if is_written and seen["metrics_timer"] else Plan(files)
