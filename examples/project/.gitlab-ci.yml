@@ -1,6 +1,7 @@
 ---
 # Merge request: a lint without secrets. Default branch: lint, build, release, and a manual rollback.
 # Build > Pipelines > New pipeline, on the default branch: a preview or a rollback, with the inputs below.
+# Build > Pipeline schedules: the doctor, and the removal of closed merge requests' previews.
 # SSH_PRIVATE_KEY and VAULT_PASSWORD must be protected variables. The collection's docs/ci.md has the settings.
 spec:
   inputs:
@@ -55,8 +56,13 @@ default:
     if: $CI_PIPELINE_SOURCE != "merge_request_event" && ($PREVIEW_NUMBER != "" || $PREVIEW_COMMIT != "")
   - &for-rollback
     if: $CI_PIPELINE_SOURCE != "merge_request_event" && $PREVIEW_NUMBER == "" && $PREVIEW_COMMIT == "" && $RELEASE != ""
+  # A scheduled release would undo a rollback.
   - &for-release
-    if: $CI_PIPELINE_SOURCE != "merge_request_event" && $PREVIEW_NUMBER == "" && $PREVIEW_COMMIT == "" && $RELEASE == ""
+    if: >-
+      $CI_PIPELINE_SOURCE != "merge_request_event" && $CI_PIPELINE_SOURCE != "schedule"
+      && $PREVIEW_NUMBER == "" && $PREVIEW_COMMIT == "" && $RELEASE == ""
+  - &for-schedule
+    if: $CI_PIPELINE_SOURCE == "schedule"
 
 lint:
   stage: check
@@ -65,6 +71,12 @@ lint:
     - *for-release
   script:
     - ci/lint
+
+doctor:
+  stage: check
+  rules: [*for-schedule]
+  script:
+    - ci/doctor
 
 # A manager builds the images. It pushes to a hosted registry with this job's token, which it does not keep.
 build:
@@ -159,6 +171,8 @@ prune-previews:
     - <<: *for-release
       when: always
     - <<: *for-preview
+      when: always
+    - <<: *for-schedule
       when: always
   script:
     - ci/previews prune

@@ -150,7 +150,7 @@ def test_github_runs_the_commands_that_the_scenario_proves_for_gitlab():
         return set(re.findall(r"\bci/\w+.*", text.replace("GITHUB_RUN_NUMBER", "CI_PIPELINE_IID")))
 
     gitlab, github = commands(".gitlab-ci.yml"), commands(".github/workflows/deploy.yml")
-    assert len(github) == 10
+    assert len(github) == 11
     assert github <= gitlab
     # GitHub has no job that stops an environment.
     assert [command.split()[1] for command in gitlab - github] == ["teardown"]

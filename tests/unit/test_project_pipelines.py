@@ -36,7 +36,7 @@ def test_github_gives_secrets_only_to_single_steps_in_the_protected_environment(
             assert "${{" not in step.get("run", "")
             if "secrets." in json.dumps(step):
                 with_secrets.add(name)
-                assert step["run"].startswith(("ci/playbook ", "ci/previews prune"))
+                assert step["run"].startswith(("ci/playbook ", "ci/previews prune", "ci/doctor"))
                 environment = job["environment"]
                 assert environment == "production" or environment["name"] == "production"
                 assert "'pull_request'" not in job["if"]
@@ -50,8 +50,34 @@ def test_gitlab_runs_only_the_lint_for_a_merge_request():
         name
         for name, job in jobs.items()
         for rule in job.get("rules") or GITLAB[job["extends"]]["rules"]
-        if not rule["if"].startswith(excluded)
+        if not rule["if"].startswith(excluded) and rule["if"] != '$CI_PIPELINE_SOURCE == "schedule"'
     ] == ["lint"]
+
+
+def test_a_schedule_on_gitlab_releases_nothing():
+    def holds(rule):  # Bash reads these conditions as GitLab does
+        script = f"CI_PIPELINE_SOURCE=schedule; [[ {rule['if']} ]]"
+        return subprocess.run(["bash", "-c", script], check=False).returncode == 0
+
+    jobs = {name: job for name, job in GITLAB.items() if "rules" in job and name != "workflow"}
+    assert [n for n in jobs if any(map(holds, jobs[n]["rules"]))] == ["doctor", "prune-previews"]
+
+
+@pytest.mark.parametrize(
+    ("code", "level", "check", "fails"),
+    [
+        (0, "warning", "cluster-certificates", True),
+        (0, "warning", "stack-updates", False),
+        (0, "notice", "host-updates", False),
+        (2, "error", "node-paths", True),
+    ],
+)
+def test_the_scheduled_doctor_fails_for_errors_and_expiries(tmp_path, code, level, check, fails):
+    shutil.copytree(EXAMPLE / "ci", tmp_path / "ci")
+    report = json.dumps({"findings": [{"level": level, "check": check}]})
+    script = f"#!/bin/sh\nmkdir artifacts; echo '{report}' >${{3#report=}}; exit {code}\n"
+    (tmp_path / "ci/playbook").write_text(script)
+    assert bool(subprocess.run([tmp_path / "ci/doctor"], check=False).returncode) is fails
 
 
 def test_a_push_cannot_cancel_a_waiting_rollback():

@@ -1,5 +1,6 @@
 ---
 # Pull request: a lint without secrets. Main branch: lint, build and release. "Run workflow": a preview or a rollback.
+# Every day: the doctor, and the removal of closed pull requests' previews.
 # SSH_PRIVATE_KEY and VAULT_PASSWORD must be secrets of the environment production, which only main may use.
 # The collection's docs/ci.md has the settings.
 name: Deploy
@@ -9,8 +10,11 @@ on:
     branches: [main]
   pull_request:
   # Unlike pull_request, this event also fires with a merge conflict. Its job runs only the code of main.
+  # In a public repository GitHub blocks it by default, and the schedule removes the preview instead.
   pull_request_target:
     types: [closed]
+  schedule:
+    - cron: "23 8 * * *"
   workflow_dispatch:
     inputs:
       preview:
@@ -154,7 +158,7 @@ jobs:
   prune-previews:
     needs: [release, preview]
     if: >-
-      always() && (github.event_name == 'push' || needs.preview.result != 'skipped'
+      always() && (github.event_name == 'push' || github.event_name == 'schedule' || needs.preview.result != 'skipped'
       || (github.event_name == 'pull_request_target' && github.event.pull_request.user.login != 'dependabot[bot]'))
     runs-on: ubuntu-latest
     permissions: {contents: read, pull-requests: read}
@@ -175,3 +179,23 @@ jobs:
       - uses: actions/upload-artifact@v5
         if: always()
         with: {name: prune-previews, path: artifacts/, overwrite: true}
+
+  doctor:
+    needs: prune-previews
+    if: always() && github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    environment: {name: production, deployment: false}
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.13", cache: pip}
+      - run: ci/install
+      - name: Check the cluster
+        run: ci/doctor
+        env:
+          SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
+          VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
+      - uses: actions/upload-artifact@v5
+        if: always()
+        with: {name: doctor, path: artifacts/, overwrite: true}
