@@ -83,10 +83,10 @@ class Pool:
     def large_subnet(self, name: str, taken: Iterable[Subnet]) -> Subnet | None:
         """Return a subnet of 16 times the usual size, or None to let Swarm choose a usual one.
 
-        Swarm accepts overlapping subnets and then never allocates the second. So each name has a
-        fixed place, for which parallel releases cannot compete.
+        Swarm accepts overlapping subnets and then never allocates the second. So each name of
+        LARGE has a fixed place, for which parallel releases cannot compete.
         """
-        if name not in LARGE or not self.ranges:
+        if not self.ranges:
             return None
         last, prefix = self.ranges[-1], self.size - 4
         # Hosts often have addresses in Docker's own pool, and a small pool has none to spare.

@@ -52,17 +52,20 @@ def create_networks(engine: Engine, names: Collection[str], encrypted: bool) -> 
     options = {"encrypted": "true"} if encrypted else {}
     created = missing()
     for name in created:
-        pool = subnets.Pool.of(engine.get("/swarm"))
-        subnet = pool.large_subnet(name, subnets.held(*engine.get("/networks")))
-        ipam = (
-            {"IPAM": {"Driver": "default", "Config": [{"Subnet": str(subnet)}]}} if subnet else {}
-        )
+        ipam = _large_subnet(engine, name) if name in subnets.LARGE else {}
         try:
             engine.post("/networks/create", {**body, **ipam, "Name": name, "Options": options})
         except EngineError:
             if name in missing():  # else the release of another stack was faster
                 raise
     return created
+
+
+def _large_subnet(engine: Engine, name: str) -> dict[str, Any]:
+    """Return the part of a request that gives a network its large subnet, if that is free."""
+    pool = subnets.Pool.of(engine.get("/swarm"))
+    subnet = pool.large_subnet(name, subnets.held(*engine.get("/networks")))
+    return {"IPAM": {"Driver": "default", "Config": [{"Subnet": str(subnet)}]}} if subnet else {}
 
 
 def relabel(engine: Engine, stack: str, wanted: Iterable[str], dry: bool) -> bool:
