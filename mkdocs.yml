@@ -46,6 +46,7 @@ nav:
       - secrets.md
       - builds.md
       - lint.md
+      - compose-dialect.md
       - compose-files.md
       - templates.md
   - Releases:

@@ -66,12 +66,13 @@ from ..module_utils.engine import private_files
 from ..module_utils.engine.cached import CachedEngine
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
+from ..module_utils.model import dialect
 from ..module_utils.model.compose import ComposeError
 from ..module_utils.model.passwords import as_variables
 from ..module_utils.release import outage, pipelines, staging
 from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
-from ..module_utils.release.config import ReleaseRequest
+from ..module_utils.release.config import Purpose, ReleaseRequest
 from ..module_utils.release.isolation import Move
 from ..module_utils.release.plan import (
     FILES,
@@ -118,6 +119,7 @@ def comparison_options(engine: Engine, request: ReleaseRequest, text: str) -> co
         restores=bool(config.recorded),
         schedule=config.schedule,
         is_preview=config.is_preview,
+        pulls=dialect.KEY in text and request.purpose is Purpose.RELEASE and not request.dry,
     )
 
 

@@ -15,9 +15,9 @@ from ..module_utils.model import relative_mounts
 from ..module_utils.model.stack_file import StackFile
 
 
-def carry(stack: StackFile, beside: Path, root: Path) -> None:
+def carry(stack: StackFile, beside: Path, root: Path, as_compose: bool = False) -> None:
     """Run relative_mounts.carry with paths from `beside`; `root` is the stack's folder."""
-    relative_mounts.carry(stack, _Disk(beside, root.resolve()))
+    relative_mounts.carry(stack, _Disk(beside, root.resolve()), as_compose)
 
 
 @dataclass(frozen=True)

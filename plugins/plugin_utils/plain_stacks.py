@@ -11,9 +11,19 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.checks import lint_dialect
 from ..module_utils.checks.stack_folders import is_override, stack_files_in
-from ..module_utils.model import database_variables, databases, includes, stack_file
+from ..module_utils.model import (
+    compose,
+    database_variables,
+    databases,
+    dialect,
+    includes,
+    stack_file,
+    translation,
+)
 from ..module_utils.model.definition import FILE, FORMER_FILE, VARIABLE
+from ..module_utils.model.dialect_files import SHELL, Files, Interpolation
 from ..module_utils.model.dotenv import DotEnv, read_dotenv
 from ..module_utils.model.findings import Finding, error, notice, warning
 from ..module_utils.model.interpolation import line_of
@@ -26,6 +36,7 @@ VALUES = ".env"
 TAG_VARIABLE = "TAG"
 # The one variable of a shell that stack files get: the stack's folder.
 PWD = "PWD"
+COMPOSE_STEMS = ("compose", "docker-compose")
 
 
 @dataclass
@@ -105,10 +116,13 @@ class _Variables:
         self.file = folder / VALUES
         if not self.file.is_file():
             self.file = _base_folder(folder, definition) / VALUES
+        self.is_compose = dialect.is_compose(definition)
+        # Compose is run in the folder of its file.
+        self.pwd = os.path.abspath(_base_folder(folder, definition) if self.is_compose else folder)
         self.text, self.findings, found = "", [], DotEnv()
         try:
             self.text = text_of(self.file) if os.path.isfile(self.file) else ""
-            found = read_dotenv(self.text, given, {PWD: os.path.abspath(folder)})
+            found = read_dotenv(self.text, given, {PWD: self.pwd})
         except UnicodeDecodeError:
             self.findings = [error(str(self.file), "it is not saved as UTF-8", "Save it as UTF-8.")]
         except (OSError, ValueError) as problem:
@@ -116,6 +130,8 @@ class _Variables:
             self.findings = [error(str(self.file), text, "Correct it.")]
         self.incomplete = found.incomplete
         self.values = {k: v for k, v in found.values.items() if k not in found.incomplete}
+        if self.is_compose and not any(line_of(self.text, name) for name in SHELL):
+            self.values = found.values  # an unset variable is empty
         self.values |= given
 
     def judge(self, texts: Mapping[str, str], stack: stack_file.StackFile) -> None:
@@ -129,7 +145,7 @@ class _Variables:
                 "read. If the dollar belongs to the text, put the value in single quotes."
             )
             word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
-            if any(word.search(one) for one in texts.values()):
+            if name not in self.values and any(word.search(one) for one in texts.values()):
                 stack.findings.append(error(where, text, remedy))
             else:
                 stack.remarks.append(warning(where, text, remedy, "env-unset"))
@@ -150,17 +166,18 @@ def read(
     folder's.
     """
     folder = Path(os.path.abspath(folder))
-    result = _read_files(folder, definition, given)
+    name = name or folder.name
+    result = _read_files(folder, definition, given, name)
     if not (wanted := definition.get("databases")):
         return result
     texts, own = result.texts + result.included_values, {*given, *names_of(folder, definition)}
     offers, values, remarks = {}, dict(given), []
     for key in wanted:
-        offers[key], notices = database_variables.offered(name or folder.name, str(key), texts, own)
+        offers[key], notices = database_variables.offered(name, str(key), texts, own)
         values |= offers[key]
         remarks += notices
     if any(offers.values()):
-        result = _read_files(folder, definition, values)
+        result = _read_files(folder, definition, values, name)
     stack, where = result.read, f"{folder / FILE}: {VARIABLE}.databases"
     stack.remarks += remarks
     if stack.findings:
@@ -170,7 +187,7 @@ def read(
     for key, offer in offers.items():
         if offer:
             # A variable may reach a service through .env, an anchor or `extends`.
-            other = _read_files(folder, definition, values | dict.fromkeys(offer, "1")).read
+            other = _read_files(folder, definition, values | dict.fromkeys(offer, "1"), name).read
             listed = wanted[key]["services"]
             stack.findings += database_variables.check_users(where, str(key), listed, stack, other)
     if not stack.findings:
@@ -179,16 +196,22 @@ def read(
 
 
 def _read_files(
-    folder: Path, definition: Mapping[str, Any], given: Mapping[str, str]
+    folder: Path, definition: Mapping[str, Any], given: Mapping[str, str], stack_name: str
 ) -> PlainStack:
     result = PlainStack(stack_file.StackFile(), _base_folder(folder, definition))
-    _choose(result, folder, [str(name) for name in definition.get("files") or ()])
+    variables = _Variables(folder, definition, given)
+    values = {PWD: variables.pwd, **variables.values}
+    named = [str(name) for name in definition.get("files") or ()]
+    interpolation = Interpolation() if variables.is_compose else None
+    if interpolation:
+        values.setdefault("COMPOSE_PROJECT_NAME", stack_name)
+        named = named or _compose_files(folder, values)
+        result.beside = _base_folder(folder, {"files": named})
+    _choose(result, folder, named)
     if result.read.findings:
         return result
-    variables = _Variables(folder, definition, given)
-    values = {PWD: str(folder), **variables.values}
     paths = [os.path.normpath(folder / name) for name in result.files]
-    project = includes.load(paths, values, lambda path: text_of(Path(path)))
+    project = includes.load(paths, values, lambda path: text_of(Path(path)), interpolation)
     result.texts = [*project.texts.values(), variables.text]
     result.included_values = project.dotenvs
     _note_unread(result, folder, project, chosen=bool(definition.get("files")))
@@ -202,12 +225,26 @@ def _read_files(
         return bytes_of(_resolve(os.path.expanduser(path), result.beside, folder, remarks))
 
     profiles = [str(one) for one in definition.get("profiles") or ()]
-    stack = stack_file.read(project.texts, values, content, profiles, loaded=project.documents)
+    files = Files(
+        content,
+        lambda path: os.path.isfile(_resolve(os.path.expanduser(path), result.beside, folder, [])),
+        os.path.relpath(variables.file, result.beside),
+    )
+    settings = translation.Settings.of(definition, values)
+    if interpolation:
+        translated = translation.translate(project, interpolation, settings, files)
+        stack = _read_translation(translated, paths[0], values, files, profiles)
+    else:
+        stack = stack_file.read(project.texts, values, content, profiles, loaded=project.documents)
+        if not stack.findings:
+            stack.remarks += lint_dialect.other_environments(project, stack.document, values, files)
+            if Path(paths[0]).name.startswith(COMPOSE_STEMS):
+                stack.remarks += lint_dialect.other_defaults(stack.document, settings.jobs)
     result.read = stack
     if PWD not in variables.values and result.uses(PWD):
-        _make_mounts_relative(stack.document, folder, result.beside)
+        _make_mounts_relative(stack.document, Path(variables.pwd), result.beside)
     if not stack.findings:
-        carried.carry(stack, result.beside, folder)
+        carried.carry(stack, result.beside, folder, variables.is_compose)
     for wanted_folder in definition.get("config_folders") or ():
         _mount_folder(stack, folder, wanted_folder)
     for service, build in stack.builds.items():
@@ -215,6 +252,34 @@ def _read_files(
         stack.findings += _check_build(where, build, result.beside, folder, remarks)
     stack.remarks = list(dict.fromkeys(remarks + stack.remarks))
     return result
+
+
+def _compose_files(folder: Path, values: Mapping[str, str]) -> list[str]:
+    """Return the files of COMPOSE_FILE, or a Compose file and its override file, or none."""
+    if listed := values.get("COMPOSE_FILE"):
+        return listed.split(values.get("COMPOSE_PATH_SEPARATOR") or ":")
+    first = [name for name in files_of(folder)[:1] if Path(name).stem in COMPOSE_STEMS]
+    overrides = (f"{stem}.override{end}" for stem in COMPOSE_STEMS for end in stack_file.ENDINGS)
+    return first and first + [name for name in overrides if (folder / name).is_file()][:1]
+
+
+def _read_translation(
+    translated: translation.Translation,
+    path: str,
+    values: Mapping[str, str],
+    files: Files,
+    profiles: list[str],
+) -> stack_file.StackFile:
+    """Read a translated Compose file as any other stack file."""
+    if translated.errors:
+        return stack_file.StackFile(findings=translated.errors, remarks=translated.remarks)
+    loaded = {path: compose.escaped(translated.document)}
+    stack = stack_file.read(
+        {path: ""}, values, files.read, profiles or translated.profiles, loaded=loaded
+    )
+    stack.document = dialect.with_notes(stack.document, translated.notes)
+    stack.remarks += translated.remarks
+    return stack
 
 
 def _choose(result: PlainStack, folder: Path, named: list[str]) -> None:
@@ -242,7 +307,7 @@ def _note_unread(result: PlainStack, folder: Path, project: includes.Project, ch
     first = Path(result.files[0])
     overrides = [
         name
-        for stem in dict.fromkeys((first.stem, "compose", "docker-compose"))
+        for stem in dict.fromkeys((first.stem, *COMPOSE_STEMS))
         for ending in stack_file.ENDINGS
         if (folder / (name := f"{stem}.override{ending}")).is_file()
     ]

@@ -20,7 +20,7 @@ from ..module_utils.checks.inventory import check_tags
 from ..module_utils.checks.refusals import typed_replicas
 from ..module_utils.checks.stacks import check_pins
 from ..module_utils.checks.variables import check_overrides, check_services
-from ..module_utils.model import databases, loopback
+from ..module_utils.model import databases, dialect, loopback
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.compose import WITHHELD, ComposeError, parse
 from ..module_utils.model.definition import ENV, FILE, VARIABLE, inventory_variable
@@ -177,7 +177,11 @@ def describe(
     """
     name, folder = stack["name"], stack["folder"]
     if not plain_stacks.is_plain(folder):
-        return Described(dict(definition), remarks=plain_stacks.beside_template(folder))
+        template = Described(dict(definition), remarks=plain_stacks.beside_template(folder))
+        if dialect.is_compose(definition):
+            text, remedy = f"{TEMPLATE} is not translated", "Use a plain file, or take the key out."
+            template.findings.append(error(f"{folder}/{FILE}: {VARIABLE}.dialect", text, remedy))
+        return template
     given, findings = of_inventory(templar, name, ("env",))
     if findings:
         # Stop here, or every variable of the stack file would be reported as missing.

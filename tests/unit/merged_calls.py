@@ -54,9 +54,10 @@ def stand_in(name, owner, function, args, result=lambda given: given):
 
 
 def compare_arguments(options, _docker):
-    # The options for schedules are recorded only where they are set.
+    # The options for schedules and Compose files are recorded only where they are set.
     given = {"state": "read", **codec.encode(options)}
-    return {key: given[key] for key in given if given[key] or key not in ("schedule", "is_preview")}
+    optional = ("schedule", "is_preview", "pulls")
+    return {key: given[key] for key in given if given[key] or key not in optional}
 
 
 RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"

@@ -17,7 +17,7 @@ from typing import Any
 
 from ..engine import host, rehearsal, stack_client
 from ..engine.client import Engine, short_name, stack_filter
-from ..model import compose, loopback, references, relay, start_order
+from ..model import compose, dialect, dialect_images, loopback, references, relay, start_order
 from ..model.api import Api
 from ..model.compose import ComposeError
 from ..model.schedule import is_cronjob, labels_of
@@ -26,6 +26,7 @@ from ..release import (
     deferred,
     deployable,
     history,
+    image_configs,
     isolation,
     jobs,
     obstacles,
@@ -82,6 +83,7 @@ class Options:
     restores: bool = False  # the text is a recorded release
     schedule: Api = field(default_factory=dict)  # as in definition.yml
     is_preview: bool = False
+    pulls: bool = False  # the manager may pull the images of a translated Compose file
 
 
 @dataclass(frozen=True)
@@ -206,7 +208,7 @@ def _compare_text(view: _StackView, docker: str) -> Comparison:
     if local := _loopback_ports(view, text):
         given = loopback.applied(given, local)
         warnings = loopback.remaining_warnings(warnings, local)
-    given = _with_schedules(view, given)
+    given = _with_schedules(view, _with_images(view, given, docker))
     if volume_options is not None:
         given = volumes.pinned(
             stack, volumes.prepared(stack, given, volume_options, ignored), view.cluster
@@ -251,6 +253,7 @@ def _compare_text(view: _StackView, docker: str) -> Comparison:
         data_questions=questions,
         plan_lines=[
             *comparison.plan_lines,
+            *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
             *isolated.lines,
             *deferral.lines(stack),
             *loopback.plan_lines(local),
@@ -265,6 +268,15 @@ def _loopback_ports(view: _StackView, text: str) -> list[loopback.LoopbackPort]:
         return []
     stack = host.summarise_services(view.snapshot.services).get(view.stack, {})
     return loopback.find(compose.load(text), stack.get("services", {}))
+
+
+def _with_images(view: _StackView, given: Api, docker: str) -> Api:
+    """Complete a translated Compose file. A recorded release is complete already."""
+    if dialect.KEY not in given or view.options.restores:
+        return given
+    recorded = (history.current_record(view.records) or {}).get("compose") or {}
+    images = image_configs.read(view.engine, docker, given, recorded, view.options.pulls)
+    return dialect_images.completed(given, images)
 
 
 def _old_relays(document: Api) -> list[str]:

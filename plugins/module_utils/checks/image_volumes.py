@@ -7,32 +7,14 @@ Compose gives such a volume to the next container. Swarm starts every task with 
 
 from __future__ import annotations
 
-import posixpath
-import re
 from collections.abc import Iterator
 
 from ..model.compose import Service
+from ..model.dialect import ADVICE
+from ..model.dialect_images import UNUSED, usual_folders
+from ..model.dialect_mounts import absolute
 from ..model.findings import Finding
-from ..model.references import familiar, parse_reference
 from .lint_facts import Image, Swarm, service_finding
-
-# The data folders of official images, for a lint that has neither the image nor a running task.
-DATA_FOLDERS = {
-    "couchdb": "/opt/couchdb/data",
-    "ghost": "/var/lib/ghost/content",
-    "mariadb": "/var/lib/mysql",
-    "matomo": "/var/www/html",
-    "mongo": "/data/db",
-    "mysql": "/var/lib/mysql",
-    "nextcloud": "/var/www/html",
-    "postgres": "/var/lib/postgresql/data",
-    "rabbitmq": "/var/lib/rabbitmq",
-    "redmine": "/usr/src/redmine/files",
-    "registry": "/var/lib/registry",
-    "wordpress": "/var/www/html",
-}
-# Only the config servers of a sharded MongoDB write to this volume.
-UNUSED = ("/data/configdb",)
 
 
 def check_image_volumes(service: Service, swarm: Swarm) -> Iterator[Finding]:
@@ -40,27 +22,16 @@ def check_image_volumes(service: Service, swarm: Swarm) -> Iterator[Finding]:
         return
     declared = swarm.facts.get(service.image, Image()).volumes
     if declared is None:
-        declared = swarm.unnamed_volumes.get(service.name) or _usual_folders(service)
-    for path in sorted({_absolute(path) for path in declared} - set(UNUSED)):
+        declared = swarm.unnamed_volumes.get(service.name) or usual_folders(service)
+    for path in sorted({absolute(path) for path in declared} - set(UNUSED)):
         if not _is_handled(path, service):
             text = f"its image has a VOLUME at {path}, and each new task starts with it empty"
             remedy = (
                 "Mount a named volume at exactly that path, or a tmpfs if the data may be lost. "
+                f"{ADVICE} "
                 "Copy a running task's data out first: the new volume starts empty too."
             )
             yield service_finding("image-volume", service, text, remedy, path)
-
-
-def _usual_folders(service: Service) -> list[str]:
-    reference = parse_reference(service.image)
-    name = familiar(reference.name)
-    # With another command, the image is a client or a script.
-    if name not in DATA_FOLDERS or not (service.command or "-").startswith(("-", name, "mysqld")):
-        return []
-    major = re.match(r"\d+", reference.tag or "")
-    if name == "postgres" and not (major and int(major[0]) < 18):
-        return ["/var/lib/postgresql"]
-    return [DATA_FOLDERS[name]]
 
 
 def _is_handled(path: str, service: Service) -> bool:
@@ -71,7 +42,7 @@ def _is_handled(path: str, service: Service) -> bool:
     """
     moved = service.environment.get("PGDATA", "") if path.startswith("/var/lib/postgresql") else ""
     for mount in service.volumes:
-        target = _absolute(mount.target)
+        target = absolute(mount.target)
         keeps = mount.kind == "volume" and mount.source and not mount.read_only
         if target == path or (keeps and _is_within(target, path)):
             return True
@@ -79,10 +50,6 @@ def _is_handled(path: str, service: Service) -> bool:
         if _is_within(moved, target) and not is_hidden:
             return True
     return False
-
-
-def _absolute(path: str) -> str:
-    return posixpath.normpath(f"/{path.lstrip('/')}")
 
 
 def _is_within(path: str, folder: str) -> bool:

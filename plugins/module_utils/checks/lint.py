@@ -26,6 +26,7 @@ from .capacity import check_room, inventory_nodes
 from .image_volumes import check_image_volumes
 from .inventory import check_ports
 from .labels import check_labels
+from .lint_dialect import check_own_names, check_own_proxy, relevant
 from .lint_facts import Swarm, eligible_nodes
 from .lint_objects import check_networks, check_objects
 from .lint_ports import (
@@ -111,6 +112,7 @@ def with_data(
     outcome = data.check(replace(release, cluster=cluster), hooked)
     caches = frozenset(key for key, setting in wishes.items() if (setting or {}).get("cache"))
     found = lint(release.compose, release.stack, replace(swarm, free=outcome.nodes, caches=caches))
+    found += check_own_names(release.compose, release.cluster.running)
     known = ", ".join(sorted(release.compose.volumes)) or "none"
     text = f"the stack file has no such volume; it has {known}"
     found += [
@@ -169,6 +171,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         findings += check_health_command(service)
         findings += check_port_conflicts(service, swarm)
         findings += check_routes(service, compose)
+        findings += check_own_proxy(service, swarm)
         if service.mode == "replicated" and not service.replicas:
             continue
         if not (service.mode.endswith("-job") or service.is_awaited):
@@ -199,7 +202,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
             ("port-address", PORT_ADDRESS_REMEDY) if text.startswith(NO_ADDRESS) else ("client", "")
         )
         findings.append(Finding(Level.WARNING, "stack file", text, remedy, rule))
-    return _sorted(findings)
+    return _sorted(relevant(findings, compose))
 
 
 def judge(
@@ -265,7 +268,11 @@ def _merge_similar(findings: Iterable[Finding]) -> list[Finding]:
         )
         groups.setdefault((finding.level, *same), []).append(finding)
     gathered: list[Finding] = []
-    for first, *others in groups.values():
+    for group in groups.values():
+        if group[0].rule == "update-monitor":
+            # The line has one remedy, which must be long enough for all of its services.
+            group.sort(key=lambda finding: -float(finding.detail.removesuffix(" s") or 0))
+        first, *others = group
         names = ", ".join(
             dict.fromkeys(
                 finding.where.removeprefix("service ")

@@ -11,11 +11,15 @@ from itertools import combinations
 from ..model.compose import Compose, Service
 from ..model.findings import Finding, Level, error
 from ..model.loopback import LoopbackPort
-from ..model.routes import DOES, claims, guarded_ports, in_edge, misread, owner_of, rules_of
+from ..model.routes import DOES, EDGE, claims, guarded_ports, in_edge, misread, owner_of, rules_of
 from .lint_facts import Swarm, eligible_nodes, service_finding
 
 ROUTE_TWICE = (
     "Give each a host or path of its own; a router's name is made from those of stack and service."
+)
+EDGE_PORTS = ((80, "tcp"), (443, "tcp"))
+BEHIND_EDGE = (
+    "Give the service a route with `edge_only: true` in definition.yml, or use another port."
 )
 PORT_ADDRESS_REMEDY = (
     "Take the port out where only other services need it: they reach it without. "
@@ -51,9 +55,14 @@ def check_port_conflicts(service: Service, swarm: Swarm) -> Iterator[Finding]:
         # Swarm itself keeps two tasks that hold a port of their node apart.
         owner = swarm.taken_ports.get(key)
         owner = owner or (swarm.taken_on_nodes.get(key) if port.mode != "host" else None)
+        wants_edge_port = key in EDGE_PORTS and EDGE in swarm.stacks
+        is_planned = swarm.networks is None
+        if is_planned and wants_edge_port and port.mode != "host" and rules_of(service.labels):
+            owner = owner or f"the stack {EDGE}"
         if owner:
             text = f"port {port.published}/{port.protocol} is published by {owner} already"
-            yield service_finding("port-taken", service, text, "Use another port.")
+            remedy = BEHIND_EDGE if wants_edge_port else "Use another port."
+            yield service_finding("port-taken", service, text, remedy)
     for claim in claims(service.labels):
         if owner := owner_of(claim, swarm.taken_routes):
             text = f"its {claim.partition(DOES)[0]} is {owner}'s too"

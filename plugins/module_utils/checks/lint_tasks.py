@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 
 from ..model.compose import Service
+from ..model.dialect import ADVICE
 from ..model.findings import Finding
 from ..model.placement import mebibytes
 from ..model.references import ARCHITECTURES, REFERENCE, image_name
@@ -39,6 +40,7 @@ INSTEAD = {
     "tmpfs": "Write `{type: tmpfs, target: /tmp}` under `volumes`.",
     "restart": "deploy.restart_policy says it; without one every task that ends is replaced.",
 }
+TRANSLATED = ("container_name", "links", "network_mode", "shm_size", "tmpfs")
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
 # The further platform that each processor can run.
 ALSO_RUNS = {"linux/amd64": "linux/386", "linux/arm64": "linux/arm"}
@@ -100,6 +102,7 @@ def check_health_command(service: Service) -> Iterator[Finding]:
 def check_ignored_options(service: Service) -> Iterator[Finding]:
     for option in service.ignored:
         remedy = INSTEAD.get(option, INSTEAD_OF_OTHERS)
+        remedy += f" {ADVICE}" if option in TRANSLATED else ""
         yield service_finding(ignored_rule(option), service, f"Swarm ignores its {option}", remedy)
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ..model import mounts
 from ..model.compose import Compose, Service, Volume
+from ..model.dialect import ADVICE
 from ..model.findings import Finding
 from ..model.references import image_name
 from .lint_facts import Swarm, eligible_nodes, service_finding
@@ -121,13 +122,14 @@ def check_volumes(service: Service, compose: Compose, swarm: Swarm) -> Iterator[
     ]
     if unnamed:
         text = f"has a new, empty volume at {unnamed[0]} in every task"
-        remedy = "Give the volume a name if its data should persist."
+        remedy = f"Give the volume a name if its data should persist. {ADVICE}"
         yield service_finding("volume-unnamed", service, text, remedy, unnamed[0])
     local = [
         volume.source
         for volume in service.volumes
         if volume.kind == "volume" and volume.source and not _is_remote(volume, compose)
         if volume.source not in swarm.caches
+        if mounts.of_volume("", compose, volume).options.get("type") != "tmpfs"
     ]
     if not local or service.mode.startswith("global") or not _can_move(service, swarm):
         return

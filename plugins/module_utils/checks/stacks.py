@@ -16,7 +16,7 @@ from ..model.routes import DOES, EDGE, are_read, claims, owner_of
 from ..model.text import did_you_mean
 from .capacity import check_capacity
 from .lint import planned
-from .lint_ports import ROUTE_TWICE, same_host_ports
+from .lint_ports import BEHIND_EDGE, ROUTE_TWICE, same_host_ports
 from .words import NAME_PATTERN
 
 LIST = "stacks"
@@ -182,7 +182,8 @@ def check_together(
                 owner, mode = owners.get(key, (stack, "host"))
                 if port.published and owner != stack and "ingress" in (mode, port.mode):
                     text = f"publishes port {port.published}/{port.protocol}, as does the stack "
-                    remedy = "Give one of them another port."
+                    has_edge = EDGE in (stack, owner)
+                    remedy = BEHIND_EDGE if has_edge else "Give one of them another port."
                     where = f"stack {stack}: service {service.name}"
                     findings.append(error(where, text + owner, remedy, "port-taken"))
                 owners.setdefault(key, (stack, port.mode))

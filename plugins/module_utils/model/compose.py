@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import stack_yaml, start_order
+from .dialect import Notes, notes_of
 from .references import image_name
 from .rules import IGNORED
 
@@ -141,6 +142,7 @@ class Service:
     ignored: tuple[str, ...] = ()  # the service's options that Swarm ignores
     is_awaited: bool = False  # another service waits for it to complete, so it runs as a job
     may_end: bool = False  # it has `restart: "no"`, and nothing shows that it is a server
+    local_names: tuple[str, ...] = ()  # `hostname` and the names under `extra_hosts`
 
 
 @dataclass(frozen=True)
@@ -152,6 +154,7 @@ class Compose:
     configs: Mapping[str, str | None]
     networks: Mapping[str, Mapping[str, Any]]
     volumes: Mapping[str, Mapping[str, Any]]
+    translated: Mapping[str, Notes] = field(default_factory=dict)  # with `dialect: compose`
 
 
 def load(text: str) -> dict[str, Any]:
@@ -204,6 +207,7 @@ def parse(document: Mapping[str, Any]) -> Compose:
         configs=_externals(_section(document, "configs")),
         networks=_section(document, "networks"),
         volumes=_section(document, "volumes"),
+        translated=notes_of(document),
     )
 
 
@@ -312,6 +316,7 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
         raise ComposeError(f"{where}: with mode {mode} it runs on every node; take replicas out.")
     entries = (*_items(body.get("ports"), f"{where}, ports"), *_items(withheld, WITHHELD))
     ports = [port for item in entries for port in ports_of(item, where)]
+    hosts = (body.get("hostname"), *_items(body.get("extra_hosts"), f"{where}, extra_hosts"))
     return Service(
         name=name,
         image=str(body.get("image") or ""),
@@ -354,6 +359,7 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
         labels=_environment(deploy.get("labels"), f"{where}, labels"),
         labels_inside=_environment(body.get("labels"), f"{where}, labels"),
         command=" ".join(_command_text(body.get(key)) for key in ("entrypoint", "command")).strip(),
+        local_names=tuple(re.split("[:=]", str(host))[0] for host in hosts if host),
         ignored=tuple(
             key for key in IGNORED if body.get(key) and not (key == "restart" and restarts_by(body))
         ),
@@ -368,7 +374,7 @@ def _with_start_order(service: Service, document: Mapping[str, Any]) -> Service:
     may_end = (
         body.get("restart") == "no"
         and policy.get("condition") in (None, "on-failure")
-        and not (is_awaited or service.mode.endswith("-job") or _is_server(service, document))
+        and not (is_awaited or service.mode.endswith("-job") or is_server(service, document))
     )
     used = {
         "restart": is_awaited or may_end,
@@ -378,7 +384,7 @@ def _with_start_order(service: Service, document: Mapping[str, Any]) -> Service:
     return replace(service, is_awaited=is_awaited, may_end=may_end, ignored=ignored)
 
 
-def _is_server(service: Service, document: Mapping[str, Any]) -> bool:
+def is_server(service: Service, document: Mapping[str, Any]) -> bool:
     """Return whether a service is a server, which must restart even after exit code 0."""
     return bool(
         service.ports

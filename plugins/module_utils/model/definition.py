@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from .dialect import COMPOSE, SWARM
 from .routes import WAITS, are_headers, is_host, is_login, is_network, is_path, is_port, is_route
 from .rules import RULES
 
@@ -90,6 +91,13 @@ SCHEMA = Key(
             "the stack files, if there are several or their names are unusual; later files "
             "override earlier ones",
             each=TEXT,
+        ),
+        "dialect": Key(
+            "text",
+            "`compose` reads the stack file [as Docker Compose does](compose-dialect.md); "
+            "`swarm`, the default, as `docker stack deploy` does",
+            like=f"{COMPOSE} or {SWARM}",
+            fits=lambda name: name in (COMPOSE, SWARM),
         ),
         "profiles": Key("list", "profiles whose services run too", each=TEXT),
         "tag_variable": Key("text", "the variable that `-e tag=` sets (default: TAG)"),

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A `.env` file as Docker Compose reads it. An `env_file` has other rules: interpolation.py."""
+"""A `.env` or `env_file` as Docker Compose reads it. interpolation.py has the client's rules."""
 
 from __future__ import annotations
 
@@ -32,15 +32,23 @@ class DotEnv:
     incomplete: dict[str, int] = field(default_factory=dict)
 
 
-def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]) -> DotEnv:
+def read_dotenv(
+    text: str,
+    given: Mapping[str, str],
+    defaults: Mapping[str, str],
+    *,
+    overrides: bool = True,
+    bare: bool = False,
+) -> DotEnv:
     """Parse a `.env` file. Raises ValueError with the line number, never with a value.
 
     `given` stands for Compose's shell: it overrides the file, also inside other values. `defaults`
-    apply to variables that are in neither `given` nor the file.
+    apply to variables that are in neither `given` nor the file. Without `overrides`, `given` counts
+    only inside values. With `bare`, a name alone gets its value from `given`.
     """
     text = text.removeprefix("\ufeff")
     result = DotEnv()
-    filler = _Filler(given, result, defaults)
+    filler = Filler(given, result, defaults)
     place = counted = 0
     line = 1
     while (between := _BETWEEN.match(text, place)) and (place := between.end()) < len(text):
@@ -50,16 +58,18 @@ def read_dotenv(text: str, given: Mapping[str, str], defaults: Mapping[str, str]
             raise ValueError(f"line {line} is not NAME=VALUE")
         name, place = key[1], key.end()
         if not key[2]:
-            continue  # a bare name only passes on the value from `given`
+            if bare and name in given:
+                result.values[name] = given[name]
+            continue
         try:
             value, place, literal = _value(text, place)
             filler.complete = True
             value = value if literal else filler.fill(value)
         except ValueError as problem:
             raise ValueError(f"line {line} {problem}") from None
-        result.values[name] = given.get(name, value)
+        result.values[name] = given.get(name, value) if overrides else value
         result.incomplete.pop(name, None)
-        if not filler.complete and name not in given:
+        if not filler.complete and not (overrides and name in given):
             result.incomplete[name] = line
     return result
 
@@ -83,7 +93,7 @@ def _value(text: str, place: int) -> tuple[str, int, bool]:
 
 
 @dataclass
-class _Filler:
+class Filler:
     """Compose's interpolation. Unlike in a stack file, `$A-b` has no default and `$1` is text."""
 
     given: Mapping[str, str]
@@ -91,6 +101,9 @@ class _Filler:
     defaults: Mapping[str, str]
     complete: bool = True
     characters: int = 0
+    unset: set[str] = field(default_factory=set)
+    required: dict[str, str] = field(default_factory=dict)  # the messages of ${NAME:?message}
+    broken: str = ""  # the start of an invalid expression
 
     def fill(self, text: str, depth: int = 0) -> str:
         if depth > MAX_DEPTH:
@@ -108,7 +121,7 @@ class _Filler:
                 parts.append(self._variable(name, operator, text[place:end], depth))
                 place = end + 1
             else:
-                self.complete = False
+                self.complete, self.broken = False, found[0]
                 break
         return "".join([*parts, text[place:]])
 
@@ -118,7 +131,11 @@ class _Filler:
         self.complete &= name not in self.above.incomplete
         if operator.endswith("+" if is_set else "-"):
             return self.fill(argument, depth + 1)
-        self.complete &= is_set or operator.endswith("+")
+        if not (is_set or operator.endswith("+")):
+            self.complete = False
+            self.unset.add(name)
+            if operator:
+                self.required[name] = argument
         self.characters += len(value or "")
         if self.characters > MAX_ALIASED_CHARACTERS:
             raise ValueError(

@@ -8,11 +8,13 @@ The rules are the Compose Specification's. The caller supplies the function that
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import compose, stack_yaml
+from .dialect import ADVICE
+from .dialect_files import Interpolation
 from .dotenv import read_dotenv
 from .findings import Finding, error, warning
 from .interpolation import FormatError, Values
@@ -20,7 +22,7 @@ from .stack_schema import as_list, pairs
 
 _PAIRS = ("args", "environment", "labels", "sysctls")
 _NAMES = ("depends_on", "networks")
-_LISTS = ("dns", "dns_search", "env_file", "extra_hosts", "tmpfs")
+_LISTS = ("dns", "dns_search", "env_file", "extra_hosts", "label_file", "tmpfs")
 _REPLACED = ("command", "entrypoint", "test")
 
 
@@ -28,13 +30,14 @@ _REPLACED = ("command", "entrypoint", "test")
 class Project:
     """The loaded files. `texts` has every file by path, the main file first. `documents` are in
     merge order, and their relative paths start at the main file's folder. `dotenvs` are the texts
-    of the included files' .env."""
+    of the included files' .env. `replaced` has each file's keys with !reset or !override."""
 
     texts: dict[str, str] = field(default_factory=dict)
     documents: dict[str, dict[str, Any]] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
     remarks: list[Finding] = field(default_factory=list)
     dotenvs: list[str] = field(default_factory=list)
+    replaced: dict[str, list[tuple[str, ...]]] = field(default_factory=dict)
 
 
 class _RejectedError(Exception):
@@ -50,12 +53,18 @@ class _Source:
     values: Mapping[str, str]
 
 
-def load(paths: Sequence[str], values: Mapping[str, str], read: Callable[[str], str]) -> Project:
+def load(
+    paths: Sequence[str],
+    values: Mapping[str, str],
+    read: Callable[[str], str],
+    dialect: Interpolation | None = None,
+) -> Project:
     """Load these files, and every file that they include or extend.
 
-    `read` gives a file's text, and may raise OSError and UnicodeDecodeError.
+    `read` gives a file's text, and may raise OSError and UnicodeDecodeError. With `dialect`,
+    variables and YAML tags follow Compose too.
     """
-    loader = _Loader(posixpath.dirname(paths[0]), read)
+    loader = _Loader(posixpath.dirname(paths[0]), read, dialect)
     for path in paths:
         try:
             loader.add(_Source(path, loader.folder, values), "`files` in definition.yml", ())
@@ -65,8 +74,11 @@ def load(paths: Sequence[str], values: Mapping[str, str], read: Callable[[str], 
 
 
 class _Loader:
-    def __init__(self, folder: str, read: Callable[[str], str]) -> None:
-        self.folder, self.read = folder, read
+    def __init__(
+        self, folder: str, read: Callable[[str], str], dialect: Interpolation | None
+    ) -> None:
+        self.folder, self.read, self.dialect = folder, read, dialect
+        self.fill = dialect.fill if dialect else _filled
         self.project = Project()
         self.parsed: dict[str, dict[str, Any]] = {}
         self.copied = 0
@@ -77,7 +89,7 @@ class _Loader:
         if source.path in self.project.documents:
             return
         document = dict(self._document(source.path, named_in))
-        for entry in as_list(_filled(document.pop("include", None), source.values, escape=False)):
+        for entry in as_list(self.fill(document.pop("include", None), source.values, escape=False)):
             for inner in self._included(source, entry):
                 self.add(inner, f"`include` of {source.path}", (*chain, source.path))
         if isinstance(services := document.get("services"), Mapping):
@@ -101,12 +113,17 @@ class _Loader:
 
     def _document(self, path: str, named_in: str) -> dict[str, Any]:
         def warn(problem: str) -> None:
-            self.project.remarks.append(warning(path, problem, "Take it out.", "yaml-dropped"))
+            is_tag = "!reset" in problem and not self.dialect
+            remedy = f"Take it out. {ADVICE}" if is_tag else "Take it out."
+            self.project.remarks.append(warning(path, problem, remedy, "yaml-dropped"))
 
         if path not in self.parsed:
             text = self.project.texts[path] = self._text(path, named_in)
             try:
-                document = stack_yaml.load(text, warn)
+                if self.dialect:
+                    document, self.project.replaced[path] = stack_yaml.load_compose(text, warn)
+                else:
+                    document = stack_yaml.load(text, warn)
             except stack_yaml.YamlError as problem:
                 raise _RejectedError(path, f"invalid YAML: {problem}", "Correct it.") from None
             if not isinstance(document, dict):
@@ -144,7 +161,7 @@ class _Loader:
     def _complete_included(self, source: _Source, document: dict[str, Any]) -> None:
         """Apply an included file's folder and variables to the parts that `_service` skips."""
         for section in document.keys() - {"services"}:
-            document[section] = _filled(document[section], source.values)
+            document[section] = self.fill(document[section], source.values)
         for section in ("configs", "secrets"):
             for body in _bodies(document.get(section)):
                 if body.get("file"):
@@ -161,12 +178,13 @@ class _Loader:
 
     def _service(self, source: _Source, name: str, chain: tuple[str, ...]) -> Any:
         """Return a service merged with its base, with variables and paths resolved."""
-        body = _filled(self.parsed[source.path]["services"][name], source.values)
+        body = self.fill(self.parsed[source.path]["services"][name], source.values)
         if not isinstance(body, dict):
             return body
         self._move_paths(source, body)
         if (extends := body.pop("extends", None)) is None:
             return body
+        replaced = self.project.replaced.get(source.path, ())
         here = f"{source.path}: services.{name}"
         where = f"{here}.extends"
         _check_chain(where, chain, here)
@@ -185,7 +203,9 @@ class _Loader:
         if self.copied > stack_yaml.MAX_BYTES * 2:
             text = f"`extends` copies more than {stack_yaml.MAX_BYTES * 2 // 2**20} MiB in all"
             raise _RejectedError(where, text, "Split the stack.")
-        return _extended("", self._service(source, base, (*chain, here)), body)
+        inherited = self._service(source, base, (*chain, here))
+        forget({"services": {name: inherited}}, replaced)
+        return extended("", inherited, body)
 
     def _moved(self, source: _Source, path: Any) -> Any:
         """Make a path from `source` relative to the main file's folder."""
@@ -211,8 +231,9 @@ class _Loader:
 
         if body.get("build"):
             body["build"] = moved(body["build"], "context")
-        if body.get("env_file"):
-            body["env_file"] = [moved(one, "path") for one in as_list(body["env_file"])]
+        for key in ("env_file", "label_file"):
+            if body.get(key):
+                body[key] = [moved(one, "path") for one in as_list(body[key])]
         if isinstance(body.get("volumes"), list):
             body["volumes"] = [mount(one) for one in body["volumes"]]
 
@@ -251,7 +272,18 @@ def _filled(value: Any, values: Mapping[str, str], escape: bool = True) -> Any:
     return value if filler.missing else compose.escaped(filled) if escape else filled
 
 
-def _extended(key: str, base: Any, own: Any) -> Any:
+def forget(document: Any, paths: Iterable[Sequence[str]]) -> None:
+    """Remove the values at these paths. As in Compose, no path leads into a list."""
+    for key, *rest in filter(None, paths):
+        if not isinstance(document, dict) or key not in document:
+            continue
+        if rest:
+            forget(document[key], [rest])
+        else:
+            del document[key]
+
+
+def extended(key: str, base: Any, own: Any) -> Any:
     """Merge as Compose does, unlike Docker's client: ports add up, mounts match by target."""
     if base is None or own is None:
         return base if own is None else own
@@ -272,7 +304,7 @@ def _extended(key: str, base: Any, own: Any) -> Any:
         return own
     # Users choose the names under these keys: a network may be called `test`.
     chosen = key in (*_NAMES, "options", "driver_opts")
-    both = {k: _extended("" if chosen else k, base[k], own[k]) for k in base if k in own}
+    both = {k: extended("" if chosen else k, base[k], own[k]) for k in base if k in own}
     return {**base, **own, **both}
 
 

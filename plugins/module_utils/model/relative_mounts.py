@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from . import compose
+from .dialect import ADVICE
 from .findings import error, notice, warning
 from .objects import CONFIG_LIMIT, Content, content_of
 from .stack_file import StackFile
@@ -28,6 +29,11 @@ MOST_FILES, MOST_BYTES = 500, 10 * 2**20
 DATA = re.compile(
     r"/var/(?:lib|opt)/[^/]+|/(?:bitnami|var/log)(?:/[^/]+)?|/var/lib/postgresql/.*"
     r"|.*/(?:[^/]*[-_.]|pg)?(?:backups?|cache|data|db|logs?|storage|uploads)"
+)
+# Programs only read these container folders, even if the mount lacks :ro.
+READ = re.compile(
+    r"/(?:etc/(?:apache2|caddy|grafana|haproxy|mysql|nginx|prometheus|ssl)|usr/share/nginx"
+    r"|usr/local/(?:apache2|etc))(?:/.*)?|.*(?:\.d|/dashboards|/provisioning)"
 )
 # Files that only keep a folder in Git.
 PLACEHOLDERS = (".gitignore", ".gitkeep", ".keep", ".DS_Store")
@@ -69,15 +75,18 @@ class _RejectedError(Exception):
     """A mount cannot be replaced. The arguments are the problem and the remedy."""
 
 
-def carry(stack: StackFile, disk: Disk) -> None:
-    """Replace the relative mounts of a stack's services, and add a remark for each."""
+def carry(stack: StackFile, disk: Disk, as_compose: bool = False) -> None:
+    """Replace the relative mounts of a stack's services, and add a remark for each.
+
+    With `as_compose`, a folder without :ro stays writable, and a missing folder is empty.
+    """
     services = as_mapping(stack.document.get("services"))
     by_source: dict[str, list[_Bind]] = {}
     for name, body in services.items():
         for entry in as_list(as_mapping(body).get("volumes")):
             if bind := _relative(name, entry):
                 by_source.setdefault(bind.source, []).append(bind)
-    carrier = _Carrier(stack, disk)
+    carrier = _Carrier(stack, disk, as_compose)
     for binds in by_source.values():
         where = f"service {binds[0].service}"
         try:
@@ -115,8 +124,8 @@ def _is_below(path: str, folder: str) -> bool:
 
 
 class _Carrier:
-    def __init__(self, stack: StackFile, disk: Disk) -> None:
-        self.stack, self.disk = stack, disk
+    def __init__(self, stack: StackFile, disk: Disk, as_compose: bool) -> None:
+        self.stack, self.disk, self.as_compose = stack, disk, as_compose
         self.services = as_mapping(stack.document.get("services"))
         self.targets = {name: _targets(as_mapping(body)) for name, body in self.services.items()}
         self.volumes: list[str] = []
@@ -129,6 +138,11 @@ class _Carrier:
             text = f"{first.shown} has no proper place in the container"
             raise _RejectedError(text, "Write a full path other than / as its target.")
         kind = self.disk.kind(first.source)
+        if self.as_compose and not (kind or writers or _FILE.fullmatch(first.target)):
+            self._as_volume(binds, filled=False)
+            text = f"{first.shown} is not beside the stack file, so none of its files arrive"
+            self._warn(first, text, "Put it there, or take the mount out.")
+            return
         if not kind and (not writers or _FILE.fullmatch(writers[0].target)):
             text = f"it mounts {first.shown}, which is not beside the stack file"
             raise _RejectedError(text, "Put it there, or correct the path.")
@@ -143,6 +157,13 @@ class _Carrier:
             if known or not filled:
                 self._as_volume(binds, filled)
                 return
+            if not all(READ.fullmatch(one.target) for one in writers):
+                if self.as_compose:
+                    self._as_writable(binds)
+                    return
+                where, text = f"service {writers[0].service}", f"{first.shown} becomes read-only"
+                remedy = f"Add :ro if the service only reads it. {ADVICE}"
+                self.stack.remarks.append(warning(where, text, remedy, "compose-meaning"))
         for bind in binds:
             if kind == "file":
                 self._file(bind)
@@ -188,13 +209,25 @@ class _Carrier:
         else:
             self.stack.remarks.append(notice(f"service {bind.service}", text, "bind-carried"))
 
-    def _folder(self, bind: _Bind) -> None:
+    def _as_writable(self, binds: Sequence[_Bind]) -> None:
+        """Mount a volume for what the services write, and the folder's files inside it."""
+        self._as_volume(binds, filled=False)
+        for bind in binds:
+            self._files(bind)
+        text = f"can add files to {binds[0].shown}, but cannot change or remove the carried ones"
+        remedy = "Add :ro if it only reads; copy files that it must change into the volume instead."
+        self._warn(binds[0], text, remedy)
+
+    def _files(self, bind: _Bind) -> None:
         others = self.targets[bind.service] - {bind.target}
         inner = [one for one in others if _is_below(one, bind.target)]
         for file in self.disk.files(bind.source):
             target = f"{bind.target}/{file}"
             if not any(_is_below(target, one) for one in inner):
                 self._config(bind, posixpath.normpath(f"{bind.source}/{file}"), target)
+
+    def _folder(self, bind: _Bind) -> None:
+        self._files(bind)
         # A read-only tmpfs hides the image's files like a bind mount, and loses no write silently.
         self._replace(bind, {"type": "tmpfs", "target": bind.target, "read_only": True})
         text = f"{bind.shown} is carried to the nodes as read-only configs"

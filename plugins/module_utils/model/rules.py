@@ -56,6 +56,9 @@ GUESSES = (
     "route-neighbour",
     "volume-writers",
     "image-volume",
+    "compose-meaning",
+    "health-own-name",
+    "route-one-node",
 )
 
 
@@ -124,6 +127,7 @@ RULES: dict[str, Rule] = {
     "port-loopback": _notice(
         "a port for 127.0.0.1 or ::1, which is not published; an error if a smoke test needs it"
     ),
+    "port-database": _warning("with `dialect: compose`, a published port of a common database"),
     "port-host-full": _error("more tasks with a port in mode `host` than nodes for them"),
     "port-dnsrr": _error("a port in mode `ingress` beside `endpoint_mode: dnsrr`"),
     "port-start-first": _error(
@@ -141,6 +145,9 @@ RULES: dict[str, Rule] = {
     "route-neighbour": _warning(
         "a short name that can lead a service to another stack in a shared network; not raised by "
         "`strict`"
+    ),
+    "route-one-node": _warning(
+        "a Traefik that sees only the containers of its own node; not raised by `strict`"
     ),
     "label-unused": _warning(
         "a label for the stack `edge` or `monitoring` that it never acts on; not raised by `strict`"
@@ -192,6 +199,9 @@ RULES: dict[str, Rule] = {
     # Health and restarts
     "health-missing": _warning("no health check"),
     "health-command": _error("a health check without `CMD` or `CMD-SHELL`, or without a command"),
+    "health-own-name": _error(
+        "a health check that calls its own service by name; a warning if it may pass"
+    ),
     "health-redis": _warning("`redis-cli ping` without a test for PONG, if Redis has a password"),
     "restart-on-failure": _warning(
         "`condition: on-failure`: nothing replaces a task that ends with 0"
@@ -210,6 +220,18 @@ RULES: dict[str, Rule] = {
     "update-monitor": _warning("a `monitor` that ends before a bad task is noticed"),
     "update-places": _warning("`start-first` beside `max_replicas_per_node` without a spare slot"),
     "rollback-many": _warning("a rollback that stops more than half of the tasks at once"),
+    # Compose
+    "compose-unsupported": _error(
+        "with `dialect: compose`, a key that Swarm lacks and the service is likely to need"
+    ),
+    "compose-dropped": _warning(
+        "with `dialect: compose`, a setting that is left out and that the service may need"
+    ),
+    "compose-differs": _notice("with `dialect: compose`, a difference that few services notice"),
+    "compose-meaning": _warning(
+        "an `env_file` or folder that `dialect: compose` reads differently; not raised by `strict`"
+    ),
+    "compose-default": _notice("a service that Compose would let start slowly, or end"),
     # What Docker's client drops
     **{ignored_rule(name): _warning(f"`{name}`, which Swarm ignores") for name in MISSED},
     **{ignored_rule(name): _notice(f"`{name}`, which Swarm ignores") for name in REPLACED},
@@ -221,7 +243,9 @@ RULES: dict[str, Rule] = {
     "env-quotes": _warning(
         "a value in quotes in an `env_file`: Swarm keeps the quotes, Compose removes them"
     ),
-    "env-unset": _warning("a value in `.env` that uses a variable without a value"),
+    "env-unset": _warning(
+        "a variable without a value in `.env`, or anywhere with `dialect: compose`"
+    ),
     "yaml-dropped": _warning(
         "YAML that Docker drops: a second document, or a tag such as `!reset`"
     ),

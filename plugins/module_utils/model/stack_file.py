@@ -15,6 +15,7 @@ from typing import Any
 
 from . import builds, compose, start_order, swarm_terms
 from .completion import completed
+from .dialect import ADVICE
 from .findings import Finding, Level, error, warning
 from .interpolation import read_env_file
 from .merging import merged
@@ -326,7 +327,7 @@ class _Contents:
         """The values of an env_file, with a warning if some are in quotes."""
         if quoted := [name for name, text in own.items() if _QUOTED.fullmatch(text or "")]:
             text = f"Swarm keeps the quotes around the value of {', '.join(quoted)}"
-            remedy = "Remove the quotes, unless they belong to the value."
+            remedy = f"Remove the quotes, unless they belong to the value. {ADVICE}"
             remark = warning(path, f"{text}; Compose removes them", remedy, "env-quotes")
             self.result.remarks += [] if remark in self.result.remarks else [remark]
         return own

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from . import go_templates, start_order
+from .dialect import ADVICE
 from .findings import Finding, error
 from .text import did_you_mean
 
@@ -158,6 +159,7 @@ SHAPE: dict[str, Any] = {
 }
 # These are the remedies for common unsupported keys.
 INSTEAD = {
+    **dict.fromkeys(("cpu_period", "cpu_quota", "label_file", "volumes_from"), ADVICE),
     "extends": "Only plain stack files can have it. Use an anchor of YAML.",
     "host_ip": (
         "Swarm publishes a port on every address of its nodes. Take a port for 127.0.0.1 out, and "
@@ -167,7 +169,7 @@ INSTEAD = {
     "include": "Only plain stack files can have it.",
     "platform": (
         "Constrain the service to such nodes: node.platform.arch == x86_64, under "
-        "deploy.placement.constraints."
+        f"deploy.placement.constraints. {ADVICE}"
     ),
 }
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any
 
+from .dialect import ADVICE
 from .findings import Finding, error
 from .interpolation import FormatError, Values, line_of
 from .stack_schema import (
@@ -117,7 +118,8 @@ class Reader:
         if not isinstance(value, str):
             number = isinstance(value, (int, float)) and not isinstance(value, bool)
             if isinstance(value, bool) and shape in (PAIRS, TEXT, TIME):
-                self._error(where, f"{str(value).lower()} is not text", "Write it in quotes.")
+                remedy = "Write it in quotes." + (f" {ADVICE}" if shape == PAIRS else "")
+                self._error(where, f"{str(value).lower()} is not text", remedy)
                 return str(value).lower()
             if number and shape == TIME:
                 self._error(where, f"{value} has no unit", f"Write {value}s if it is seconds.")

@@ -13,7 +13,7 @@ import importlib
 import math
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 # Bytes of a file; levels of nesting; values and characters that aliases may add to a file.
@@ -22,6 +22,7 @@ MAX_DEPTH = 64
 MAX_ALIASED_VALUES = 200_000
 MAX_ALIASED_CHARACTERS = 16 * 2**20
 
+_RESET, _OVERRIDE = "!reset", "!override"
 _TAG = "tag:yaml.org,2002:"
 _WORDS: dict[str, Any] = {
     **dict.fromkeys(("", "~", "null", "Null", "NULL")),
@@ -82,7 +83,28 @@ def load(text: str, warn: Callable[[str], None] | None = None) -> Any:
     return None if root is None else _data(root, ())
 
 
-def parse(text: str, dropped: Callable[[str], None] = lambda _problem: None) -> Node | None:
+def load_compose(text: str, warn: Callable[[str], None]) -> tuple[Any, list[tuple[str, ...]]]:
+    """As `load`, and return the paths with !reset or !override, where no earlier value counts."""
+    paths: list[tuple[str, ...]] = []
+
+    def untagged(node: Node, path: tuple[str, ...]) -> Node:
+        if node.tag in (_RESET, _OVERRIDE):
+            paths.append(path)
+            node = replace(node, tag="")
+        if isinstance(node.value, list):
+            return replace(node, value=[inner for inner in node.value if inner.tag != _RESET])
+        if not isinstance(node.value, dict):
+            return node
+        nodes = {key: untagged(inner, (*path, key)) for key, inner in node.value.items()}
+        return replace(node, value={k: v for k, v in nodes.items() if node.value[k].tag != _RESET})
+
+    root = parse(text, warn, (_RESET, _OVERRIDE))
+    return None if root is None else _data(untagged(root, ()), ()), paths
+
+
+def parse(
+    text: str, dropped: Callable[[str], None] = lambda _problem: None, tags: tuple[str, ...] = ()
+) -> Node | None:
     """The first document's nodes; None for an empty text. Raises as `load` does."""
     yaml = importlib.import_module("yaml")
     events = yaml.parse(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
@@ -91,7 +113,7 @@ def parse(text: str, dropped: Callable[[str], None] = lambda _problem: None) -> 
         for event in events:
             if not isinstance(event, yaml.DocumentStartEvent):
                 continue
-            node = _Composer(yaml, events, dropped).node(next(events), 0)
+            node = _Composer(yaml, events, dropped, tags).node(next(events), 0)
             if root is None:
                 root = node
             elif node.value:
@@ -118,8 +140,14 @@ def _worded(problem: str) -> str:
 class _Composer:
     """Makes nodes of one document's events, and stops at the first that exceeds a limit."""
 
-    def __init__(self, yaml: Any, events: Iterator[Any], dropped: Callable[[str], None]) -> None:
-        self.yaml, self.events, self.dropped = yaml, events, dropped
+    def __init__(
+        self,
+        yaml: Any,
+        events: Iterator[Any],
+        dropped: Callable[[str], None],
+        tags: tuple[str, ...],
+    ) -> None:
+        self.yaml, self.events, self.dropped, self.tags = yaml, events, dropped, tags
         self.anchors: dict[str, Node] = {}
         self.open: set[int] = set()
         self.aliased_values = self.aliased_characters = 0
@@ -131,7 +159,7 @@ class _Composer:
             _check_depth(depth + node.depth, line)
             return node
         node = Node("", line, "" if event.tag in (None, "!") else event.tag)
-        if node.tag and not node.tag.startswith(_TAG):
+        if node.tag and not node.tag.startswith(_TAG) and node.tag not in self.tags:
             self.dropped(f"line {line}: Docker ignores tags such as !reset and !override")
         if event.anchor:
             self.anchors[event.anchor] = node

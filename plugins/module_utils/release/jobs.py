@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ..model import compose, deferrals, start_order
+from ..model import compose, deferrals, dialect, start_order
 from ..model.compose import ComposeError
 from ..model.modes import RUNS_ONCE
 from ..model.references import familiar, parse_reference
@@ -50,7 +50,7 @@ class Step:
 
 def with_conditions(given: Document, text: str) -> dict[str, Any]:
     """Restore the extension keys of `text` that Docker's client may have dropped from `given`."""
-    keys = [key for key in (start_order.KEY, DONE) if key in text and key not in given]
+    keys = [key for key in (start_order.KEY, DONE, dialect.KEY) if key in text and key not in given]
     written = compose.load(text) if keys else {}
     return {**given, **{key: written[key] for key in keys if key in written}}
 

@@ -20,6 +20,7 @@ __scheduled_jobs_sources:
   - model/addresses.py
   - model/api.py
   - model/compose.py
+  - model/dialect.py
   - model/findings.py
   - model/held.py
   - model/networks.py

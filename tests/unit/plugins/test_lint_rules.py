@@ -582,6 +582,9 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"bind-carried", "bind-data", "bind-written", "network-bridge", "ignored-key"}
     elsewhere |= {"build-ignored", "env-quotes", "env-unset", "yaml-dropped", "file-unread"}
     elsewhere |= {"definition-unknown", "depends-on-missing"}
+    # test_dialect.py
+    elsewhere |= {f"compose-{end}" for end in ("unsupported", "dropped", "differs", "meaning")}
+    elsewhere |= {"compose-default", "health-own-name", "port-database", "route-one-node"}
     # test_swarmkit.py
     elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}
     elsewhere |= {"network-rejected", "network-full", "network-tight"}

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Complete a translated Compose file with what only its images can tell."""
+
+from __future__ import annotations
+
+import copy
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from .compose import Service
+from .dialect import ImageConfig, notes_of, with_notes
+from .dialect_lifecycle import START_FIRST, START_PERIOD, START_SECONDS, has_state
+from .dialect_mounts import absolute, keep_volumes
+from .dialect_service import Draft, section
+from .references import familiar, parse_reference
+
+# The data folders of official images, which are known without the image.
+DATA_FOLDERS = {
+    "couchdb": "/opt/couchdb/data",
+    "ghost": "/var/lib/ghost/content",
+    "mariadb": "/var/lib/mysql",
+    "matomo": "/var/www/html",
+    "mongo": "/data/db",
+    "mysql": "/var/lib/mysql",
+    "nextcloud": "/var/www/html",
+    "postgres": "/var/lib/postgresql/data",
+    "rabbitmq": "/var/lib/rabbitmq",
+    "redmine": "/usr/src/redmine/files",
+    "registry": "/var/lib/registry",
+    "wordpress": "/var/www/html",
+}
+# Only the config servers of a sharded MongoDB write to this volume.
+UNUSED = ("/data/configdb",)
+# A VOLUME at these paths holds nothing that the next container needs.
+_SCRATCH = re.compile(r"(?:/var)?/(?:run|tmp)(?:/.*)?|/sys/.*")
+
+
+def usual_folders(service: Service) -> list[str]:
+    reference = parse_reference(service.image)
+    name = familiar(reference.name)
+    # With another command, the image is a client or a script.
+    if name not in DATA_FOLDERS or not (service.command or "-").startswith(("-", name, "mysqld")):
+        return []
+    major = re.match(r"\d+", reference.tag or "")
+    if name == "postgres" and not (major and int(major[0]) < 18):
+        return ["/var/lib/postgresql"]
+    return [DATA_FOLDERS[name]]
+
+
+def listening_check(port: int) -> dict[str, Any]:
+    """Return a health check that passes once a TCP port listens. It needs only a shell."""
+    # The kernel lists the listening sockets, in state 0A, before all others.
+    script = (
+        "for table in /proc/net/tcp /proc/net/tcp6; do while read -r row own peer state rest; do "
+        f"case $own.$state in *:{port:04X}.0A) exit 0;; *.0A|*.st) ;; *) break;; esac; "
+        f"done <$table; done; echo nothing listens on port {port}; exit 1"
+    )
+    test = ["CMD", "/bin/sh", "-c", script]
+    return {"test": test, "interval": "10s", "start_period": START_PERIOD}
+
+
+def completed(document: Mapping[str, Any], images: Mapping[str, ImageConfig]) -> dict[str, Any]:
+    """Return the file with volumes and health checks for `images`, which are given by service.
+
+    The file is normalised by Docker's client. Raises ComposeError.
+    """
+    result, notes = copy.deepcopy(dict(document)), notes_of(document)
+    for name, image in images.items():
+        draft = Draft(name, result["services"][name], result, notes[name])
+        draft.notes.image = image
+        if draft.notes.keeps_volumes:
+            paths = set(map(absolute, image.volumes)) - set(UNUSED)
+            keep_volumes(draft, (path for path in paths if not _SCRATCH.fullmatch(path)))
+        if draft.notes.ready_port and has_state(draft.parsed(), lambda _path: False):
+            for key in ("update_config", "rollback_config"):
+                section(draft.body, "deploy", key)["order"] = "stop-first"
+            draft.notes.changes.remove(START_FIRST)
+            draft.notes.ready_port = 0
+        if not draft.body.get("healthcheck"):
+            _add_check(draft, image)
+    return with_notes(result, notes)
+
+
+def _add_check(draft: Draft, image: ImageConfig) -> None:
+    if image.has_check:
+        # The engine takes the other settings from the image.
+        if image.start_seconds < START_SECONDS:
+            draft.body["healthcheck"] = {"start_period": START_PERIOD}
+            draft.changed(f"may take {START_SECONDS} s to become healthy")
+    elif draft.notes.ready_port and image.has_shell:
+        draft.body["healthcheck"] = listening_check(draft.notes.ready_port)
+        draft.changed(f"is healthy once it listens on port {draft.notes.ready_port}")

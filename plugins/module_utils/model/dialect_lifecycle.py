@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Give a Compose service the start, restart and update settings that Swarm needs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from . import compose, mounts
+from .compose import Service
+from .dialect_service import Draft, is_on, section
+from .references import image_name
+from .relative_mounts import READ
+from .stack_schema import as_mapping
+
+# Compose never stops an unhealthy container. Swarm does, so a slow first start gets this long.
+START_SECONDS = 300
+# Docker's client prints it so, and a rollback compares its output with the record.
+START_PERIOD = f"{START_SECONDS // 60}m0s"
+# Every update waits this long for its new tasks to fail.
+MONITOR = "15s"
+START_FIRST = "a new task starts before the old one stops"
+_SERVERS = (*compose.SERVERS, "caddy", "httpd", "pgvector", "postgis", "traefik", "valkey")
+_SERVES = re.compile(r"$|-|(?:\w+-server|mariadbd|memcached|mongod|mysqld|nginx|postgres)(?: |$)")
+
+
+def allow_slow_start(draft: Draft) -> None:
+    """Lengthen the start period, unless the file is written for Swarm. Raises ComposeError."""
+    if not draft.body.get("healthcheck"):
+        return
+    check = section(draft.body, "healthcheck")
+    if is_on(check.pop("disable", None)) or check.get("test") == ["NONE"]:
+        draft.body["healthcheck"] = {"disable": True}
+        return
+    given = compose.seconds(check.get("start_period") or 0, "healthcheck.start_period")
+    is_meant = given and as_mapping(draft.body.get("deploy")).get("update_config")
+    if not check:
+        del draft.body["healthcheck"]
+    elif given < START_SECONDS and not is_meant:
+        check["start_period"] = START_PERIOD
+        draft.changed(f"may take {START_SECONDS} s to become healthy")
+
+
+def translate_restart(draft: Draft, is_server: bool) -> None:
+    """Let Swarm always replace a server's task, and let other services end as under Compose."""
+    body, service = draft.body, draft.parsed()
+    restart = str(body.pop("restart", None) or "no")
+    policy = as_mapping(as_mapping(body.get("deploy")).get("restart_policy"))
+    if policy or restart in ("always", "unless-stopped"):
+        return
+    if is_server or body.get("expose") or _serves(service):
+        draft.changed("is a server, and is always restarted")
+    else:
+        body["restart"] = restart
+        draft.changed("may end with exit code 0")
+
+
+def _serves(service: Service) -> bool:
+    is_stock = image_name(service.image) in _SERVERS and _SERVES.match(service.command)
+    return bool(is_stock) or compose.is_server(service, {})
+
+
+def has_state(service: Service, is_file: Callable[[str], bool]) -> bool:
+    """Return whether a service writes to a mount that a second task would share."""
+    for volume in service.volumes:
+        if volume.read_only or not volume.source:
+            continue
+        if volume.kind == "bind" and not volume.source.startswith("/"):
+            if not (is_file(volume.source) or READ.fullmatch(volume.target)):
+                return True
+        elif mounts.Mount(volume.kind, volume.source, volume.target).is_data:
+            return True
+    return False
+
+
+def choose_updates(draft: Draft, port: int, is_file: Callable[[str], bool]) -> None:
+    """Fill in the update settings that the file lacks. `port` is that of a route, or 0."""
+    service, update = draft.parsed(), section(draft.body, "deploy", "update_config")
+    if "failure_action" not in update:
+        # Swarm takes any end of a task for a failed update.
+        ends = service.may_end or service.restart.condition != "any"
+        update["failure_action"] = "continue" if ends else "rollback"
+        if not ends:
+            update.setdefault("monitor", MONITOR)
+            draft.changed("a failed update rolls back")
+    is_alone = service.max_replicas_per_node or any(p.mode == "host" for p in service.ports)
+    if port and "order" not in update and not (is_alone or has_state(service, is_file)):
+        draft.notes.ready_port = port
+        update["order"] = "start-first"
+        section(draft.body, "deploy", "rollback_config").setdefault("order", "start-first")
+        draft.changed(START_FIRST)

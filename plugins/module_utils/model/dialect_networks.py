@@ -1,0 +1,164 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Translate Compose's networks, ports, and the names by which containers find each other."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from . import compose
+from .compose import ComposeError
+from .dialect_keys import OF_NETWORKS, drop
+from .dialect_service import (
+    DIFFERS,
+    DROPPED,
+    UNSUPPORTED,
+    Draft,
+    is_on,
+    items,
+    names_host,
+    remark,
+    section,
+)
+from .findings import Finding
+from .references import image_name
+from .routes import in_edge
+from .stack_schema import as_list, as_mapping, networks_of
+
+HOST = "host-network"
+DATABASE_PORTS = (1433, 3306, 5432, 6379, 9200, 11211, 27017)
+# By default docker0 and docker_gwbridge have these subnets on every node.
+_BRIDGES = ("172.17.", "172.18.")
+
+
+def translate_network(name: str, body: dict[str, Any]) -> Iterator[Finding]:
+    """Remove what an overlay network cannot have, and yield the findings."""
+    where = f"network {name}"
+    yield from drop(body, where, OF_NETWORKS)
+    if not is_on(body.pop("enable_ipv4", True)):
+        yield remark(DIFFERS, where, "Swarm has no enable_ipv4: the network has IPv4")
+    if body.get("driver") in ("macvlan", "ipvlan") and not body.get("external"):
+        text = f"a stack cannot give a {body['driver']} network its interface on each node"
+        yield remark(UNSUPPORTED, where, text, "Create it in the swarm, and mark it as external.")
+    pools = as_list(as_mapping(body.get("ipam")).get("config"))
+    for pool in list(pools):
+        subnet = str(as_mapping(pool).get("subnet") or "")
+        if subnet.startswith(_BRIDGES):
+            text = f"the nodes' own bridges use {subnet}, so Swarm chooses another subnet"
+            yield remark(DROPPED, where, text, "Name another one if the application must know it.")
+        if not subnet or ":" in subnet or subnet.startswith(_BRIDGES):
+            pools.remove(pool)
+
+
+def translate_mode(draft: Draft, is_routed: bool) -> None:
+    """Replace `network_mode` with a network. Raises ComposeError."""
+    body = draft.body
+    if not (mode := body.pop("network_mode", None)):
+        return
+    if body.get("networks"):
+        raise ComposeError("network_mode and networks exclude each other")
+    if mode in ("host", "none"):
+        if is_routed:
+            raise ComposeError(f"no route can reach a service with network_mode: {mode}")
+        name = HOST if mode == "host" else f"{draft.name}-none"
+        network = {"external": True, "name": "host"} if mode == "host" else {"internal": True}
+        section(draft.document, "networks")[name] = network
+        body["networks"] = [name]
+        body.pop("ports", None)  # the engine publishes none in these modes
+        draft.changed(f"network_mode is the network {name}")
+    elif mode in ("bridge", "default"):
+        draft.report(DIFFERS, f"with network_mode: {mode} it joins the stack's default network")
+    else:
+        draft.report(UNSUPPORTED, f"Swarm has no network_mode: {mode}; it has its own addresses")
+
+
+def translate_ports(draft: Draft) -> None:
+    """Write ports and `extra_hosts` as Docker's client takes them. Raises ComposeError."""
+    body = draft.body
+    if ports := [_port(entry) for entry in items(body, "ports")]:
+        body["ports"] = list({tuple(compose.ports_of(p, "ports")): p for p in ports}.values())
+    if isinstance(hosts := body.get("extra_hosts"), Mapping):
+        body["extra_hosts"] = [f"{host}={ip}" for host, ips in hosts.items() for ip in as_list(ips)]
+
+
+def _port(entry: Any) -> Any:
+    """Return an entry of `ports`. Of a range for one target, Compose publishes only one port."""
+    if not isinstance(entry, Mapping):
+        return re.sub(r"-\d+(:\d+(?:/\w+)?)$", r"\1", str(entry))
+    port = dict(entry)
+    published = str(port.pop("published", None) or "").partition("-")[0]
+    address = str(port.pop("host_ip", None) or "").strip("[]")
+    if address in ("", "0.0.0.0", "::"):
+        return {**port, "published": published} if published else port
+    address = f"[{address}]" if ":" in address else address
+    return f"{address}:{published}:{port.get('target')}/{port.get('protocol') or 'tcp'}"
+
+
+def report_ports(draft: Draft, drafts: Mapping[str, Draft]) -> None:
+    """Name what differs about a service's ports. Raises ComposeError."""
+    service = draft.parsed()
+    if meshed := {port.target for port in service.ports if port.mode == "ingress"}:
+        # Mail and DNS servers often trust private addresses, and would then trust everybody.
+        rule = DROPPED if meshed & {25, 53} else DIFFERS
+        remedy = "If it needs their own, use a route, or publish with `mode: host`."
+        draft.report(rule, "clients of its published ports all have a private address", remedy)
+    for target in sorted({port.target for port in service.ports} & set(DATABASE_PORTS)):
+        text = f"publishes the database port {target} on every address of the nodes"
+        draft.report("port-database", text, "Take it out of `ports`: services reach it without.")
+    for other in drafts.values() if service.loopback_ports else ():
+        if HOST in networks_of(other.body.get("networks")):
+            text = f"{other.name} is in the host's network, and cannot reach its localhost ports"
+            draft.report(DROPPED, text, "Put both into one network, or use a route.")
+
+
+def translate_names(draft: Draft, drafts: Mapping[str, Draft]) -> None:
+    """Make `container_name`, `hostname` and `links` resolve. Raises ComposeError."""
+    body = draft.body
+    for name in (body.pop("container_name", None), body.get("hostname")):
+        if name and "{{" not in str(name):
+            _add_alias(draft, str(name))
+    for link in items(body, "links"):
+        target, _colon, alias = str(link).partition(":")
+        if target not in drafts:
+            raise ComposeError(f"links names {target}, which is no service of the stack")
+        _add_alias(drafts[target], alias or target)
+        body["depends_on"] = {target: None, **networks_of(body.get("depends_on"))}
+    body.pop("links", None)
+
+
+def _add_alias(draft: Draft, alias: str) -> None:
+    joined = networks_of(draft.body.get("networks")) or {"default": None}
+    # All stacks share the edge's network, so a short name there could lead to another stack.
+    own = joined.keys() - {HOST, *in_edge(as_mapping(draft.document.get("networks")))}
+    if alias == draft.name or not own:
+        return
+    for name in own:
+        network = section(joined, name)
+        if alias not in (aliases := items(network, "aliases")):
+            network["aliases"] = [*aliases, alias]
+    draft.body["networks"] = joined
+    draft.changed(f"is also reached as {alias}")
+
+
+def resolve_own_name(draft: Draft) -> None:
+    """Let a container reach itself by name: Swarm resolves a name only once a task is healthy."""
+    body, service = draft.body, draft.parsed()
+    check = " ".join(service.healthcheck.test) if service.healthcheck else ""
+    settings = " ".join([service.command, *service.environment.values()])
+    networks = map(as_mapping, as_mapping(body.get("networks")).values())
+    aliases = (str(alias) for network in networks for alias in items(network, "aliases"))
+    names = list(dict.fromkeys([draft.name, *aliases]))
+    checked = [name for name in names if names_host(check, name)]
+    # A server may listen on its own name, and RabbitMQ keeps its data under its host name.
+    is_rabbitmq = image_name(service.image) == "rabbitmq"
+    used = [name for name in names if is_rabbitmq or names_host(settings, name)]
+    wanted = checked + (used if service.replicas == 1 else [])
+    if wanted and not body.get("hostname"):
+        body["hostname"] = wanted[0]
+        draft.changed(f"has the host name {wanted[0]}")
+    for name in checked:
+        if name not in (body["hostname"], *service.local_names):
+            draft.append("extra_hosts", f"{name}:127.0.0.1")
+            draft.changed(f"reaches itself as {name}")

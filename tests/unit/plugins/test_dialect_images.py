@@ -1,0 +1,129 @@
+"""A release completes a translated Compose file from its images, and reads each image once."""
+
+from __future__ import annotations
+
+import socket
+import subprocess
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    compose,
+    dialect_images,
+    routes,
+    stack_file,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import ROUTES, read, web
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import (
+    Cluster,
+    needs_client,
+)
+
+REGISTRY = {
+    "plain:1": {"Volumes": {"/run": {}}},
+    "distroless:1": {},
+    "checked:1": {"Healthcheck": {"Test": ["CMD", "true"]}},
+    "data:1": {"Volumes": {"/data/": {}}},
+    "data:2": {"Volumes": {"/data": {}}},
+}
+
+
+class Manager(Cluster):
+    """A manager that pulls from REGISTRY."""
+
+    def __init__(self, folder):
+        super().__init__()
+        self.folder, self.images, self.containers, self.run = folder, {}, [], commands.run
+
+    def command(self, words, text=None):
+        if words[1] != "pull":
+            return self.run(words, text)
+        if words[-1] not in REGISTRY:
+            return 1, "", "denied"
+        self.images[words[-1]] = {"Config": REGISTRY[words[-1]]}
+        return 0, "", ""
+
+    def find(self, path):
+        return self.images.get(path.split("/")[2])
+
+    def post(self, _path, body):
+        self.containers.append(body["Image"])
+        return {"Id": body["Image"]}
+
+    def raw(self, method, path, _query):
+        if method == "DELETE":
+            self.containers.remove(path.split("/")[2])
+        elif "distroless" in path:
+            raise EngineError(404, "")
+
+    def plan(self, image, pulls=True):
+        document = read(self.folder, web(image=image), routes=ROUTES).document
+        labels = routes.labels_of("shop", ROUTES)
+        return self.compare(
+            stack_file.completed(document, {}, {}, {}, {}, labels), pulls=pulls, volumes={}
+        )
+
+
+@pytest.fixture
+def manager(tmp_path, monkeypatch):
+    made = Manager(tmp_path)
+    monkeypatch.setattr(commands, "run", made.command)
+    return made
+
+
+def service(found):
+    return compose.parse(found.compose).services["web"]
+
+
+@needs_client
+@pytest.mark.parametrize(
+    ("image", "order", "check", "rules"),
+    [
+        ("plain:1", "start-first", {"test", "interval", "start_period"}, []),
+        ("checked:1", "start-first", {"start_period"}, []),
+        ("distroless:1", "start-first", set(), ["health-missing"]),
+        ("data:1", "stop-first", set(), []),
+    ],
+)
+def test_the_image_decides_the_update_and_is_read_once(manager, image, order, check, rules):
+    found = manager.plan(image)
+    assert (service(found).update.order, service(found).rollback.order) == (order, order)
+    assert set(found.compose["services"]["web"].get("healthcheck", ())) == check
+    assert [f.rule for f in lint.lint(compose.parse(found.compose), "shop", lint.Swarm())] == rules
+    manager.record(found.compose)
+    manager.images.clear()
+    assert manager.plan(image).compose == found.compose
+    assert (manager.images, manager.containers) == ({}, [])
+    assert manager.roll_back(1).changes == {}
+
+
+@needs_client
+def test_a_volume_of_the_image_stays_through_a_dry_run_a_release_and_a_rollback(manager):
+    first = manager.plan("data:1")
+    (volume,) = service(first).volumes
+    assert any(volume.source in line for line in first.plan_lines)
+    assert any(volume.source in rule for rule in service(first).constraints)
+    manager.record(first.compose)
+    assert service(manager.plan("data:2", pulls=False)).volumes == (volume,)
+    assert "data:2" not in manager.images
+    second = manager.plan("data:2")
+    manager.record(second.compose)
+    assert service(second).volumes == service(manager.roll_back(1)).volumes == (volume,)
+
+
+@needs_client
+def test_an_image_that_cannot_be_read_is_not_released(manager):
+    with pytest.raises(compose.ComposeError, match="denied"):
+        manager.plan("private:1")
+
+
+def test_the_added_health_check_passes_once_the_port_listens():
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        command = dialect_images.listening_check(server.getsockname()[1])["test"][1:]
+        assert subprocess.run(command, check=False).returncode == 1
+        server.listen()
+        assert subprocess.run(command, check=False).returncode == 0
