@@ -26,7 +26,6 @@ from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import POSTGRES
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
-from ..module_utils.model.subnets import DEFAULT_POOL
 from ..module_utils.release.rollback import MissingReleaseError
 from ..plugin_utils import _compat, postgres, printing, stack_inputs
 from ..plugin_utils.advice import as_typed
@@ -174,7 +173,7 @@ class ActionModule(ActionBase):
             postgres=fits and postgres.is_cluster(inputs),
             edge={"names": inputs["hosts"] if releases else []},
             pins=context.cluster.pins,
-            address_pool=values.get("swarm_address_pool", list(DEFAULT_POOL)),
+            address_pool=values.get("swarm_address_pool", ["10.201.0.0/16"]),
             subnet_size=values.get("swarm_subnet_size", 24),
             ignore=_ignored_rules(inputs),
             fail=not (run.force or lints),

@@ -167,4 +167,4 @@ def test_the_timer_reports_the_registrys_expiry():
 
 def test_the_shared_networks_are_large():
     command = "docker network inspect edge monitoring -f '{{(index .IPAM.Config 0).Subnet}}'"
-    assert cluster().managers[0].run(command).split() == ["10.204.224.0/20", "10.204.208.0/20"]
+    assert cluster().managers[0].run(command).split() == ["10.201.224.0/20", "10.201.208.0/20"]

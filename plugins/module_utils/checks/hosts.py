@@ -16,7 +16,6 @@ from ..model.compose import Compose
 from ..model.findings import Finding, error, notice, warning
 from ..model.hosts import InventoryHost
 from ..model.placement import mebibytes
-from ..model.subnets import DEFAULT_POOL
 from .node_ports import check_node_ports
 
 CLOCK_LIMIT = 5.0
@@ -33,11 +32,6 @@ def check_pool(
     """
     swarms = [(host.info or {}).get("swarm") or {} for host in hosts]
     made_with = next((swarm["address_pool"] for swarm in swarms if swarm.get("address_pool")), None)
-    if tuple(wished) == DEFAULT_POOL and any(
-        s.get("state", "inactive") != "inactive" for s in swarms
-    ):
-        # Without a quorum the pool is unknown, and an older swarm has only the first range.
-        wished = DEFAULT_POOL[:1]
     findings: list[Finding] = []
     pool: list[ipaddress.IPv4Network] = []
     for text in made_with or wished:

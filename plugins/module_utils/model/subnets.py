@@ -14,8 +14,6 @@ from .findings import Finding, warning
 
 Subnet = ipaddress.IPv4Network
 
-# 1,024 networks of /24. A routed stack takes two or three.
-DEFAULT_POOL = ("10.201.0.0/16", "10.202.0.0/15", "10.204.0.0/16")
 DOCKERS_POOL = Subnet("10.0.0.0/8")
 # Every stack may join these networks. Their order decides their subnets.
 LARGE = ("edge", "monitoring", "postgres")

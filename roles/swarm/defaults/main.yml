@@ -17,7 +17,7 @@ swarm_node_addresses: {}
 # UDP port of the overlay networks (another one where VMware uses 4789), and the address ranges
 # they are cut from: must not overlap with any route of the hosts.
 swarm_data_path_port: 4789
-swarm_address_pool: [10.201.0.0/16, 10.202.0.0/15, 10.204.0.0/16]
+swarm_address_pool: [10.201.0.0/16]
 swarm_subnet_size: 24
 
 # Seconds between two heartbeats of a node. After three periods without one, Swarm marks the node as

@@ -35,7 +35,7 @@ argument_specs:
       swarm_address_pool:
         type: list
         elements: str
-        default: [10.201.0.0/16, 10.202.0.0/15, 10.204.0.0/16]
+        default: [10.201.0.0/16]
         description: Ranges that overlay networks are cut from; only when the cluster is made.
       swarm_subnet_size:
         type: int

@@ -737,12 +737,6 @@ def test_a_host_has_a_literal_address_for_the_swarm(
 
 MADE_WITH = {**ACTIVE, "address_pool": ["10.66.0.0/16"]}
 POOLS: dict[str, tuple[InventoryHost, list[str], int, list[str]]] = {
-    "an older swarm without a quorum": (
-        seen("m1", swarm=ACTIVE, routes=[{"network": "10.203.7.0/24", "interface": "tun0"}]),
-        ["10.201.0.0/16", "10.202.0.0/15", "10.204.0.0/16"],
-        24,
-        [],
-    ),
     "apart": (seen("m1", addresses=TWO_NETWORKS), ["10.201.0.0/16"], 24, []),
     "an interface": (
         seen("m1", addresses=TWO_NETWORKS),

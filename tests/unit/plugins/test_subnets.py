@@ -8,7 +8,6 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import cluster_lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import subnets
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.subnets import (
-    DEFAULT_POOL,
     LARGE,
     Pool,
 )
@@ -16,12 +15,14 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
 from ansible_collections.monsterstack.swarm.plugins.modules import swarm_info
 
 NODES = ("n1", "n2", "n3")
+OF_INIT = Path(__file__).resolve().parents[3] / "examples/project/inventory/group_vars/all"
+POOL = tuple(yaml.safe_load((OF_INIT / "cluster.yml").read_text())["swarm_address_pool"])
 
 
 class Swarm:
     """Three nodes, on which each stack has a global service in one shared network."""
 
-    def __init__(self, pool=DEFAULT_POOL):
+    def __init__(self, pool=POOL):
         cluster = {"DefaultAddrPool": pool, "SubnetSize": 24}
         node = {"Spec": {"Availability": "active", "Role": "worker"}, "Status": {"State": "ready"}}
         self.networks, self.services, self.tasks = [], [], []
@@ -119,9 +120,7 @@ def test_a_full_pool_rejects_only_new_networks():
     assert not swarm.is_full_for("new", networks=["shared"])
 
 
-def test_a_new_cluster_has_addresses_for_250_stacks():
-    defaults = Path(__file__).resolve().parents[3] / "roles/swarm/defaults/main.yml"
-    assert tuple(yaml.safe_load(defaults.read_text())["swarm_address_pool"]) == DEFAULT_POOL
+def test_a_new_project_has_addresses_for_250_stacks():
     swarm = Swarm()
     staging.create_networks(swarm, LARGE, True)
     assert [subnets.capacity(subnets.held(one)) for one in swarm.networks] == [4093] * 3
@@ -137,7 +136,7 @@ def test_an_existing_network_stays_small():
 @pytest.mark.parametrize(
     ("pool", "name"),
     [
-        pytest.param(DEFAULT_POOL, "own", id="the user's network"),
+        pytest.param(POOL, "own", id="the user's network"),
         pytest.param(["10.9.0.0/16"], "edge", id="its place is taken"),
         pytest.param(["10.8.0.0/18"], "edge", id="a small pool"),
         pytest.param(["10.0.0.0/8"], "edge", id="Docker's pool"),

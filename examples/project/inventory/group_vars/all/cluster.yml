@@ -24,3 +24,6 @@ swarm_repair_endpoints: true
 # Send the result of each release to a webhook, Slack or ntfy.
 # notifications:
 #   - slack: "{{ vault_slack_webhook }}"
+
+# Overlay networks come from here, with room for 250 stacks. No host may use these addresses.
+swarm_address_pool: [10.201.0.0/16, 10.202.0.0/15, 10.204.0.0/16]
