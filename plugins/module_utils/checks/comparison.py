@@ -281,7 +281,8 @@ def _with_images(view: _StackView, given: Api, docker: str) -> Api:
 
 def _old_relays(document: Api) -> list[str]:
     body = document["services"].get(relay.RELAY) or {}
-    return [relay.RELAY] if is_old_relay(relay.labels_of(body), body.get("environment")) else []
+    is_old = is_old_relay(relay.labels_of(body), body.get("environment"), body.get("command"))
+    return [relay.RELAY] if is_old else []
 
 
 def _with_schedules(view: _StackView, given: Api) -> dict[str, Any]:

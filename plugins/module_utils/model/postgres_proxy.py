@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from . import discovery
+
 POSTGRES = "postgres"  # the stack, its shared network and its node label
 MEMBER = "postgres_member"
 ETCD = "postgres_etcd"
@@ -153,10 +155,11 @@ _START = (
 
 def proxy_service() -> dict[str, Any]:
     rollout = {"order": "start-first", "monitor": "40s"}
+    wait = discovery.wait_for_any([f"tasks.{MEMBER}"])
     return {
         "image": PROXY_IMAGE,
         "entrypoint": ["sh", "-ec"],
-        "command": [_START],
+        "command": [f"{wait}; {_START}"],
         "environment": {"CONFIG": PROXY_CONFIGURATION, "SCRIPT": PROXY_SCRIPT},
         "user": "65532:65532",
         "read_only": True,
@@ -170,7 +173,7 @@ def proxy_service() -> dict[str, Any]:
             "interval": "10s",
             "timeout": "8s",
             "retries": 2,
-            "start_period": "30s",
+            "start_period": discovery.START_PERIOD,
         },
         "deploy": {
             "mode": "global",

@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from . import compose, routes
+from . import compose, discovery, routes
 
 Document = Mapping[str, Any]
 Labels = Mapping[str, str]
@@ -251,10 +251,11 @@ def service(ports: Mapping[Listener, int], edge: Edge) -> dict[str, Any]:
     listens = f":{min(ports.values()):04X} 00000000:0000 0A"
     # A release waits for the monitor's time, and an HAProxy that listens does not fail later.
     rollout = {"order": "start-first", "monitor": "10s"}
+    start = 'echo "$CONFIG" >/dev/shm/relay.cfg; exec haproxy -db -f /dev/shm/relay.cfg'
     return {
         "image": edge.image,
         "entrypoint": ["sh", "-ec"],
-        "command": ['echo "$CONFIG" >/dev/shm/relay.cfg; exec haproxy -db -f /dev/shm/relay.cfg'],
+        "command": [f"{discovery.wait_for_any(one.service for one in ports)}; {start}"],
         "environment": {"CONFIG": configuration(ports, edge)},
         "user": "65532:65532",
         "read_only": True,
@@ -267,7 +268,7 @@ def service(ports: Mapping[Listener, int], edge: Edge) -> dict[str, Any]:
             "interval": "30s",
             "timeout": "10s",
             "retries": 2,
-            "start_period": "30s",
+            "start_period": discovery.START_PERIOD,
             "start_interval": "1s",
         },
         "deploy": {

@@ -19,11 +19,14 @@ CHECK = "stack-updates"  # listed in model/check_names.py
 _OF_THE_USER = re.compile(r"^(timeout connect|tune\.bufsize) .*", re.MULTILINE)
 
 
-def is_old_relay(labels: Mapping[str, str], environment: object) -> bool:
+def is_old_relay(labels: Mapping[str, str], environment: object, command: object) -> bool:
     """Return whether a service is a relay that today's version would configure differently."""
     if relay.LISTENERS not in labels:
         return False
-    today = relay.configuration(relay.ports_in(labels), relay.Edge("", "", 0, 0, 0, False))
+    service = relay.service(relay.ports_in(labels), relay.Edge("", "", 0, 0, 0, False))
+    if command != service["command"]:
+        return True
+    today = service["environment"]["CONFIG"]
     running = pairs(environment).get("CONFIG") or ""
     return _OF_THE_USER.sub("", running) != _OF_THE_USER.sub("", today)
 
@@ -37,7 +40,7 @@ def service_facts(listed: Collection[Api]) -> dict[str, Any]:
             container = (spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}
             stacks[stack]["services"][spec["Name"].removeprefix(f"{stack}_")] |= {
                 "deferred": labels.get(deferrals.LABEL, "").split(),
-                "old_relay": is_old_relay(labels, container.get("Env")),
+                "old_relay": is_old_relay(labels, container.get("Env"), container.get("Args")),
             }
     return stacks
 

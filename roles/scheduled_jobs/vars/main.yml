@@ -25,6 +25,7 @@ __scheduled_jobs_sources:
   - model/held.py
   - model/networks.py
   - model/placement.py
+  - model/discovery.py
   - model/postgres_proxy.py
   - model/references.py
   - model/rules.py
