@@ -1,5 +1,7 @@
 """Three members under failures, while a client numbers its writes."""
 
+import signal
+
 import pytest
 
 from tests.postgres.stack import secrets_of
@@ -112,6 +114,20 @@ def test_a_killed_primary_is_replaced_and_returns(stack):
     assert stack.errors() == {"postgres-member"}
     stack.member.rejection("leave")
     stack.start(node)
+
+
+def test_a_replica_catches_up_after_two_promotions_in_one_wal_segment(stack):
+    first, (second, away) = stack.primary, replicas(stack)
+    stack.swarm.stop([stack.members[away]])
+    with stack.losing_nothing("first promotion"):
+        stack.members[first].admin("switchover")
+    stack.swarm.stop([stack.members[second]], signal.SIGKILL)
+    until(lambda: stack.metrics(first)["postgres_primary"])
+    with stack.losing_nothing("second promotion"):  # a commit needs the returning replica
+        stack.members[away] = stack.task(away, "member")
+    wal = stack.swarm.volume(first) / "postgres/pg_wal"
+    assert max(wal.glob("*.partial")).with_suffix("").exists()
+    stack.members[second] = stack.task(second, "member")
 
 
 def test_a_partitioned_primary_acknowledges_nothing(stack):

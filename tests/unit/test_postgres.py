@@ -185,6 +185,7 @@ def test_site_releases_postgres_first_and_then_creates_the_database(tmp_path, re
     password = databases.password("shop_main", "k" * 64)
     request = json.loads(requests.read_text())
     assert request["passwords"] == {"shop_main": password}
+    assert int(request["release"]) == 1  # a restore point, although the stack has no job
     assert (request["connections"], "extensions" in request) == ({"shop_main": 5}, False)
     stored = [call["args"].get("secrets", {}).get("dsn") for call in done.of("stack_secrets")]
     assert f"p={password}" in stored

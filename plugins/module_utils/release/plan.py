@@ -86,7 +86,7 @@ class Prepare:
     leftovers: dict[str, Any]  # obstacles without running tasks
     steps: list[dict[str, Any]]  # jobs.Step
     databases: bool  # they are created if they are missing
-    restore_point: int  # this release's number if a job may change them, else 0
+    restore_point: int  # this release's number if it may change them, else 0
     holds: dict[str, Any]  # each service's Hold while a node is down
 
 
@@ -209,7 +209,8 @@ class _Phases:
         is_update = self.request.purpose is Purpose.RELEASE and not config.defer
         repairs = is_update and not self.comparison.deploy_needed
         databases = (self.deploys or repairs) and bool(config.databases) and not config.recorded
-        migrates = databases and any(step["job"] for step in steps)
+        # Many applications migrate when they start, without a job.
+        migrates = databases and self.deploys
         if inspect.lints or "before" in self.hooks:
             staged = []
         else:

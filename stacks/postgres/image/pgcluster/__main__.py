@@ -11,7 +11,7 @@ from dataclasses import asdict
 from . import directory, etcd, member, parameters, repository
 from .commands import COMMANDS, Request
 from .settings import Settings
-from .system import ClusterError, NotPrimaryError, log
+from .system import ClusterError, OtherMemberError, log
 
 OTHER_MEMBER = 3  # the exit code after which the playbooks try the next member
 
@@ -44,7 +44,7 @@ def main(command: str) -> int:
 if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1] if sys.argv[1:] else ""))
-    except NotPrimaryError as error:
+    except OtherMemberError as error:
         log(str(error))
         sys.exit(OTHER_MEMBER)
     except ClusterError as error:

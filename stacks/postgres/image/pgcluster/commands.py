@@ -1,4 +1,4 @@
-"""The operations that the playbooks request. All but a backup work on any member."""
+"""The operations that the playbooks request. A backup and a drill need a certain member."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from . import (
     access,
     databases,
+    drill,
     duties,
     extensions,
     journal,
@@ -20,7 +21,7 @@ from . import (
 )
 from .settings import Settings
 from .status import Finding, Status
-from .system import ClusterError, NotPrimaryError
+from .system import ClusterError, OtherMemberError
 
 
 @dataclass(frozen=True)
@@ -143,7 +144,7 @@ def _restore(settings: Settings, request: Request) -> Response:
 def _backup(settings: Settings, request: Request) -> Response:
     repository.require(settings)
     if not patroni.passes("/primary"):
-        raise NotPrimaryError(f"{settings.node} is not the primary.")
+        raise OtherMemberError(f"{settings.node} is not the primary.")
     if not request.dry:
         with sql.on_primary() as primary:
             duties.back_up(primary)
@@ -153,7 +154,9 @@ def _backup(settings: Settings, request: Request) -> Response:
 def _drill(settings: Settings, request: Request) -> Response:
     repository.require(settings)
     with sql.on_primary() as primary:
-        names = databases.names(primary) if request.dry else recovery.drill(primary)
+        if (node := drill.node(patroni.members())) not in ("", settings.node):
+            raise OtherMemberError(f"The drill runs on {node}.")
+        names = databases.names(primary) if request.dry else drill.drill(primary)
     return Response(False, [f"{request.did('restored and read')}: {', '.join(names) or 'nothing'}"])
 
 

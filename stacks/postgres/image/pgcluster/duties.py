@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import time
 
-from . import etcd, journal, patroni, recovery, repository
+from . import etcd, journal, patroni, repository
 from .journal import Chore
 from .patroni import Role
 from .repository import DAY
 from .settings import Settings
 from .sql import Session
-from .system import RUNTIME, VOTERS, locked, log
+from .system import RUNTIME, VOTERS, ClusterError, locked, log
 
 RETRY_SECONDS = 300
 CALM_SECONDS = 60
@@ -62,17 +62,17 @@ class Calm:
 class BackupSchedule:
     """Backs up daily, and on a new primary: the old one may have left a gap in the WAL."""
 
-    def __init__(self, settings: Settings) -> None:
-        self._drill_seconds = settings.drill_days * DAY
+    def __init__(self) -> None:
         self._next_backup = 0.0
         self._timeline = 0
         self._calm: Calm | None = None
 
     def run_due(self) -> None:
-        if not patroni.passes("/primary"):
+        try:
+            reported = json.loads(patroni.request("GET", "/primary")).get("timeline")
+        except ClusterError:
             self._calm = None
             return
-        reported = json.loads(patroni.request("GET", "/primary")).get("timeline")
         if reported == self._timeline and time.time() < self._next_backup:
             return
         with Session(str(RUNTIME)) as primary:
@@ -81,10 +81,12 @@ class BackupSchedule:
                 return
             if timeline != self._timeline or time.time() >= self._next_backup:
                 self._timeline, self._next_backup = timeline, time.time() + RETRY_SECONDS
-                back_up(primary)
+                try:
+                    back_up(primary)
+                    log("the backup is complete")
+                except repository.DamagedError as error:  # a retry would copy the same pages
+                    log(str(error))
                 self._next_backup = time.time() + DAY
-                log("the backup is complete")
-                self._drill_if_due(primary)
 
     def _must_wait(self, primary: Session) -> bool:
         """A single member has no failover, and a cluster's first backup is urgent."""
@@ -92,10 +94,3 @@ class BackupSchedule:
             return False
         self._calm = self._calm or Calm(time.monotonic())
         return not self._calm.is_reached(patroni.members(), time.monotonic())
-
-    def _drill_if_due(self, primary: Session) -> None:
-        last = journal.last_result(primary, Chore.DRILL)
-        if self._drill_seconds and (
-            last.error or last.age is None or last.age > self._drill_seconds
-        ):
-            log(f"the drill has read {len(recovery.drill(primary))} databases")

@@ -14,6 +14,7 @@ from typing import Any
 
 from . import (
     access,
+    drill,
     duties,
     etcd,
     journal,
@@ -24,6 +25,7 @@ from . import (
     restarts,
     switchover,
     system,
+    timelines,
     tls,
 )
 from .settings import Settings
@@ -156,10 +158,13 @@ def serve(settings: Settings) -> int:
 
     signal.signal(signal.SIGTERM, stop)
     _repeat(2, _Health(settings, address).update)
+    _repeat(3, timelines.provide_renamed_segments)
     _repeat(10, lambda: duties.reconcile(settings))
     _repeat(60, access.reconcile)
     if settings.repository:
-        _repeat(10, duties.BackupSchedule(settings).run_due)
+        _repeat(10, duties.BackupSchedule().run_due)
+        if settings.drill_days:
+            _repeat(60, drill.Schedule(settings).run_due)
     of_proxies = metrics.ProxyMetrics()
     _repeat(60, of_proxies.update)
     metrics.start(settings, of_proxies)

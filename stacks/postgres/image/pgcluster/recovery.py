@@ -1,4 +1,4 @@
-"""Recover the repository's data in a temporary server beside this member, and drill that."""
+"""Recover the repository's data in a temporary server beside this member."""
 
 from __future__ import annotations
 
@@ -10,8 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from . import databases, journal, repository
-from .journal import Chore
+from . import repository
 from .sql import Session
 from .system import RUNTIME, VOLUME, ClusterError, locked, run
 
@@ -78,11 +77,16 @@ def _start_scratch() -> Session:
         "hot_standby=off",
         "synchronous_standby_names=",
         "shared_buffers=32MB",
+        "max_wal_size=128MB",
+        "wal_keep_size=0",
+        "max_logical_replication_workers=0",  # a subscription would take the primary's changes
         "autovacuum=off",
         "fsync=off",
         "logging_collector=off",
     )
     SOCKETS.mkdir()
+    logins = "local all postgres peer\nlocal sameuser all scram-sha-256\n"
+    (SCRATCH / "pg_hba.conf").write_text(logins)
     log = SCRATCH / "recovery.log"
     with log.open("w") as output:
         command = ["postgres", "-D", str(SCRATCH), *(f"--{option}" for option in options)]
@@ -115,13 +119,3 @@ def recovered(primary: Session, target: Target) -> Iterator[Session]:
                 yield session
         finally:
             remove_scratch()
-
-
-def drill(primary: Session) -> list[str]:
-    """Recover to this moment, read every row, and record the result. Return the databases."""
-    ((now, lsn),) = primary.run("SELECT now(), pg_create_restore_point('drill')")
-    with journal.recording(primary, Chore.DRILL), recovered(primary, Target(now, lsn)) as scratch:
-        found = sorted(databases.names(scratch))
-        for name in found:
-            run("pg_dump", "--host", scratch.host, "--no-sync", "--file=/dev/null", name)
-    return found

@@ -23,6 +23,10 @@ _SFTP = re.compile(rf"sftp://(?P<user>[\w.-]+)@{_SERVER}(?P<path>(?:/[\w.-]+)+)/
 _READABLE = (0, 1, 2)
 
 
+class DamagedError(ClusterError):
+    """A backup is complete, but has pages with wrong checksums."""
+
+
 @dataclass(frozen=True)
 class Backup:
     """The times are seconds since 1970. `size` is that of the restored data, in bytes."""
@@ -31,6 +35,7 @@ class Backup:
     started: int
     finished: int
     size: int
+    damaged: bool
 
     @property
     def first_target(self) -> str:
@@ -52,6 +57,7 @@ def configure(settings: Settings) -> None:
         *(f"repo1-{name}={value.strip()}" for name, value in options.items()),
         "compress-type=zst",
         "start-fast=y",
+        "expire-auto=n",  # a damaged backup must not replace the good ones
         f"spool-path={RUNTIME}",
         "io-timeout=20",
         "log-level-file=off",
@@ -154,6 +160,7 @@ def backups() -> list[Backup]:
             started=entry["timestamp"]["start"],
             finished=entry["timestamp"]["stop"],
             size=entry["info"]["size"],
+            damaged=entry.get("error", False),
         )
         for entry in stanza["backup"]
     ]
@@ -164,3 +171,9 @@ def back_up(now: float) -> None:
     has_full = any(backup.full and now - backup.started < 7 * DAY for backup in backups())
     run("pgbackrest", "--stanza=postgres", "stanza-create")
     run("pgbackrest", "--stanza=postgres", f"--type={'diff' if has_full else 'full'}", "backup")
+    if backups()[-1].damaged:
+        raise DamagedError(
+            "The primary has pages with wrong checksums, and so has this backup. Older backups are "
+            'kept until a good one follows. See "Damaged pages" in docs/postgres.md.'
+        )
+    run("pgbackrest", "--stanza=postgres", "expire")

@@ -19,6 +19,7 @@ FAILOVER_SECONDS = 60
 OPTIONS = (
     "-c search_path=pg_catalog -c role=none -c statement_timeout=0 -c lock_timeout=0 "
     "-c transaction_timeout=0 -c idle_session_timeout=0 -c TimeZone=UTC "
+    "-c default_transaction_read_only=off "
     "-c log_statement=none -c log_min_error_statement=panic -c log_min_duration_statement=-1 "
     "-c log_min_duration_sample=-1 -c log_transaction_sample_rate=0 -c debug_print_parse=off "
     "-c debug_print_rewritten=off -c pg_stat_statements.track=none -c pgaudit.log=none"
@@ -65,6 +66,15 @@ class Session:
         """Return the first column of the first row, or None."""
         rows = self.run(statement, *values)
         return rows[0][0] if rows else None
+
+    def environment(self) -> dict[str, str]:
+        """Return the variables with which PostgreSQL's programs log in as this session did."""
+        return {
+            "PGHOST": self.host,
+            "PGUSER": "postgres",
+            "PGPASSWORD": derived_secret("postgres"),
+            "PGOPTIONS": OPTIONS,
+        }
 
     def verifier(self, password: str) -> str:
         """Return a password's SCRAM hash, so that the server never sees the password."""

@@ -30,8 +30,8 @@ class ClusterError(Exception):
     """A failure with a message for the operator."""
 
 
-class NotPrimaryError(ClusterError):
-    """The command works only on the primary."""
+class OtherMemberError(ClusterError):
+    """Another member must run the command."""
 
 
 def log(text: str) -> None:

@@ -1,0 +1,170 @@
+"""Copy a database out of the temporary server with pg_dump. Restores and drills both do this."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import secrets
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from . import databases, extensions, loadable, recovery
+from .databases import COPY
+from .recovery import SCRATCH
+from .sql import Session, quoted
+from .system import run
+
+DUMP, CONTENTS = SCRATCH / "database.dump", SCRATCH / "database.list"
+_INCOMING = f"{COPY}incoming"
+_USED_ROLES = """
+SELECT DISTINCT pg_get_userbyid(refobjid) FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+WHERE datname = %s AND refclassid = 'pg_authid'::regclass
+"""
+_EXTENSION_SCHEMAS = """
+SELECT tableoid, oid, nspname, pg_get_userbyid(nspowner) FROM pg_namespace
+WHERE oid IN (SELECT extnamespace FROM pg_extension)
+"""
+_CLOSED_SCHEMAS = """
+SELECT nspname FROM pg_namespace
+WHERE nspname !~ '^pg_' AND NOT has_schema_privilege(%s, oid, 'USAGE')
+"""
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A line of `pg_restore --list`: "NUMBER; CATALOG OID KIND SCHEMA NAME OWNER"."""
+
+    line: str
+
+    @property
+    def source(self) -> tuple[int, ...]:
+        return tuple(map(int, self.line.split()[1:3]))
+
+    def belongs_to(self, role: str) -> bool:
+        """An entry without an owner, such as a cast, counts as the role's."""
+        return self.line.endswith((f" {role}", " pg_database_owner", " "))
+
+    def phase(self, role: str) -> int:
+        """Return 1 or 2 for entries that would hinder others, or that need all others.
+
+        An administrator's grants come at once, because the role's objects may need them.
+        """
+        kind = self.line.split(maxsplit=3)[3]
+        if kind.startswith(("EVENT TRIGGER ", "COMMENT - EVENT TRIGGER ")):
+            return 2
+        is_own_grant = kind.startswith("ACL ") and self.belongs_to(role)
+        return int(is_own_grant or kind.startswith(("DEFAULT ACL ", "MATERIALIZED VIEW DATA ")))
+
+
+def is_partial(name: str) -> bool:
+    return name.endswith(_INCOMING)
+
+
+def check_space(scratch: Session, name: str) -> None:
+    """The dump, the new database and its WAL must fit."""
+    recovery.check_space(3 * scratch.value("SELECT pg_database_size(%s)", name))
+
+
+@contextlib.contextmanager
+def copied(scratch: Session, server: Session, name: str) -> Iterator[str]:
+    """Yield the name of a complete copy on the server. It is dropped unless it gets renamed."""
+    incoming = name + _INCOMING
+    _discard(server, incoming)
+    try:
+        for (role,) in scratch.run(_USED_ROLES, name):
+            if not databases.has_role(server, role):
+                server.run(f"CREATE ROLE {quoted(role)} NOLOGIN")
+        databases.create(server, incoming, owner=name)
+        with Session(scratch.host, name) as source, Session(server.host, incoming) as copy:
+            _Copy(source, copy, name, incoming).fill()
+        _copy_settings(scratch, server, name, incoming)
+        yield incoming
+    finally:
+        _discard(server, incoming)
+
+
+def _discard(server: Session, incoming: str) -> None:
+    server.run(f"DROP DATABASE IF EXISTS {quoted(incoming)} WITH (FORCE)")
+    server.run(f"DROP ROLE IF EXISTS {quoted(incoming)}")
+
+
+class _Copy:
+    """Loads the application's objects with its own rights, because that runs its functions."""
+
+    def __init__(self, source: Session, copy: Session, name: str, incoming: str) -> None:
+        self._source, self._copy, self._name, self._incoming = source, copy, name, incoming
+        self._password = secrets.token_hex()
+
+    def fill(self) -> None:
+        databases.set_login(self._copy, self._incoming, self._copy.verifier(self._password))
+        self._copy.run(f"GRANT {quoted(self._name)} TO {quoted(self._incoming)}")
+        selections, existing = self._create_extensions(), set()
+        for catalog, oid, schema, owner in self._source.run(_EXTENSION_SCHEMAS):
+            self._copy.run(f"ALTER SCHEMA {quoted(schema)} OWNER TO {quoted(owner)}")
+            existing.add((catalog, oid))
+        changes = loadable.prepare(self._source)
+        for selection in selections:
+            self._load([one for one in self._dump(selection) if one.source not in existing])
+        self._copy.run("ANALYZE")
+        changes.revert(self._copy)
+
+    def _create_extensions(self) -> list[list[str]]:
+        """Return pg_dump's options for the rows of the extensions' tables, then for the rest."""
+        found, tables = extensions.installed(self._source), []
+        for extension in extensions.resolve(self._copy, self._name, found):
+            # A newer version may require an extension that the source lacks.
+            was = found.get(extension.name, extensions.Installed(extension.schema, self._name))
+            owner = self._name if was.owner == self._name else extensions.SUPERUSER
+            extensions.create(self._copy, extension, was.schema, owner)
+            tables += extensions.data_tables(self._source, extension.name)
+        rows = ["--data-only", *(f"--table={table}" for table in tables)]
+        rest = [f"--exclude-extension={quoted(extension)}" for extension in found]
+        return [rows, rest] if tables else [rest]
+
+    def _dump(self, selection: list[str]) -> list[Entry]:
+        options = ("--format=custom", "--no-sync", "--no-subscriptions", *selection)
+        run("pg_dump", *options, "--file", DUMP, self._name, environment=self._source.environment())
+        lines = run("pg_restore", "--list", DUMP).split("\n")
+        return [Entry(line) for line in lines if line[:1].isdigit()]
+
+    def _load(self, entries: list[Entry]) -> None:
+        """Run pg_restore for each series of entries that need the same rights."""
+        command = ("pg_restore", "--exit-on-error", "-d", self._incoming, "--use-list", CONTENTS)
+        login = {"PGHOST": self._copy.host, "PGUSER": self._incoming, "PGPASSWORD": self._password}
+        # A materialized view may read a table whose policies also bind its owner.
+        as_owner = ("--no-owner", f"--role={self._name}", "--enable-row-security")
+        ordered = sorted(entries, key=lambda entry: entry.phase(self._name))
+        for is_own, series in itertools.groupby(ordered, lambda one: one.belongs_to(self._name)):
+            CONTENTS.write_text("".join(f"{entry.line}\n" for entry in series))
+            if is_own:
+                with self._schemas_opened():
+                    run(*command, *as_owner, DUMP, environment=login)
+            else:
+                run(*command, DUMP, environment=self._copy.environment())
+
+    @contextlib.contextmanager
+    def _schemas_opened(self) -> Iterator[None]:
+        """An administrator's trigger belongs to its table, and may call into a closed schema."""
+        closed = self._copy.run(_CLOSED_SCHEMAS, self._name)
+        for (schema,) in closed:
+            self._copy.run(f"GRANT USAGE ON SCHEMA {quoted(schema)} TO {quoted(self._name)}")
+        yield
+        for (schema,) in closed:
+            self._copy.run(f"REVOKE USAGE ON SCHEMA {quoted(schema)} FROM {quoted(self._name)}")
+
+
+def _copy_settings(scratch: Session, server: Session, name: str, incoming: str) -> None:
+    """Copy the effect of ALTER DATABASE SET and ALTER ROLE IN DATABASE, which a dump lacks."""
+    rows = scratch.run(
+        "SELECT setrole::regrole, setconfig FROM pg_db_role_setting "
+        "JOIN pg_database ON oid = setdatabase WHERE datname = %s",
+        name,
+    )
+    statement = (
+        "INSERT INTO pg_db_role_setting "
+        "SELECT oid, %s::regrole, %s FROM pg_database WHERE datname = %s"
+    )
+    # An extension such as postgis_topology has already set search_path.
+    server.run(f"ALTER DATABASE {quoted(incoming)} RESET ALL")
+    for role, values in rows:
+        server.run(statement, role, values, incoming)

@@ -1,0 +1,136 @@
+"""A database that ran can be restored, and the drill says so only if that is true."""
+
+import re
+
+import pytest
+
+from tests.postgres.swarm import until
+
+pytestmark = pytest.mark.machines
+
+KEY = """
+CREATE EXTENSION unaccent;
+CREATE FUNCTION search_key(text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+  AS 'BEGIN RETURN lower(unaccent($1)); END';
+"""
+# The statements of each case alternate between the application and an administrator.
+CASES = {
+    "functions": [
+        KEY
+        + """
+        CREATE TABLE dishes (name text, key text GENERATED ALWAYS AS (search_key(name)) STORED);
+        CREATE INDEX ON dishes (search_key(key));
+        INSERT INTO dishes VALUES ('Crème'), ('Pâté');
+        CREATE FUNCTION own_path() RETURNS int SET search_path = x SET jit = on RETURN 1;
+        CREATE FUNCTION other_setting() RETURNS int SET jit = on RETURN 1;
+        CREATE MATERIALIZED VIEW menu AS TABLE dishes;
+        SELECT lo_from_bytea(0, 'photo');
+        REVOKE INSERT ON dishes FROM CURRENT_USER;
+        ALTER TABLE dishes ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+        CREATE POLICY everything ON dishes USING (true);
+        """
+    ],
+    "checks": [
+        """
+        CREATE SCHEMA "Kitchen"; SET search_path = "Kitchen";
+        CREATE TABLE stock AS SELECT 'soup' AS name;
+        CREATE FUNCTION in_stock(text) RETURNS bool LANGUAGE sql AS 'SELECT $1 IN (TABLE stock)';
+        CREATE DOMAIN due AS timestamptz CHECK (VALUE >= now());
+        CREATE TABLE public.dishes (name text CHECK (in_stock(name)), at due)
+          PARTITION BY LIST (name);
+        CREATE TABLE others PARTITION OF public.dishes DEFAULT;
+        INSERT INTO public.dishes VALUES ('soup', now());
+        ALTER TABLE stock ADD CHECK (name = '') NOT VALID;
+        """
+    ],
+    "administrator": [
+        "CREATE SCHEMA extensions; CREATE TABLE dishes (name text PRIMARY KEY)",
+        """
+        CREATE EXTENSION pg_stat_statements SCHEMA extensions;
+        CREATE SCHEMA tools; CREATE EXTENSION pageinspect SCHEMA tools;
+        CREATE SCHEMA audit; CREATE TABLE audit.log (what text);
+        CREATE FUNCTION audit.changed() RETURNS trigger SECURITY DEFINER LANGUAGE plpgsql
+          AS 'BEGIN INSERT INTO audit.log (what) VALUES (TG_OP); RETURN NULL; END';
+        CREATE TRIGGER audit AFTER INSERT ON dishes EXECUTE FUNCTION audit.changed();
+        CREATE FUNCTION audit.altered() RETURNS event_trigger SECURITY DEFINER LANGUAGE plpgsql
+          AS 'BEGIN INSERT INTO audit.log (what) VALUES (TG_TAG); END';
+        CREATE EVENT TRIGGER audit ON ddl_command_end EXECUTE FUNCTION audit.altered();
+        COMMENT ON EVENT TRIGGER audit IS 'for the auditors';
+        CREATE ROLE reporter; GRANT SELECT ON dishes TO reporter;
+        ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reporter;
+        CREATE PUBLICATION menu FOR TABLE dishes;
+        CREATE TABLE countries (code text PRIMARY KEY); GRANT REFERENCES ON countries TO PUBLIC;
+        """,
+        "ALTER TABLE dishes ADD code text REFERENCES countries; INSERT INTO dishes VALUES ('soup')",
+    ],
+    "rights": [
+        """
+        CREATE FUNCTION is_superuser(int) RETURNS bool IMMUTABLE LANGUAGE sql
+          AS 'SELECT rolsuper FROM pg_roles WHERE rolname = session_user';
+        CREATE TABLE dishes (id int, loader bool GENERATED ALWAYS AS (is_superuser(id)) STORED);
+        INSERT INTO dishes VALUES (1);
+        """
+    ],
+}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def with_backups(stack):
+    stack.env["REPOSITORY"] = "/mnt/backups"
+    stack.seed("a")
+    stack.start("a")
+    stack.start_proxy()
+    until(lambda: "postgres_backup_age_seconds" in stack.metrics("a"), pause=3)
+
+
+def as_superuser(stack, statement, name):
+    return stack.member.output("psql", "-qAt", f"{name}_main", "-c", statement)
+
+
+def contents(stack, name):
+    dump = re.sub(r"(?m)^\\(un)?restrict .*", "", stack.member.output("pg_dump", f"{name}_main"))
+    return dump + as_superuser(stack, "TABLE dishes", name)  # a dump has no generated values
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_a_restored_database_equals_the_original(stack, name):
+    stack.provide(name)
+    for turn, statements in enumerate(CASES[name]):
+        if turn % 2:
+            as_superuser(stack, statements, name)
+        else:
+            stack.query(statements, name)
+    before = contents(stack, name)
+    stack.provide(name, release=2)
+    stack.query("DELETE FROM dishes", name)
+    assert contents(stack, name) != before
+    stack.member.admin("restore", database=f"{name}_main", release=2)
+    assert contents(stack, name) == before
+
+
+def test_the_drill_fails_while_a_database_cannot_be_restored(stack):
+    stack.provide("broken")
+    function = "CREATE OR REPLACE FUNCTION key(int) RETURNS int IMMUTABLE RETURN {};"
+    table = "CREATE TABLE t AS VALUES (1), (2); CREATE UNIQUE INDEX i ON t (key(column1));"
+    stack.query(function.format("$1") + table + function.format("0"), "broken")
+    stack.provide("broken", release=2)
+    stack.member.rejection("restore", database="broken_main", release=2)
+    assert "broken_main" in stack.member.rejection("drill")
+    assert "postgres-drill" in stack.errors()
+    assert stack.query("DROP INDEX i; SELECT count(*) FROM t", "broken") == "2"
+    stack.member.admin("drill")
+    assert not stack.errors()
+
+
+def test_a_damaged_page_fails_backups_until_it_is_repaired(stack):
+    stack.provide("worn")
+    stack.query("CREATE TABLE t AS SELECT 1 AS id; CREATE INDEX i ON t (id)", "worn")
+    path = as_superuser(stack, "CHECKPOINT; SELECT pg_relation_filepath('i')", "worn")
+    with (stack.swarm.volume("a") / "postgres" / path).open("r+b") as index:
+        index.seek(8192 + 4000)
+        index.write(b"damage")
+    stack.member.rejection("backup")
+    assert "postgres-backup" in stack.errors()
+    stack.query("REINDEX INDEX i", "worn")
+    stack.member.admin("backup")
+    assert not stack.errors()
