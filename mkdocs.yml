@@ -69,7 +69,7 @@ nav:
       - security.md
       - autolock.md
   - Monitoring and recovery:
-      - looking.md
+      - status-and-doctor.md
       - logs.md
       - monitoring.md
       - map.md
@@ -79,8 +79,8 @@ nav:
       - archives.md
       - disaster.md
   - Reference:
-      - command-line.md
-      - stack-file.md
+      - playbooks.md
+      - definition.md
       - plugins.md
       - known-faults.md
       - measurements.md

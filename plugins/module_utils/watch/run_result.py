@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Define result.json, the machine-readable result of a playbook's run.
 
-docs/command-line.md describes it. A callback collects the outcomes of releases and the probes'
+docs/playbooks.md describes it. A callback collects the outcomes of releases and the probes'
 reports, so no playbook has a task for it.
 """
 

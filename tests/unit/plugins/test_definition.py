@@ -213,12 +213,12 @@ def rows(path: str, key: Key) -> Iterator[str]:
 
 def test_the_page_is_the_schema() -> None:
     """After a change of the schema: the table that this wants is the one for the page."""
-    page = (PROJECT / "docs/stack-file.md").read_text(encoding="utf-8")
+    page = (PROJECT / "docs/definition.md").read_text(encoding="utf-8")
     table = "\n".join(["| key | kind | meaning |", "|---|---|---|", *rows("", SCHEMA)])
     assert table in page
 
 
-@pytest.mark.parametrize("page", ["stack-file.md", "stacks.md"])
+@pytest.mark.parametrize("page", ["definition.md", "stacks.md"])
 def test_the_examples_of_the_pages_are_definitions(page: str) -> None:
     text = (PROJECT / "docs" / page).read_text(encoding="utf-8")
     examples = [part.split("```")[0] for part in text.split("```yaml\n")[1:]]
