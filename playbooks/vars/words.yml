@@ -242,7 +242,7 @@ words:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       registry_prune.yml, volume_restore.yml]
+       registry_prune.yml, volume_restore.yml, postgres.yml]
   skip_checks:
     kind: names
     help: checks of preflight, the lint and the doctor whose errors become warnings; the inventory may give a list

@@ -16,6 +16,7 @@ from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.checks import conditions
+from ..module_utils.checks.postgres import IN_USE, check_drop, check_removal
 from ..module_utils.cluster import certificates, credentials, pins
 from ..module_utils.cluster.archive import lacking
 from ..module_utils.cluster.context import postgres_groups, primary_groups, to_wake, work_groups
@@ -179,7 +180,23 @@ class ActionModule(ActionBase):
             fail=not (run.force or lints),
         )
         self._register(survey_fits=found)
+        self._protect_databases()
         self._ended = flag(values, "survey_restore")  # a backup brings its own plan
+
+    def _protect_databases(self) -> None:
+        context = self._context
+        values, operation = context.values, context.values.get("survey_operation")
+        if operation != "teardown" and (operation != "postgres" or values.get("do") != "drop"):
+            return
+        seen = (context.hosts.facts(name).get("stacks") for name in context.run.managers)
+        stacks: dict[str, Any] = next(filter(None, seen), {})
+        if operation == "teardown":
+            found = check_removal(context.run.stack, stacks)
+        else:
+            found = check_drop(str(values.get("on_database")), stacks)
+        if found and not context.run.force:
+            raise RejectedError(printing.refuse(self, rejections(IN_USE, found)))
+        self._warnings += [f"{one.where}: {one.problem}" for one in found]
 
     def _plan(self) -> None:
         context = self._context

@@ -3,6 +3,7 @@
 import json
 import os
 import re
+from functools import partial
 
 import pytest
 import yaml
@@ -17,9 +18,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgre
     SeedError,
     plan_seed,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import databases
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import databases, objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import postgres as watch
+from tests.unit import test_release_recordings as recordings
 from tests.unit.playing import ansible_playbook
 from tests.unit.stand_ins import PROJECT
 from tests.unit.test_release_recordings import AS_SITE, PLAIN, release
@@ -202,6 +204,41 @@ def test_an_earlier_image_gets_the_update_command(tmp_path, requests):
     assert done.code == 2
     assert re.search(r"rolling_update.* -e stack=postgres -e tag=\d", done.output), done.output
     assert "TypeError" not in done.output
+
+
+def deployed(stack):
+    secrets = objects.full_names(stack, databases.secret_values(stack, ["main"], "k"), "k")
+    web = {"secrets": list(secrets.values()), "ports": []}
+    return {stack: {"services": {"web": web, databases.PROXY: {"secrets": [], "ports": []}}}}
+
+
+@pytest.mark.parametrize(
+    ("stack", "database", "errors"),
+    [
+        ("my_shop", "my_shop_main", 1),
+        ("my_shop", "my_shop_main~20260504T133000", 0),
+        ("my_shop", "my_shop_old", 0),
+        ("my_shop", "my_main", 0),
+    ],
+)
+def test_only_a_database_in_use_is_protected(stack, database, errors):
+    assert len(checks.check_drop(database, deployed(stack))) == errors
+
+
+@pytest.mark.parametrize(
+    ("stack", "stacks", "errors"),
+    [("postgres", deployed("shop"), 1), ("postgres", {}, 0), ("shop", deployed("shop"), 0)],
+)
+def test_postgres_is_protected_while_it_has_users(stack, stacks, errors):
+    assert len(checks.check_removal(stack, stacks)) == errors
+
+
+@pytest.mark.parametrize("force", [False, True])
+def test_a_drop_under_a_stack_needs_force(tmp_path, requests, monkeypatch, force):
+    monkeypatch.setattr(recordings, "info", partial(recordings.info, stacks=deployed("shop")))
+    done = release(tmp_path, "postgres.yml", "-e", f"do=drop on_database=shop_main force={force}")
+    assert (done.code, requests.exists()) == (0 if force else 2, force), done.output
+    assert "shop_web" in done.output
 
 
 def test_the_playbook_passes_a_restore_to_a_member(tmp_path, requests):

@@ -8,12 +8,14 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..cluster.postgres import VOLUME
+from ..model.api import Api
 from ..model.databases import has_member
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
-from ..model.postgres_proxy import POSTGRES
+from ..model.postgres_proxy import POSTGRES, PROXY
 
 RULE = "postgres-nodes"
+IN_USE = "database-in-use"
 LABEL = f'node_labels: {{{POSTGRES}: "true"}}'
 REMEDY = f"Give one host or three {LABEL}."
 # The variables that each operation needs. One of those in a tuple must be given.
@@ -67,6 +69,30 @@ def check_relabelling(hosts: Sequence[InventoryHost]) -> list[Finding]:
     text = "it runs a member of PostgreSQL, and the inventory does not have its label"
     remedy = f'Keep {LABEL}, or write "false" to stop that member.'
     return [error(host.name, text, remedy, RULE) for host in leaving if POSTGRES not in host.labels]
+
+
+def check_drop(database: str, stacks: Api) -> list[Finding]:
+    """Check that no deployed service has a database's secret. `stacks` is from host_info."""
+    stack = database.rpartition("_")[0]
+    services = stacks.get(stack, {}).get("services", {})
+    users = [
+        f"{stack}_{name}"
+        for name, facts in sorted(services.items())
+        if any(secret.startswith(f"{database}_url_") for secret in facts["secrets"])
+    ]
+    text = f"it is in use by {', '.join(users)}"
+    remedy = "Release that stack without it first. With -e force=true its data is dropped anyway."
+    return [error(f"database {database}", text, remedy, IN_USE)] if users else []
+
+
+def check_removal(stack: str, stacks: Api) -> list[Finding]:
+    """Check that a teardown takes PostgreSQL away from no deployed stack."""
+    users = sorted(name for name, facts in stacks.items() if name and PROXY in facts["services"])
+    if stack != POSTGRES or not users:
+        return []
+    text = f"it has the databases of {', '.join(users)}"
+    remedy = "Remove those stacks first. With -e force=true it is removed anyway."
+    return [error(f"stack {POSTGRES}", text, remedy, IN_USE)]
 
 
 def check_operation(typed: Mapping[str, Any]) -> list[str]:

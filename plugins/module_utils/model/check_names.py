@@ -94,6 +94,7 @@ CHECKS: dict[str, Check] = {
         Subject.INPUT,
         {
             "command-line": "an extra variable, tag or limit that the playbook cannot use",
+            "database-in-use": "a drop, or a teardown of `postgres`, under a deployed stack",
             "inventory-groups": "no managers or too many, or an ambiguous or misspelt group",
             "inventory-hosts": "a host with an invalid address, zone, label or network",
             "inventory-variables": "a misspelt variable, or an invalid or contradictory value",
