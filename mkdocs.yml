@@ -5,7 +5,12 @@ site_description: From bare Linux hosts to a highly available Docker Swarm, with
 site_dir: artifacts/site
 use_directory_urls: false
 exclude_docs: _tools/
-hooks: [docs/_tools/links.py]
+hooks: [docs/_tools/links.py, docs/_tools/redirects.py]
+# Former names of pages, which redirect.
+not_in_nav: |
+  /command-line.md
+  /looking.md
+  /stack-file.md
 theme:
   name: material
   font: false  # no requests to other hosts
