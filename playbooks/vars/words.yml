@@ -1,6 +1,6 @@
 ---
 # The command line: `playbooks` describes each playbook in one line, and `words` lists all
-# extra variables (-e). The checks, playbooks/help.yml, docs/command-line.md and the command monsterstack read it.
+# extra variables (-e). The checks, playbooks/help.yml, docs/playbooks.md and the command monsterstack read it.
 #
 # kind       text, phrase (may have spaces and braces; read by the lookup typed_phrase), name, names (separated by
 #            commas), path, file, bool, number or whole (a number without fraction)
