@@ -8,4 +8,5 @@ bugfixes:
     administrator has objects in it. Those keep their owner.
   - A PostgreSQL backup with a page checksum error is reported as failed, and expires no older backup.
   - A PostgreSQL replica catches up after two failovers in quick succession.
+  - A former PostgreSQL primary whose rewind was interrupted gets a new copy by itself.
   - The relay and the database proxy of a returning node take connections only once they can pass them on.

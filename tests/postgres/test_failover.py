@@ -130,6 +130,19 @@ def test_a_replica_catches_up_after_two_promotions_in_one_wal_segment(stack):
     stack.members[second] = stack.task(second, "member")
 
 
+def test_a_member_whose_rewind_was_interrupted_gets_a_new_copy(stack):
+    node = stack.primary
+    task, data = stack.members[node], stack.swarm.volume(node) / "postgres"
+    with stack.swarm.partition(node), stack.losing_nothing("partition"):
+        until(lambda: "demoted self" in task.log.read_text())
+        stack.swarm.stop([task])
+    for segment in data.glob("pg_wal/" + "?" * 24):  # pg_rewind empties them before it copies
+        segment.write_bytes(b"")
+    stack.members[node] = stack.task(node, "member")
+    until(lambda: stack.members[node].healthy)
+    assert not stack.lost()
+
+
 def test_a_partitioned_primary_acknowledges_nothing(stack):
     node = stack.primary
     url = secrets_of("shop")["main_url"].replace("postgres-proxy", "127.0.0.1")

@@ -102,6 +102,9 @@ def shared_configuration(settings: Settings) -> dict[str, Any]:
         "member_slots_ttl": "24h",
         "postgresql": {
             "use_pg_rewind": True,
+            # An interrupted pg_rewind ruins the data, and Swarm stops a node's tasks just after a
+            # partition has ended. The member then copies the primary, which has every commit.
+            "remove_data_directory_on_rewind_failure": True,
             "parameters": shared_parameters(settings),
         },
     }
