@@ -130,6 +130,7 @@ def test_a_release_loses_nothing_and_keeps_the_address_and_the_maintenance_page(
     run = kiosk.play(page, "state=on", "message=Zurück um 15:00", f"allow={controller()}")
     assert run.code == 0, run.output
     until(lambda: ask_from(worker).endswith(" 503"), 30, "the maintenance page")
+    spare_the_first_manager()
     before, tag = (holder(), times_taken()), kiosk.new_tag()
     with Visitors() as seen:
         run = kiosk.play("rolling_update.yml", f"tag={tag}")
