@@ -81,7 +81,7 @@ def check_drop(database: str, stacks: Api) -> list[Finding]:
         if any(secret.startswith(f"{database}_url_") for secret in facts["secrets"])
     ]
     text = f"it is in use by {', '.join(users)}"
-    remedy = "Release that stack without it first. With -e force=true its data is dropped anyway."
+    remedy = "Release that stack without it first."
     return [error(f"database {database}", text, remedy, IN_USE)] if users else []
 
 
@@ -91,7 +91,7 @@ def check_removal(stack: str, stacks: Api) -> list[Finding]:
     if stack != POSTGRES or not users:
         return []
     text = f"it has the databases of {', '.join(users)}"
-    remedy = "Remove those stacks first. With -e force=true it is removed anyway."
+    remedy = "Remove those stacks first."
     return [error(f"stack {POSTGRES}", text, remedy, IN_USE)]
 
 
