@@ -85,7 +85,7 @@ def completed(document: Mapping[str, Any], images: Mapping[str, ImageConfig]) ->
 
 def _add_check(draft: Draft, image: ImageConfig) -> None:
     if image.has_check:
-        # The engine takes the other settings from the image.
+        # The engine takes the check's command and intervals from the image.
         if image.start_seconds < START_SECONDS:
             draft.body["healthcheck"] = {"start_period": START_PERIOD}
             draft.changed(f"may take {START_SECONDS} s to become healthy")

@@ -14,7 +14,7 @@ from .system import PGDATA, log, run
 
 
 def is_first_of_its_timeline(partial: Path) -> bool:
-    """A history's last line has the position at which its timeline began."""
+    """Return whether a segment contains its timeline's start, which ends the history file."""
     history = partial.with_name(f"{partial.name[:8]}.history")
     if not history.exists():
         return False

@@ -45,7 +45,7 @@ class Entry:
         return self.line.endswith((f" {role}", " pg_database_owner", " "))
 
     def phase(self, role: str) -> int:
-        """Return 1 or 2 for entries that would hinder others, or that need all others.
+        """Return the load order: 0 for most, 1 for grants and view refreshes, 2 for event triggers.
 
         An administrator's grants come at once, because the role's objects may need them.
         """
@@ -89,7 +89,10 @@ def _discard(server: Session, incoming: str) -> None:
 
 
 class _Copy:
-    """Loads the application's objects with its own rights, because that runs its functions."""
+    """Fills a new database from a dump of the source.
+
+    Loading runs the application's functions, so its objects are never loaded as the superuser.
+    """
 
     def __init__(self, source: Session, copy: Session, name: str, incoming: str) -> None:
         self._source, self._copy, self._name, self._incoming = source, copy, name, incoming
@@ -131,7 +134,7 @@ class _Copy:
         """Run pg_restore for each series of entries that need the same rights."""
         command = ("pg_restore", "--exit-on-error", "-d", self._incoming, "--use-list", CONTENTS)
         login = {"PGHOST": self._copy.host, "PGUSER": self._incoming, "PGPASSWORD": self._password}
-        # A materialized view may read a table whose policies also bind its owner.
+        # A materialized view over a table with FORCE ROW LEVEL SECURITY needs the last option.
         as_owner = ("--no-owner", f"--role={self._name}", "--enable-row-security")
         ordered = sorted(entries, key=lambda entry: entry.phase(self._name))
         for is_own, series in itertools.groupby(ordered, lambda one: one.belongs_to(self._name)):
@@ -144,7 +147,7 @@ class _Copy:
 
     @contextlib.contextmanager
     def _schemas_opened(self) -> Iterator[None]:
-        """An administrator's trigger belongs to its table, and may call into a closed schema."""
+        """Let the application's role use all schemas: its tables' triggers may call into any."""
         closed = self._copy.run(_CLOSED_SCHEMAS, self._name)
         for (schema,) in closed:
             self._copy.run(f"GRANT USAGE ON SCHEMA {quoted(schema)} TO {quoted(self._name)}")
