@@ -7,7 +7,7 @@
     survey_operation: volume_backup
 
 - name: Run the job
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   vars:
