@@ -226,9 +226,9 @@
         lines: "{{ __lines or [] }}"
       vars:
         __lines: |-
-          {% for host in groups['several_stacks'] | map('extract', hostvars) %}
-          {% if host.release_summary.lines[0] is undefined and host.stack not in __cluster.stopped %}
-          stack {{ host.stack }}: {{ __unreleased }}
+          {% for one in groups['several_stacks'] | map('extract', hostvars) %}
+          {% if one.release_summary.lines[0] is undefined and one.stack not in __cluster.stopped %}
+          stack {{ one.stack }}: {{ __unreleased }}
           {% endif %}
           {% endfor %}
         __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not survey_plan.exists

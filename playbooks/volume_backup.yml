@@ -44,6 +44,6 @@
       run_once: true
       vars:
         __reports: |-
-          {% for host in ansible_play_hosts %}{% for line in hostvars[host].__ran.report %}
-          {{ host }}: {{ line }}
+          {% for one in ansible_play_hosts %}{% for line in hostvars[one].__ran.report %}
+          {{ one }}: {{ line }}
           {% endfor %}{% endfor %}
