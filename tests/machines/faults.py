@@ -77,6 +77,19 @@ def wait_until_in_quorum(node):
     until(is_back, 300, f"{node.name} in the quorum")
 
 
+def wait_for_all_tasks():
+    """The client does not notice a node that cannot start its tasks until another node fails."""
+
+    def all_run():
+        listing = "sleep 2; docker service ls -f label=com.docker.stack.namespace --format json"
+        for service in map(json.loads, cluster().managers[0].run(listing).splitlines()):
+            running, desired = service["Replicas"].split()[0].split("/")
+            assert running == desired, service["Name"]
+        return True
+
+    until(all_run, 300, "all tasks of the stacks")
+
+
 def _set_cable(node, *settings):
     lab = cluster().machines
     cable = lab.node(node.name).cables[0]

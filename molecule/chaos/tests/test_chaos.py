@@ -61,6 +61,7 @@ def test_writes_resume_after_each_fault_and_none_is_lost(client, events, seed):
         events.append((time.time(), f"{node.name} is in the quorum"))
         if number == FAULTS or not sequence[number].early:
             postgres.wait_for_members()
+            faults.wait_for_all_tasks()
             client.wait_for_writes()
         note("chaos", f"seed {seed}, {name}", early=fault.early, **client.figures(since))
     assert not client.lost()
