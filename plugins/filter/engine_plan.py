@@ -88,7 +88,7 @@ RETURN = r"""
 _value:
   description:
     - C(parts) is what this host needs, of V(peers), V(install), V(configure), V(kernel), V(idle),
-      V(updates), V(metrics).
+      V(updates), V(metrics), V(stale_links).
     - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
     - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
       node of a running cluster gets new ones.

@@ -394,6 +394,7 @@ from ..module_utils.engine import (
     idle,
     metrics_timer,
     peer_rules,
+    stale_links,
     sysctl,
     system,
 )
@@ -430,6 +431,7 @@ WRITTEN_BY_ROLES = (
     idle.PROGRAM,
     idle.UNIT,
     *metrics_timer.WRITTEN,
+    stale_links.DROP_IN,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",
     "/var/lib/monsterstack-swarm/stacks/*/compose.yml",
 )

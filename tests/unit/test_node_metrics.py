@@ -15,6 +15,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     metrics_timer,
     node_metrics,
+    stale_links,
 )
 from tests.unit.plugins.machines import machine
 from tests.unit.stand_ins import Stage, role
@@ -36,13 +37,14 @@ def test_only_a_missing_or_outdated_timer_is_installed(enabled, files, has_work)
     assert bool(metrics_timer.plan({"metrics_timer": enabled, "files": files}).files) is has_work
 
 
-def test_a_dry_run_reports_the_missing_timer(tmp_path):
+def test_a_dry_run_reports_the_missing_drop_in_and_timer(tmp_path):
     facts = machine("m1", "c1", daemon_json="{}", files={}, python_libraries={}, commands={})
     inputs = {"docker_engine_idle_timeout": 0, "docker_engine_firewall_data_port": 4789}
     plays = role("docker_engine", docker_engine_host=facts | {"metrics_timer": False}, **inputs)
     done = Stage(tmp_path, {"monsterstack.swarm._text_files": [({}, {})]}).play(plays, "--check")
     assert done.code == 0, done.output
-    assert [call["args"]["files"] for call in done.of("_text_files")] == [FILES]
+    drop_in = {stale_links.DROP_IN: stale_links.TEXT}
+    assert [call["args"]["files"] for call in done.of("_text_files")] == [drop_in, FILES]
 
 
 @pytest.mark.waits
