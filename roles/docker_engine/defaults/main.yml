@@ -44,6 +44,7 @@ docker_engine_sysctl:
   fs.inotify.max_user_instances: 1024     # one per supervised process; the default is 128
   net.ipv4.neigh.default.gc_thresh2: 4096 # overlay networks fill the neighbour table
   net.ipv4.neigh.default.gc_thresh3: 8192
+  net.ipv4.tcp_retries2: 8                # a manager waits 100 s for a dead leader's response, not 15 minutes
 
 # Seconds for which Swarm's load balancers keep an idle TCP connection, between services and through published ports.
 # The default is longer than the 2 hours after which the kernel's keepalive begins. 0 removes the service that sets

@@ -80,6 +80,7 @@ argument_specs:
           fs.inotify.max_user_instances: 1024
           net.ipv4.neigh.default.gc_thresh2: 4096
           net.ipv4.neigh.default.gc_thresh3: 8192
+          net.ipv4.tcp_retries2: 8
         description: Kernel settings, kept in a file of their own under /etc/sysctl.d.
       docker_engine_idle_timeout:
         type: int
