@@ -84,6 +84,7 @@ def test_the_edge_and_a_database_wait_for_the_named_updates(tmp_path):
     stacks = {"stacks": ["postgres", "edge", "notes"], "stacks_dir": str(SUITE / "stacks")}
     words = ("-i", str(SUITE / "database/inventory.yml"), "-e", json.dumps(stacks))
     old = released(WITH_POSTGRES, tmp_path / "old")
+    cluster().lab("mirror", "debian-patroni:17")
     cluster().empty()
     old("ansible-playbook", "site.yml", *words)
     sql("INSERT INTO notes VALUES ('kept')")
