@@ -254,7 +254,7 @@ SCHEMA = Key(
                 keys={
                     "services": Key(
                         "list",
-                        "the services that get the secrets `NAME_url` and `NAME_password`",
+                        "the services that get the database's secrets and variables",
                         required=True,
                         each=TEXT,
                     ),
