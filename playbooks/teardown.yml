@@ -107,6 +107,7 @@
       ansible.builtin.include_tasks: tasks/postgres_command.yml
       vars:
         __postgres_command: drop
+        __postgres_dump: ""
         __postgres_request: {stack: "{{ __stack }}"}
       when: volumes | default(false) | bool and __inputs.databases | default({}) is truthy and __instance
 
