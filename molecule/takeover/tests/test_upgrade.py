@@ -40,7 +40,7 @@ def running():
         " systemctl show --property ActiveEnterTimestampMonotonic docker containerd"
     )
     found = {node.name: node.run(look).split() for node in cluster().nodes}
-    return found | {"secrets": sorted(names("secret", "^monsterstack_"))}
+    return found | {"secrets": sorted(names("secret", "^(monsterstack|notes|postgres)_"))}
 
 
 def is_settled():
