@@ -33,7 +33,9 @@ class Lineage:
     def parse(cls, timeline: int, history: str) -> Lineage:
         """Read the text of PostgreSQL's file TIMELINE.history."""
         rows = [line.split() for line in history.splitlines() if line[:1].isdigit()]
-        return cls(timeline, {int(row[0]): lsn(row[1]) for row in rows})
+        ends = [lsn(row[1]) for row in rows]
+        # After a restore to a time before a failover, the file still lists that failover.
+        return cls(timeline, {int(row[0]): min(ends[index:]) for index, row in enumerate(rows)})
 
     def contains(self, end: Position) -> bool:
         """Return whether data that ends there can be replayed into this timeline."""
