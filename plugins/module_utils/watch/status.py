@@ -136,6 +136,8 @@ def summarise_service(service: Api) -> dict[str, Any]:
     mode, status = spec.get("Mode") or {"Replicated": {}}, service.get("ServiceStatus") or {}
     update = service.get("UpdateStatus") or {}
     running, desired = _tasks(mode, status)
+    if RUNS_ONCE in labels and not stack:
+        desired = running  # `monsterstack run` reports its job's result itself
     rules = routes.rules_of(labels).values()
     return {
         "id": service["ID"],

@@ -88,7 +88,7 @@ def ran_for_hours(_service, tasks):
 
 @pytest.mark.parametrize(
     "labels",
-    [{deferred.LABEL: restarts.PATH}, {modes.RUNS_ONCE: "true"}],
+    [{deferred.LABEL: restarts.PATH}, {modes.RUNS_ONCE: "true", status.STACK_LABEL: "shop"}],
     ids=["restart: no", "job"],
 )
 def test_long_work_has_completed(labels):
@@ -155,3 +155,12 @@ def test_a_port_with_a_listener_that_responds_nowhere_is_the_meshs_fault():
 def test_a_truncated_dns_response_may_have_only_some_tasks(answer, right):
     tasks = [f"10.0.1.{number}" for number in range(100, 140)]
     assert (diagnosis_discovery._check_name("w1/web", "web", "net", answer, [tasks]) == []) is right
+
+
+@pytest.mark.parametrize(("labels", "missing"), [({}, 0), ({status.STACK_LABEL: "shop"}, 1)])
+def test_a_one_off_command_misses_no_task_while_a_stacks_job_does(labels, missing):
+    spec = {"Name": "shop_job", "Labels": {modes.RUNS_ONCE: "true", **labels}}
+    counts = {"RunningTasks": 0, "DesiredTasks": 1}
+    summary = status.summarise_service({"ID": "s1", "Spec": spec, "ServiceStatus": counts})
+    assert summary["desired"] - summary["running"] == missing
+    assert not status.has_no_place(summary)
