@@ -189,6 +189,8 @@ def outcome(results: list[dict[str, Any]], port: int) -> dict[str, Any]:
     if not problems:
         return {"changed": False, "results": results}
     lines = ["Not every node responds correctly:", *problems]
+    if any("certificate is not valid for" in problem for problem in problems):
+        lines.append("A new host gets its certificate in a run of site.yml for all stacks.")
     lines.append("Run playbooks/doctor.yml to find the cause.")
     return _failed(lines, results, is_wrong(results))
 

@@ -14,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke imp
     Answer,
     is_wrong,
     judge,
+    outcome,
     run_check,
 )
 
@@ -103,3 +104,15 @@ THROUGH: dict[str, tuple[list[tuple[str, str | None]], bool]] = {
 def test_what_answers_is_wrong(given: list[tuple[str, str | None]], wrong: bool) -> None:
     results = [{"address": node, "check": "c", "problem": problem} for node, problem in given]
     assert is_wrong(results) == wrong
+
+
+@pytest.mark.parametrize(
+    ("problem", "is_named"),
+    [
+        ("no answer (Hostname mismatch, certificate is not valid for 'new.example.org'.)", True),
+        ("no answer (timed out)", False),
+    ],
+)
+def test_only_a_host_without_its_certificate_is_sent_to_site_yml(problem, is_named):
+    result = outcome([{"address": "m1", "check": "health", "problem": problem}], 443)
+    assert ("site.yml" in str(result["findings"])) is is_named
