@@ -51,7 +51,6 @@ nav:
       - secrets.md
       - builds.md
       - lint.md
-      - coming-from-compose.md
       - compose-dialect.md
       - compose-files.md
       - templates.md

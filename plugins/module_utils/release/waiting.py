@@ -59,9 +59,7 @@ def services(document: Api, running: Mapping[str, Api]) -> list[str]:
     )
 
 
-def findings(
-    stack: str, deferred: Collection[str], stale: Collection[str], auto_tag: bool = False
-) -> list[Finding]:
+def findings(stack: str, deferred: Collection[str], stale: Collection[str]) -> list[Finding]:
     """Return a warning for each command that a stack needs.
 
     `deferred` are services with waiting changes, and `stale` are images with newer sources.
@@ -71,10 +69,7 @@ def findings(
     if stale:
         text = f"the sources or build arguments of {', '.join(stale)} have changed since the build"
         remedy = "A tag is built only once, so release them under a new one"
-        remedy = (
-            f"To release them: {command}" if auto_tag else f"{remedy}: {command} -e tag=NEW_TAG"
-        )
-        found.append(warning(f"stack {stack}", text, remedy, CHECK))
+        found.append(warning(f"stack {stack}", text, f"{remedy}: {command} -e tag=NEW_TAG", CHECK))
     # A new image brings a service's deferred changes with it.
     if others := [name for name in deferred if name not in stale]:
         text = f"an update of {', '.join(others)} waits, because it replaces running tasks"

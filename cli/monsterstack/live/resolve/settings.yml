@@ -1,6 +1,6 @@
 ---
 - name: Resolve the nodes' connection settings
-  hosts: managers:~(managers|workers)$
+  hosts: managers:workers
   become: true
   gather_facts: false
   tasks:
