@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..model.api import Api
+from ..model.text import sha256
 from .idle import lasting_python
 
 NAME = "swarm-metrics"
@@ -77,8 +77,5 @@ def plan(seen: Api) -> Plan:
     files = {f"{PACKAGE}/{name}.py": (here / f"{name}.py").read_text("utf-8") for name in SOURCES}
     files[f"{UNITS}/{NAME}.service"] = _HEADER + _SERVICE.format(folder=FOLDER, python=python)
     files[f"{UNITS}/{NAME}.timer"] = _HEADER + _TIMER
-    is_written = all(
-        seen["files"].get(path) == hashlib.sha256(text.encode()).hexdigest()
-        for path, text in files.items()
-    )
+    is_written = all(seen["files"].get(path) == sha256(text) for path, text in files.items())
     return Plan() if is_written and seen["metrics_timer"] else Plan(files)
