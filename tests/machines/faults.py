@@ -78,7 +78,7 @@ def wait_until_in_quorum(node):
 
 
 def wait_for_all_tasks():
-    """The client does not notice a node that cannot start its tasks until another node fails."""
+    """Wait until every stack runs all its tasks. Writes can succeed while some are missing."""
 
     def all_run():
         listing = "sleep 2; docker service ls -f label=com.docker.stack.namespace --format json"
