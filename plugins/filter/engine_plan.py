@@ -67,6 +67,9 @@ options:
   metrics:
     description: Whether the host gets the timer that writes its metrics.
     type: bool
+  workarounds:
+    description: The sources of the program that works around Docker's bugs, by file name.
+    type: dict
   firewall:
     description: Whether the firewall is wanted, which needs a package.
     type: bool
@@ -88,7 +91,7 @@ RETURN = r"""
 _value:
   description:
     - C(parts) is what this host needs, of V(peers), V(install), V(configure), V(kernel), V(idle),
-      V(updates), V(metrics), V(stale_links).
+      V(updates), V(metrics), V(workarounds).
     - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
     - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
       node of a running cluster gets new ones.

@@ -12,6 +12,7 @@ description:
   - B(This module is private to the collection.) It can change or go at any time. Do not use it in
     your own playbooks.
   - M(ansible.builtin.copy) needs two modules and an upload for each file.
+  - Missing folders are created.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.attributes
@@ -51,6 +52,7 @@ def main() -> None:
                 diffs.append({"before": before or "", "after": text, "after_header": name})
                 if module.check_mode:
                     continue
+                path.parent.mkdir(0o755, parents=True, exist_ok=True)
                 partial.write_text(text, encoding="utf-8")
                 module.atomic_move(str(partial), name)
             changed = module.set_mode_if_different(name, "0644", changed)

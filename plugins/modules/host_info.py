@@ -394,9 +394,9 @@ from ..module_utils.engine import (
     idle,
     metrics_timer,
     peer_rules,
-    stale_links,
     sysctl,
     system,
+    workarounds,
 )
 from ..module_utils.engine.client import ENGINE_OPTIONS
 from ..module_utils.engine.firewall import TABLE
@@ -431,7 +431,7 @@ WRITTEN_BY_ROLES = (
     idle.PROGRAM,
     idle.UNIT,
     *metrics_timer.WRITTEN,
-    stale_links.DROP_IN,
+    *workarounds.WRITTEN,
     "/etc/systemd/system/monsterstack-swarm-firewall.service",
     "/var/lib/monsterstack-swarm/stacks/*/compose.yml",
 )

@@ -6,7 +6,9 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.stale_links import COMMAND
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.workarounds import (
+    DELETE_STALE_LINKS,
+)
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="creating links needs root")
@@ -16,6 +18,11 @@ def test_only_dockers_unused_vxlan_links_are_deleted():
         f"ip link add {name} type vxlan id {number} dstport 4789"
         for number, name in enumerate(stale + kept, start=1)
     ]
-    steps += [f"ip link set {kept[0]} up", COMMAND, COMMAND, "ip -json link show type vxlan"]
+    steps += [
+        f"ip link set {kept[0]} up",
+        DELETE_STALE_LINKS,
+        DELETE_STALE_LINKS,
+        "ip -json link show type vxlan",
+    ]
     links = subprocess.check_output(["unshare", "--net", "sh", "-ec", "\n".join(steps)])
     assert [link["ifname"] for link in json.loads(links) if link] == kept

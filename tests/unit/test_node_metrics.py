@@ -15,7 +15,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     metrics_timer,
     node_metrics,
-    stale_links,
+    workarounds,
 )
 from tests.unit.plugins.machines import machine
 from tests.unit.stand_ins import Stage, role
@@ -43,8 +43,10 @@ def test_a_dry_run_reports_the_missing_drop_in_and_timer(tmp_path):
     plays = role("docker_engine", docker_engine_host=facts | {"metrics_timer": False}, **inputs)
     done = Stage(tmp_path, {"monsterstack.swarm._text_files": [({}, {})]}).play(plays, "--check")
     assert done.code == 0, done.output
-    drop_in = {stale_links.DROP_IN: stale_links.TEXT}
-    assert [call["args"]["files"] for call in done.of("_text_files")] == [drop_in, FILES]
+    first, second = (call["args"]["files"] for call in done.of("_text_files"))
+    program = {f"{workarounds.FOLDER}/{name}.py" for name in ("idle_timeout", "missed_stops")}
+    assert set(first) == {workarounds.DROP_IN, workarounds.UNIT, *program}
+    assert second == FILES
 
 
 @pytest.mark.waits

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ..model.addresses import own_addresses
-from . import auto_updates, idle, metrics_timer, packages, peer_rules, stale_links, sysctl
+from . import auto_updates, idle, metrics_timer, packages, peer_rules, sysctl, workarounds
 from .host import SYSCTL_FILE
 from .settings import engine_refusals, engine_settings
 
@@ -20,7 +20,7 @@ class Wanted:
     of peer_rules.wanted: without them the host's ufw or firewalld is left alone. `idle` are those
     of idle.plan: without them the timeout of idle connections is left alone. `updates` is the
     mode of automatic updates; None leaves their configuration alone. `metrics` asks for the timer
-    that writes the host's metrics."""
+    that writes the host's metrics. `workarounds` has the sources for workarounds.plan."""
 
     packages: Sequence[str] = ()
     python_packages: Sequence[str] = ()
@@ -37,6 +37,7 @@ class Wanted:
     idle: Mapping[str, Any] | None = None
     updates: str | None = None
     metrics: bool = False
+    workarounds: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -47,7 +48,7 @@ class Plan:
     node gets new ones. `install`, `upgrade`, `idle` and `updates` hold a packages.Packages, a
     packages.Upgrade, an idle.Plan and an auto_updates.Plan.
     `peer_commands` open the host's ufw or firewalld. `metrics` holds a metrics_timer.Plan, for
-    the step of that name, and `stale_links` the files that its step writes."""
+    the step of that name, and `workarounds` the files that its step writes."""
 
     parts: list[str]
     packages: list[str]
@@ -62,7 +63,7 @@ class Plan:
     idle: dict[str, Any]
     updates: dict[str, Any]
     metrics: dict[str, Any]
-    stale_links: dict[str, str]
+    workarounds: dict[str, str]
 
 
 def make_plan(
@@ -85,7 +86,7 @@ def make_plan(
         auto_updates.Plan() if wanted.updates is None else auto_updates.plan(seen, wanted.updates)
     )
     metrics = metrics_timer.plan(seen) if wanted.metrics else metrics_timer.Plan()
-    drop_in = stale_links.plan(seen)
+    workaround_files = workarounds.plan(seen, wanted.workarounds)
     kernel = wanted.sysctl_sha256 if wanted.sysctl is None else sysctl.digest(wanted.sysctl)
     written = engine["daemon_json"] or {}
     settings = engine_settings(written, flags=engine["flags"], **wanted.settings)
@@ -99,7 +100,7 @@ def make_plan(
     needed = {
         "peers": bool(peer_commands),
         "install": bool(install.missing) or not engine["running"],
-        "stale_links": bool(drop_in),
+        "workarounds": bool(workaround_files),
         "configure": configures,
         "kernel": seen.get("sysctl_sha256", files.get(SYSCTL_FILE)) != kernel and not kept,
         "idle": timeout.work,  # also for a kept engine, because this restarts nothing
@@ -124,7 +125,7 @@ def make_plan(
         idle=asdict(timeout),
         updates=asdict(updates),
         metrics=asdict(metrics),
-        stale_links=drop_in,
+        workarounds=workaround_files,
     )
 
 

@@ -31,9 +31,9 @@
       ansible.builtin.include_tasks: install.yml
       when: "'install' in __docker_engine_plan.parts"
 
-    - name: Have stale VXLAN links deleted before Docker starts
-      ansible.builtin.include_tasks: stale_links.yml
-      when: "'stale_links' in __docker_engine_plan.parts"
+    - name: Work around bugs in Docker's overlay networks
+      ansible.builtin.include_tasks: workarounds.yml
+      when: "'workarounds' in __docker_engine_plan.parts"
 
     - name: Configure Docker Engine
       ansible.builtin.include_tasks: configure.yml

@@ -8,12 +8,16 @@ __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(in
   peers={'nodes': docker_engine_firewall_nodes, 'data_port': docker_engine_firewall_data_port | int,
     'ports': docker_engine_firewall_peer_ports, 'vrrp': virtual_address is defined} if docker_engine_open_ports | bool else none,
   sysctl=docker_engine_sysctl, firewall=docker_engine_firewall | bool,
-  idle={'timeout': docker_engine_idle_timeout, 'program': lookup('ansible.builtin.file', role_path ~ '/files/idle_timeout.py', rstrip=false)},
+  idle={'timeout': docker_engine_idle_timeout, 'program': __docker_engine_sources['idle_timeout.py']}, workarounds=__docker_engine_sources,
   updates=docker_engine_security_updates | string, metrics=true, take_over=docker_engine_take_over | bool, dry=ansible_check_mode) }}"
 # No part of that plan, because who only changes the engine's settings gives no inputs for the rules. They are looked up:
 # named here they would be made on every host, also where the firewall is off.
 __docker_engine_guards: "{{ lookup('ansible.builtin.vars', '__docker_engine_firewall_differs') if docker_engine_firewall | bool
   else __docker_engine_firewall_unit in docker_engine_host.files }}"
+
+__docker_engine_sources:
+  idle_timeout.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/idle_timeout.py', rstrip=false) }}"
+  missed_stops.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/missed_stops.py', rstrip=false) }}"
 
 # For monsterstack.swarm.work_plan.
 docker_engine_needs: "{{ {'work': __docker_engine_plan.parts | length > 0 or __docker_engine_guards, 'turn': __docker_engine_plan.restarts,
