@@ -31,6 +31,7 @@ class Stop:
     service: str
     container: str
     expires: float
+    grace_seconds: int  # Swarm does not store the grace period in the container.
 
 
 @dataclass
@@ -106,7 +107,8 @@ def _stop(engine: Engine, order: Stop, hostname: str) -> str:
     if time.time() > order.expires:
         return "its node responded too late"
     try:
-        engine.raw("POST", f"/containers/{order.container}/stop", timeout=5)
+        path = f"/containers/{order.container}/stop"
+        engine.raw("POST", path, query={"t": str(order.grace_seconds)}, timeout=5)
     except EngineError as error:
         # The engine sees the task's grace period through, also after the request has timed out.
         if error.status:

@@ -19,6 +19,7 @@ from .endpoint_state import REPAIRS_KEPT, Outcome, Repair
 ATTEMPTS, ATTEMPT_HOURS = 3, 6  # for each replica
 REPLACEMENT_SECONDS = 300
 LONGEST_DELAY = 60 * 10**9  # nanoseconds
+DEFAULT_GRACE = 10 * 10**9
 
 Views = Mapping[str, View]
 
@@ -38,6 +39,11 @@ class Task:
     @property
     def name(self) -> str:
         return str(self.service["Spec"]["Name"])
+
+    @property
+    def grace_seconds(self) -> int:
+        container = self.service["Spec"]["TaskTemplate"]["ContainerSpec"]
+        return int(container.get("StopGracePeriod", DEFAULT_GRACE)) // 10**9
 
 
 def serving_tasks(services: Sequence[Api], tasks: Sequence[Api]) -> list[Task]:

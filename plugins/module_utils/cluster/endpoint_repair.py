@@ -164,7 +164,8 @@ class Check:
     def _replace(self, task: Task, node: Node) -> str:
         """Return why the task was not stopped. An unresponsive node may have stopped it."""
         if plan.restarts_by_itself(task):
-            order = Stop(task.name, task.container, time.time() + endpoint_calls.STOP_SECONDS)
+            expires = time.time() + endpoint_calls.STOP_SECONDS
+            order = Stop(task.name, task.container, expires, task.grace_seconds)
             views = endpoint_calls.call(self.engine, self.own_id, [node], order)
             return views[task.node].refusal if views else ""
         spec, path = task.service["Spec"], f"/services/{task.service['ID']}"
