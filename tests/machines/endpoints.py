@@ -79,6 +79,16 @@ def outcomes() -> dict[str, str]:
     return {one["task"]: one["outcome"] for one in record["repairs"] + record["postponed"]}
 
 
+def wait_for_repairs() -> None:
+    """Wait until the leader's latest check has found nothing to repair."""
+
+    def is_done():
+        leaders = filter(_leads, cluster().managers)
+        return any(node.run("sleep 5; ls /run/swarm-endpoints.checked") for node in leaders)
+
+    until(is_done, 600, "the end of the repairs")
+
+
 @contextlib.contextmanager
 def unrepaired() -> Iterator[None]:
     """Stops the managers' timers meanwhile."""

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from tests.machines import faults, miniflux, postgres
+from tests.machines import endpoints, faults, miniflux, postgres
 from tests.machines.cluster import cluster, note
 from tests.machines.doctor import Doctor
 from tests.machines.faults import Target
@@ -68,6 +68,7 @@ def test_writes_resume_after_each_fault_and_none_is_lost(client, events, seed):
 
 
 def test_the_cluster_is_healthy_and_a_second_run_changes_nothing():
+    endpoints.wait_for_repairs()
     postgres.wait_for_members()
     assert Doctor().errors == []
     assert postgres.succeed("site.yml").changed == 0

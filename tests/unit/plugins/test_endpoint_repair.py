@@ -2,6 +2,7 @@
 
 import copy
 import time
+from unittest.mock import Mock
 
 import pytest
 
@@ -32,7 +33,7 @@ class Swarm:
         self.leader, self.update, self.refusal = "n1", "completed", ""
         self.has_quorum = self.restarts = True
         self.unhealthy = self.partitioned = self.unresponsive = ()
-        self.configs, self.stopped = [], []
+        self.configs, self.stopped, self.orders = [], [], []
         self.meanwhile = lambda: None
 
     def sleep(self, seconds):
@@ -93,6 +94,7 @@ class Swarm:
 
     def call(self, _engine, _own, nodes, order=None):
         if order and not self.refusal:
+            self.orders.append(order)
             self.stopped.append(self.tasks.pop(nodes[0].name))
             if self.restarts:
                 self.tasks[nodes[0].name] = f"{order.container}+"
@@ -149,6 +151,17 @@ def test_only_lost_tasks_that_can_be_spared_are_stopped(swarm, state, template, 
     swarm.spec["TaskTemplate"] |= template
     spec = copy.deepcopy(swarm.spec)
     assert (swarm.check(times=6), swarm.stopped, swarm.spec) == (outcomes, stopped, spec)
+
+
+@pytest.mark.parametrize(
+    ("container", "seconds"), [({}, "10"), ({"StopGracePeriod": 90 * 10**9}, "90")]
+)
+def test_a_task_is_stopped_with_its_grace_period(swarm, container, seconds):
+    swarm.spec["TaskTemplate"]["ContainerSpec"] = container
+    swarm.check()
+    engine = Mock()
+    endpoint_node._stop(engine, *swarm.orders, "n2")
+    assert engine.raw.call_args.kwargs["query"] == {"t": seconds}
 
 
 def test_an_endpoint_that_returns_by_itself_costs_no_task(swarm):
