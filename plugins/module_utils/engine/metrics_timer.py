@@ -58,7 +58,6 @@ class Plan:
     """`files` has the texts by path. It is empty if the host needs no work."""
 
     files: dict[str, str] = field(default_factory=dict)
-    folder: str = PACKAGE
     timer: str = f"{NAME}.timer"
 
 

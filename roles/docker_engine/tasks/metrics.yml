@@ -1,10 +1,4 @@
 ---
-- name: Metrics | Create the program's folder
-  ansible.builtin.file:
-    path: "{{ __docker_engine_plan.metrics.folder }}"
-    state: directory
-    mode: "0755"
-
 - name: Metrics | Write the program and the units
   monsterstack.swarm._text_files:
     files: "{{ __docker_engine_plan.metrics.files }}"
