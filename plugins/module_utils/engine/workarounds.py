@@ -50,7 +50,10 @@ CapabilityBoundingSet=CAP_SYS_ADMIN CAP_NET_ADMIN CAP_DAC_READ_SEARCH
 
 
 def plan(seen: Api, sources: Mapping[str, str]) -> dict[str, str]:
-    """Return the texts to write, by path, from host_info's result and the program's files."""
+    """Return the contents of the files that are missing or outdated on a host, by path.
+
+    `seen` is host_info's result. `sources` has the service's Python files, by name.
+    """
     if not sources or seen.get("metrics_timer") is None:  # That fact is None without systemd.
         return {}
     python = lasting_python(seen.get("python_path", ""))

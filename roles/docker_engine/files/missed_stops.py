@@ -1,5 +1,5 @@
 # Written by monsterstack.swarm: edits are lost with its next run.
-"""Send no new connections to a stopping task whose stop the engine has missed.
+"""Take a stopping task out of this node's load balancer when Docker fails to do so.
 
 Gossip announces a stop as an update of the task's endpoint. If the periodic full exchange delivers
 that record first, an engine before Docker 29 adds the endpoint again instead of disabling it, and
@@ -27,7 +27,7 @@ from idle_timeout import MOUNTS, balancers, socket_in
 
 FIXED_IN = 29
 WARNING = re.compile(rb"addServiceBinding ([0-9a-f]{64}) possible transient state ok:false ")
-# The transport leaves out containers that log to the journal.
+# The filter _TRANSPORT selects the engine's own log, without that of its containers.
 FOLLOW = ["journalctl", "-fn0", "-ocat", "_SYSTEMD_UNIT=docker.service", "_TRANSPORT=stdout"]
 HOLD_SECONDS = 600  # The warning may have other causes, so a task that stays gets its weight back.
 IP_VS_SO_SET_EDITDEST = 1161  # linux/ip_vs.h
@@ -95,7 +95,10 @@ def find_backend(endpoint: str) -> Backend | None:
 
 
 def hold(backend: Backend, ending: threading.Event) -> None:
-    """Keep the weight at 0 until Docker removes the task, or the service needs it."""
+    """Send a task no new connections until Docker removes it from the load balancer.
+
+    It gets connections again if no other task serves, after HOLD_SECONDS, or when `ending` is set.
+    """
     if not is_spare(backend.address, backend.weights()):
         return
     backend.set_weight(0)
