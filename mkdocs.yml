@@ -51,6 +51,7 @@ nav:
       - secrets.md
       - builds.md
       - lint.md
+      - coming-from-compose.md
       - compose-dialect.md
       - compose-files.md
       - templates.md

@@ -4,7 +4,9 @@ requires_ansible: ">=2.19.0"
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
+    - _node_certificate
     - _postgres_seed
+    - _registry_expire
     - _registry_prune
     - _release_finish
     - _release_plan
@@ -79,6 +81,8 @@ plugin_routing:
     job_absent:
       action_plugin: monsterstack.swarm.service_spread
     _kernel_settings:
+      action_plugin: monsterstack.swarm._print_failure
+    _node_certificate:
       action_plugin: monsterstack.swarm._print_failure
     private_file:
       action_plugin: monsterstack.swarm._print_failure

@@ -10,7 +10,7 @@
     survey_roles: [docker_engine]  # it names the engines that keep other settings
 
 - name: Prepare the hosts of the existing cluster
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   tasks:

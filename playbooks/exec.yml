@@ -7,7 +7,7 @@
     survey_operation: exec
 
 - name: Find the service's tasks
-  hosts: managers:workers:localhost
+  hosts: managers:~(managers|workers)$:localhost
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

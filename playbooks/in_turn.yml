@@ -3,7 +3,7 @@
 # work given back. The first failure ends it, with the node put back where that is possible.
 # The survey has locked the cluster.
 - name: Select the nodes to maintain
-  hosts: "{{ 'managers:workers' if 'wants_turn' in groups else 'all:!all' }}"
+  hosts: "{{ 'managers:~(managers|workers)$' if 'wants_turn' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -1,6 +1,6 @@
 ---
 # ansible-playbook monsterstack.swarm.init -e dir=shop [-e stack=NAME] [-e collection_url=URL]: writes a project
-# from examples/project. It overwrites nothing.
+# from examples/project. With -e host=USER@ADDRESS it writes one around the directory's Compose file. It overwrites nothing.
 - name: Read the command line
   ansible.builtin.import_playbook: command_line.yml
   vars:
@@ -15,3 +15,11 @@
         path: "{{ dir }}"
         stack: "{{ stack | default(omit) }}"
         collection_url: "{{ collection_url | default(omit) }}"
+        # An existing project's inventory has `domain` too, so only extra variables count.
+        host: "{{ host if 'host' in survey_command_line.typed else omit }}"
+        domain: "{{ domain if 'domain' in survey_command_line.typed else omit }}"
+        email: "{{ email if 'email' in survey_command_line.typed else omit }}"
+        service: "{{ service if 'service' in survey_command_line.typed else omit }}"
+        port: "{{ http_port if 'http_port' in survey_command_line.typed else omit }}"
+        compose_file: "{{ compose_file if 'compose_file' in survey_command_line.typed else omit }}"
+        pipeline: "{{ pipeline if 'pipeline' in survey_command_line.typed else omit }}"

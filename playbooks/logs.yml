@@ -7,7 +7,7 @@
     survey_operation: logs
 
 - name: Read the logs on every node
-  hosts: managers:workers:localhost
+  hosts: managers:~(managers|workers)$:localhost
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

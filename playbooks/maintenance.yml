@@ -10,7 +10,7 @@
     survey_lock: cluster
 
 - name: Find the nodes that need maintenance
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   any_errors_fatal: true  # no node is drained if another one cannot be upgraded

@@ -19,8 +19,10 @@
       ansible.builtin.import_tasks: tasks/postgres_command.yml
       vars:
         __postgres_command: "{{ do | default('list') }}"
+        __postgres_dump: "{{ dump | default('') | string }}"
         __postgres_request:
           database: "{{ on_database | default('') | string }}"
+          from_database: "{{ from_database | default(omit) }}"  # an earlier image rejects this key
           time: "{{ to_time | default('') | string }}"
           release: "{{ before_release | default(0) | int }}"
           node: "{{ hostvars[node].survey_host.hostname | default(node) if node is defined else '' }}"

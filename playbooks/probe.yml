@@ -20,7 +20,7 @@
 # A manager also tells a filtered port from a service that is down.
 # Every node, since nobody else may know the address by which the others reach it.
 - name: Gather facts if a manager sends the requests
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

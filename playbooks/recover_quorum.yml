@@ -6,7 +6,7 @@
   ansible.builtin.import_playbook: command_line.yml
 
 - name: Gather facts from the remaining hosts
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

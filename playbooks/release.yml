@@ -132,3 +132,22 @@
         registry_credentials_dir: "{{ credentials_folder }}"
         registry_standby_images: "{{ __standby_images[inventory_hostname] }}"
       tags: [stack]
+
+# Last, because the registry restarts after a removal.
+- name: Clean up the registry
+  hosts: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([]))
+    | map('extract', hostvars, ['release_summary', 'registry_hosts']) | select('defined') | flatten | unique or 'all:!all'
+    if hostvars is defined else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  vars:
+    __skip_unreachable: true
+  tasks:
+    - name: Let the registry's unused images expire
+      monsterstack.swarm._registry_expire:
+        address: "{{ __run.registry }}"
+        keep_days: "{{ registry_keep_days | default(omit) }}"
+        remove: "{{ registry_auto_prune | default(omit) }}"
+      when: not release_recorded | default(false)  # a rollback is often followed by a fix, which must not find a lock
+      tags: [stack]

@@ -11,7 +11,7 @@
 # Before anything asks for a password, which would make a new one.
 - name: Open the archive
   # On this computer, in the name of the inventory's hosts: only those know where it lies.
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   gather_facts: false
   run_once: true
   vars_files: [vars/common.yml]
@@ -34,7 +34,7 @@
     survey_unlock: true
 
 - name: Plan the restore
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   gather_facts: false
   any_errors_fatal: true
   vars_files: [vars/common.yml]
@@ -46,7 +46,7 @@
       archive_aside: "{{ aside | default(false) | bool }}"
 
 - name: Install the engines, and restore the volumes and the swarm state
-  hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:workers' }}"  # a dry run touches nothing
+  hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:~(managers|workers)$' }}"  # a dry run touches nothing
   become: true
   gather_facts: false
   any_errors_fatal: true
@@ -71,7 +71,7 @@
       archive_step: restore
 
 - name: Rebuild the cluster from the restored manager
-  hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:workers' }}"
+  hosts: "{{ 'all:!all' if ansible_check_mode else 'managers:~(managers|workers)$' }}"
   become: true
   gather_facts: false
   any_errors_fatal: true

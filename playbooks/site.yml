@@ -37,7 +37,7 @@
   tags: [docker_engine]
 
 - name: Set up the engines, the cluster and the registry
-  hosts: "{{ 'managers:workers' if 'has_work' in groups else 'all:!all' }}"
+  hosts: "{{ 'managers:~(managers|workers)$' if 'has_work' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   any_errors_fatal: true  # half a cluster is not a place to go on from
@@ -191,7 +191,7 @@
 
 # In every run, because a release can bring new data.
 - name: Data without a backup
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   tasks:
@@ -216,7 +216,7 @@
       tags: [stack, volume_backup]
 
 # Every other stack has printed its own summary.
-- name: Report the stacks that were not released
+- name: Report the unreleased stacks and the URLs
   hosts: "{{ 'swarm_primary' if 'several_stacks' in groups else 'all:!all' }}"
   gather_facts: false
   vars_files: [vars/common.yml]
@@ -226,11 +226,17 @@
         lines: "{{ __lines or [] }}"
       vars:
         __lines: |-
-          {% for host in groups['several_stacks'] | map('extract', hostvars) %}
-          {% if host.release_summary.lines[0] is undefined and host.stack not in __cluster.stopped %}
-          stack {{ host.stack }}: {{ __unreleased }}
+          {% for one in groups['several_stacks'] | map('extract', hostvars) %}
+          {% if one.release_summary.lines[0] is undefined and one.stack not in __cluster.stopped %}
+          stack {{ one.stack }}: {{ __unreleased }}
           {% endif %}
           {% endfor %}
         __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not survey_plan.exists
           else 'failed' }}"
+      tags: [stack]
+
+    - name: Print the URLs
+      monsterstack.swarm.say:
+        lines: "{{ lookup('monsterstack.swarm._context', 'urls') }}"
+      when: not ansible_check_mode
       tags: [stack]

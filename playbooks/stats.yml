@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: command_line.yml
 
 - name: Measure on every node
-  hosts: managers:workers:localhost
+  hosts: managers:~(managers|workers)$:localhost
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

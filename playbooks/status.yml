@@ -49,7 +49,7 @@
           | map(attribute='inventory_hostname') | first | default('')
 
 - name: Query the nodes that have PostgreSQL or managed updates
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   tasks:

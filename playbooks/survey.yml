@@ -6,8 +6,9 @@
     survey_reads_stack: true
 
 # On the controller, with the variables of the first node: the controller itself is in no group of the inventory.
+# A regular expression selects the workers, because Ansible warns of a plain name that the inventory lacks.
 - name: Check the inventory
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
@@ -20,7 +21,7 @@
 
 # One that answers is not dead: what is on its disk is there.
 - name: Check the node that is declared dead
-  hosts: "{{ 'managers:workers' if dead | default(false) | bool else 'all:!all' }}"
+  hosts: "{{ 'managers:~(managers|workers)$' if dead | default(false) | bool else 'all:!all' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
@@ -35,7 +36,7 @@
 
 # What a playbook wishes of these plays are inputs of the role, given where it imports this one.
 - name: Gather facts and plan the run
-  hosts: "managers:workers{{ ':!' ~ node | split(',') | map('trim') | join(':!') if dead | default(false) | bool and node is defined else '' }}"
+  hosts: "managers:~(managers|workers)${{ ':!' ~ node | split(',') | map('trim') | join(':!') if dead | default(false) | bool and node is defined else '' }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

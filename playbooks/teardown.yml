@@ -16,8 +16,10 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   module_defaults:
-    # Only the definition says which of them exist nowhere else.
-    monsterstack.swarm.stack_absent: {keep_secrets: "{{ __inputs.unread != '' }}"}
+    monsterstack.swarm.stack_absent:
+      keep_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
+      # A node that was down during an earlier teardown still has that stack's images.
+      built: "{{ __nodes | map('extract', hostvars, ['survey_host', 'sources']) | select('defined') | combine | list }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"
@@ -29,7 +31,7 @@
         stack_alone: "{{ swarm | default(false) | bool }}"  # the swarm would take the stacks of others with it
 
 - name: Remove its volumes
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   # A swarm that its managers have left could not be taken apart any more.
@@ -55,6 +57,27 @@
         # The play before is passed over where no manager was found, and every refusal stands in it.
         stack_gone: "{{ groups['swarm_primary'] | default([]) | map('extract', hostvars) | selectattr('stack_removed.removed', 'defined') | length == 1 }}"
         stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
+
+    - name: Clean up the stack's images
+      when: not swarm | default(false) | bool and stack_volumes_removed.left is defined
+      vars:
+        __removed: "{{ hostvars[groups['swarm_primary'][0]].stack_removed }}"
+        __unused: "{{ __removed.unused | default([]) | select('in', survey_host.images | default([])) }}"
+      block:
+        - name: Remove the images that nothing names any more
+          monsterstack.swarm.images_absent:
+            images: "{{ __unused }}"
+          when: __unused | length > 0
+
+        - name: Let the registry's unused images expire
+          monsterstack.swarm._registry_expire:
+            address: "{{ __run.registry }}"
+            torn_down: "{{ __removed.retired }}"
+            keep_days: "{{ registry_keep_days | default(omit) }}"
+            remove: "{{ registry_auto_prune | default(omit) }}"
+          when:
+            - "'registry_data' in survey_host.volumes | default([], true)"
+            - __run.managed_registry and __removed.retired | default([]) | length > 0
 
     # Else keepalived would go on with it, and find a later web server healthy.
     - name: Remove the virtual IP
@@ -84,6 +107,7 @@
       ansible.builtin.include_tasks: tasks/postgres_command.yml
       vars:
         __postgres_command: drop
+        __postgres_dump: ""
         __postgres_request: {stack: "{{ __stack }}"}
       when: volumes | default(false) | bool and __inputs.databases | default({}) is truthy and __instance
 
@@ -95,7 +119,7 @@
           - "volumes left, of all stacks: {{ __left | join(', ') or 'none' }}{{ ', on the nodes that responded. Not checked: '
             ~ __unasked | join(', ') if __unasked else '' }}"
           - "{{ ('The swarm would go' if ansible_check_mode else 'The swarm is gone') ~ '; the engines stay.' ~ __unleft if swarm | default(false) | bool
-            else 'The swarm, its registry with its images, and the engines stay.' }}"
+            else 'The swarm, its registry and the engines stay.' }}"
           - "Passwords and the private CA stay in {{ credentials_folder }}.{{ ' To deploy the last tag again, with missing images built from the'
             ~ ' current sources: ansible-playbook site.yml -e stack=' ~ __stack ~ ' -e tag=' ~ stack_removed.tag if stack_removed.tag else '' }}"
       vars:

@@ -7,7 +7,7 @@
     survey_operation: volume_backup
 
 - name: Run the job
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   vars:
@@ -44,6 +44,6 @@
       run_once: true
       vars:
         __reports: |-
-          {% for host in ansible_play_hosts %}{% for line in hostvars[host].__ran.report %}
-          {{ host }}: {{ line }}
+          {% for one in ansible_play_hosts %}{% for line in hostvars[one].__ran.report %}
+          {{ one }}: {{ line }}
           {% endfor %}{% endfor %}

@@ -9,7 +9,7 @@
     survey_lock: cluster
 
 - name: Restore the volumes
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   any_errors_fatal: true

@@ -49,12 +49,21 @@ def _project_names(variable: str, params: dict[str, Any], project: Project) -> I
     elif variable in ("service", "services", "job", "recreate", "volume"):
         chosen = [stack for stack in stacks if stack.name in (params.get("stack") or ())]
         for stack in chosen or stacks:
-            for document in _documents(stack):
+            for document in _stack_documents(stack):
                 yield from _stack_names(variable, document)
     elif variable in ("node", "survivor", "to"):
         for source in params.get("inventory") or project.paths("inventory", ","):
             for document in _documents(Path(source)):
                 yield from _hosts(document)
+
+
+def _stack_documents(stack: Path) -> Iterator[dict[str, Any]]:
+    """Yield the files in a stack's folder, and those that its definition lists."""
+    for document in _documents(stack):
+        yield document
+        for name in _mapping(document, "stack_definition").get("files", ()):
+            if (file := stack / str(name)).is_file():
+                yield from _documents(file)
 
 
 def _stack_names(variable: str, document: dict[str, Any]) -> list[str]:

@@ -79,7 +79,7 @@ def _extra_variables(values: Mapping[str, str]) -> list[str]:
 def _located(name: str, request: Request, project: Project) -> str:
     """Return a variable's value, with its paths valid in the project's root."""
     word, value = request.command.variables[name], request.values[name]
-    if word.several:
+    if word.several and word.kind == "path":
         return ",".join(project.locate(path.strip()) for path in value.split(",") if path.strip())
     is_task_file = name == "do" and value.endswith((".yml", ".yaml"))
     return project.locate(value) if word.kind in ("path", "file") or is_task_file else value
@@ -107,7 +107,8 @@ def _settings(request: Request, project: Project) -> dict[str, str]:
         # It needs no inventory, and its advice is about the whole new project.
         settings["ANSIBLE_LOCALHOST_WARNING"] = "false"
         settings["ANSIBLE_INVENTORY_UNPARSED_WARNING"] = "false"
-        return settings | Invocation().environment()
+        return settings | Invocation(quiet=True).environment()
     stack = {name: request.values[name] for name in STACK_VARIABLES if name in request.values}
-    invocation = Invocation(request.access.repeatable(), stack, list(request.replicas))
+    quiet = request.command.only_reads(request.values)
+    invocation = Invocation(request.access.repeatable(), stack, list(request.replicas), quiet)
     return settings | invocation.environment()

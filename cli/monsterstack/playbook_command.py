@@ -117,10 +117,14 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
     variables = command.variables
     settings = [name for name, word in variables.items() if word.inventory and name != "stack"]
     may_ask = command.asks or command.asks_if or any(word.asks for word in variables.values())
+    writes = not command.reads or any(word.kind == "file" for word in variables.values())
     own = [
         *(_option(command, name) for name in variables if name not in settings),
         click.Option(
-            ["--dry-run", "--check"], is_flag=True, help="prints the plan and changes nothing"
+            ["--dry-run", "--check"],
+            is_flag=True,
+            hidden=not writes,
+            help="prints the plan and changes nothing",
         ),
         click.Option(
             ["-y", "--yes"], is_flag=True, hidden=not may_ask, help="does not ask for confirmation"
@@ -157,7 +161,8 @@ def _option(command: Subcommand, name: str) -> click.Option:
         metavar="|".join(word.one_of) or METAVARS.get(word.kind, word.kind.upper()),
         help=text,
         # Every argument is an option too, because advice may name one without its command.
-        hidden=name in command.arguments and not word.inventory,
+        hidden=(name in command.arguments and not word.inventory)
+        or not word.is_listed_for(command.playbook),
         shell_complete=partial(complete_value, command, name),
     )
 

@@ -108,7 +108,7 @@ def _replicas(pairs: Sequence[str], values: Mapping[str, str]) -> dict[str, str]
         if service in replicas:
             raise click.UsageError(f"{service} is named twice.")
         # Several services are passed as extra variables of their own names.
-        if len(pairs) > 1 and service in all_variables():
+        if len(pairs) > 1 and service in all_variables() and not all_variables()[service].scoped:
             raise click.UsageError(f"{service} is also the name of an option. Scale it alone.")
         replicas[service] = number
     return replicas

@@ -4,6 +4,7 @@
   monsterstack.swarm._pgcluster:
     command: "{{ __postgres_command }}"
     request: "{{ __postgres_request }}"
+    dump: "{{ __postgres_dump | default('') }}"
     required: "{{ item == __members | last }}"
   vars:
     __members: "{{ __cluster.postgres or [inventory_hostname] }}"

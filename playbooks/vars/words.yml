@@ -10,13 +10,15 @@
 # help       what the variable does
 # playbooks  the playbooks that read the variable, from -e only; other playbooks reject it
 # inventory  true instead of playbooks: a setting that an inventory may have too, so every playbook takes it
-# several    true for a path that may be several paths, separated by commas
+# affects    the playbooks whose help lists such a setting; the others accept it too
+# scoped     true for a variable of init.yml whose name other playbooks leave to the user
+# several    true for a path or text that may be several, separated by commas
 # asks       true if the command monsterstack asks for confirmation when the variable is set
 #
 # No templates here: this is read before anything is evaluated.
 playbooks:
   site.yml: sets up the engines, the swarm and the registry, and releases the stacks
-  rolling_update.yml: releases a new version; without a tag, pulls newer images for the current tags
+  rolling_update.yml: releases a new version; without a tag, pulls newer images, and with auto_tag builds changed sources
   rollback.yml: rolls back to an earlier release
   releases.yml: lists the recorded releases
   scale.yml: sets the number of replicas per service (-e frontend=6)
@@ -51,7 +53,7 @@ playbooks:
   recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost
   rotate_ca.yml: replaces the swarm's own CA
   export_credentials.yml: writes the cluster's credentials to an ansible-vault file in the inventory
-  init.yml: creates a project with an inventory, a stack and a CI/CD pipeline
+  init.yml: creates a project around your Compose file, or with an example application
   help.yml: lists the playbooks and their extra variables
 
 # Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
@@ -87,6 +89,7 @@ of_all_stacks:
 # explains   replaces the help of variables
 # suggests   values for shell completion, where the variable has no `one_of`
 # asks       true if it asks for confirmation in a terminal, or `asks_if` a variable has this value
+# reads      true if it only reads, or `reads_if` a variable has one of these values ("" is unset); it prints no recap
 commands:
   site.yml: {name: apply}
   rolling_update.yml: {name: deploy}
@@ -111,8 +114,15 @@ commands:
     asks: true
   node_remove.yml: {name: node remove, required: [node], asks: true}
   node_replace.yml: {name: node replace, required: [node], asks: true}
-  stats.yml: {optional: [service]}
-  logs.yml: {optional: [service]}
+  releases.yml: {reads: true}
+  lint.yml: {reads: true}
+  probe.yml: {reads: true}
+  status.yml: {reads: true}
+  doctor.yml: {reads: true}
+  audit.yml: {reads: true}
+  locks.yml: {reads_if: {release_lock: [""]}}
+  stats.yml: {optional: [service], reads: true}
+  logs.yml: {optional: [service], reads: true}
   exec.yml:
     required: [service, cmd]
     explains: {service: the service, cmd: the program and its arguments; use sh -c for pipes and variables}
@@ -120,23 +130,31 @@ commands:
     optional: [do, job]
     explains: {do: "list (the default), logs or run"}
     suggests: {do: [list, logs, run]}
+    reads_if: {do: ["", list, logs]}
   volume_backup.yml:
     name: volume backup
     optional: [do]
     explains: {do: "backup (the default), list, drill or prune"}
     suggests: {do: [backup, list, drill, prune]}
     asks_if: {do: prune}
+    reads_if: {do: [list]}
   volume_restore.yml: {name: volume restore, optional: [volume], asks: true}
   postgres.yml:
     optional: [do, on_database]
-    explains: {do: "list (the default), backup, drill, restore, drop, switchover or resync", node: the replica for resync}
+    explains: {do: "list (the default), backup, drill, restore, restore_all, load, drop, switchover or resync", node: the replica for resync}
     suggests: {do: [list, backup, drill, switchover]}
     asks_if: {do: resync}
+    reads_if: {do: ["", list]}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
   recover_quorum.yml: {optional: [survivor], asks: true}
   rotate_ca.yml: {name: rotate ca, asks: true}
-  init.yml: {required: [dir], explains: {stack: the name of the new stack; by default the directory's}}
+  init.yml:
+    required: [dir]
+    explains:
+      stack: the name of the new stack; by default the directory's
+      service: the service that gets the HTTPS requests; by default the one with an HTTP port
+      host: "a server for the directory's Compose file, as [USER@]ADDRESS[:PORT]; repeat it for a cluster"
   help.yml: {help: "lists the commands, or explains one", optional: [playbook]}
 
 words:
@@ -145,14 +163,30 @@ words:
     default: monsterstack
     help: the stack to work on; the inventory's list `stacks` overrides the default
     inventory: true
+    affects:
+      [adopt.yml, backup.yml, doctor.yml, exec.yml, export_credentials.yml, init.yml, jobs.yml, lint.yml, logs.yml,
+       maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, postgres.yml, probe.yml,
+       rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
+       scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml]
   stacks_dir:
     kind: path
     help: the folder that contains the stacks; by default the bundled ones
     inventory: true
+    affects:
+      [adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
+       node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
+       restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
     inventory: true
+    affects:
+      [adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
+       node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
+       registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
+       rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
+       volume_restore.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -175,7 +209,7 @@ words:
   service:
     kind: name
     help: the service to work on; by default all, if the playbook allows that
-    playbooks: [exec.yml, logs.yml, restart.yml, scale.yml, stats.yml]
+    playbooks: [exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml]
   replicas:
     kind: whole
     least: 1
@@ -247,6 +281,11 @@ words:
     kind: names
     help: checks of preflight, the lint and the doctor whose errors become warnings; the inventory may give a list
     inventory: true
+    affects:
+      [adopt.yml, backup.yml, doctor.yml, lint.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
+       node_replace.yml, postgres.yml, rebalance.yml, recover_quorum.yml, registry_prune.yml, restart.yml,
+       restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml]
   recreate:
     kind: names
     asks: true
@@ -279,16 +318,23 @@ words:
     default: 20
     help: the probe's requests per second
     inventory: true
+    affects: &probing
+      [maintenance.yml, node_remove.yml, node_replace.yml, probe.yml, rebalance.yml, restart.yml, restore.yml,
+       rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml]
   probe_dir:
     kind: path
     help: the folder for the probe's samples; by default artifacts/probe/STACK
     inventory: true
+    affects: *probing
   probe_from:
     kind: text
     one_of: [controller, manager]
     default: controller
     help: where probes and smoke tests send their requests from
     inventory: true
+    affects:
+      [doctor.yml, maintenance.yml, node_remove.yml, node_replace.yml, probe.yml, rebalance.yml, restart.yml,
+       restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml, start.yml]
   fail_on_loss:
     kind: bool
     default: false
@@ -309,6 +355,9 @@ words:
     most: 86400
     help: seconds until an unready service gets the verdict pending; by default computed from its update settings
     inventory: true
+    affects:
+      [node_replace.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml,
+       site.yml, start.yml, stop.yml, volume_move.yml, volume_restore.yml]
   stack_patience:
     kind: whole
     least: 0
@@ -316,6 +365,9 @@ words:
     default: 90
     help: seconds for which new tasks may keep exiting before their service counts as failed
     inventory: true
+    affects:
+      [node_replace.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml,
+       start.yml, volume_move.yml, volume_restore.yml]
   confirm:
     kind: name
     help: the name of the stack that is removed
@@ -348,16 +400,25 @@ words:
     kind: text
     help: the operation on each node, one of reboot, restart, patch, upgrade, engine, nothing, or a task file;
       for volume_backup.yml backup, list, drill or prune; for jobs.yml list, logs or run;
-      for postgres.yml list, backup, drill, restore, drop, switchover or resync
+      for postgres.yml list, backup, drill, restore, restore_all, load, drop, switchover or resync
     playbooks: [jobs.yml, maintenance.yml, postgres.yml, volume_backup.yml]
   on_database:
     kind: text
     asks: true
-    help: the database to restore or drop, by its full name
+    help: the database to replace or drop, by its full name
+    playbooks: [postgres.yml]
+  from_database:
+    kind: text
+    help: the database whose backup a restore copies into on_database; it stays as it is
+    playbooks: [postgres.yml]
+  dump:
+    kind: file
+    help: the file of pg_dump to load
     playbooks: [postgres.yml]
   to_time:
     kind: text
-    help: the time to restore to, such as 2026-05-04T13:30:00Z
+    asks: true
+    help: the time to restore to, such as 2026-05-04T13:30:00Z or now
     playbooks: [postgres.yml]
   before_release:
     kind: whole
@@ -427,14 +488,17 @@ words:
     kind: path
     help: the folder for backups; by default backups/ beside the inventory
     inventory: true
+    affects: &archiving [backup.yml, restore.yml, volume_restore.yml]
   backup_identity_file:
     kind: path
     help: the key file that decrypts backups; by default the one in the credentials folder
     inventory: true
+    affects: *archiving
   backup_key_file:
     kind: path
     help: the key file that decrypts archives of earlier versions
     inventory: true
+    affects: [restore.yml, volume_restore.yml]
   backup_keep:
     kind: whole
     least: 0
@@ -442,6 +506,7 @@ words:
     default: 7
     help: the number of backups to keep; 0 keeps all
     inventory: true
+    affects: [backup.yml]
   page:
     kind: file
     default: artifacts/status.html
@@ -497,6 +562,41 @@ words:
   dir:
     kind: path
     help: the directory of the new project
+    playbooks: [init.yml]
+  host:
+    kind: text
+    several: true
+    scoped: true
+    help: the servers for the directory's Compose file, each as USER@ADDRESS or USER@ADDRESS:PORT
+    playbooks: [init.yml]
+  domain:
+    kind: text
+    scoped: true
+    help: the application's name in DNS; by default the first server's address
+    playbooks: [init.yml]
+  email:
+    kind: text
+    scoped: true
+    help: your address for Let's Encrypt; without it a private CA signs the certificate
+    playbooks: [init.yml]
+  http_port:  # Ansible reserves the name port
+    kind: whole
+    least: 1
+    most: 65535
+    scoped: true
+    help: the HTTP port in the web service's container
+    playbooks: [init.yml]
+  compose_file:
+    kind: path
+    several: true
+    scoped: true
+    help: the Compose files; by default those that Docker Compose reads in the directory
+    playbooks: [init.yml]
+  pipeline:
+    kind: bool
+    default: false
+    scoped: true
+    help: adds the CI/CD pipeline to a project around a Compose file
     playbooks: [init.yml]
   collection_url:
     kind: text

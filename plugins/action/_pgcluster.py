@@ -4,17 +4,20 @@
 
 from __future__ import annotations
 
+import os
+from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 
+from ..module_utils.cluster.postgres import LONG_COMMANDS
 from ..module_utils.model import databases
-from ..plugin_utils import printing
+from ..plugin_utils import printing, progress
 from ..plugin_utils.release_inputs import RoleInputs
 
 
 class ActionModule(printing.Speaking):
-    """Derives the passwords on the controller, and prints the command's result."""
+    """Derives the passwords on the controller, uploads a dump, and prints progress and result."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
@@ -29,7 +32,35 @@ class ActionModule(printing.Speaking):
             settings = databases.settings(config["name"], config["databases"])
             args["request"] = {**args.get("request", {}), **settings}
         try:
+            if args["command"] == "load":
+                return self._load(Path(args.pop("dump")).expanduser(), task_vars)
+            if args["command"] in LONG_COMMANDS:
+                return self._run_with_progress(task_vars)
             return super().run(tmp, task_vars)
         except AnsibleConnectionFailure as error:
             # After an unreachable host, no `always` would unlock the stack.
             return printing.refuse(self, f"{printing.machine(self, task_vars)}: {error}")
+
+    def _run_with_progress(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        with progress.following(self, task_vars, f"{printing.machine(self, task_vars)}: "):
+            return super().run(None, task_vars)
+
+    def _load(self, dump: Path, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """A dry run comes first, so that only a member that accepts the dump gets the upload."""
+        if not (dump.is_file() and os.access(dump, os.R_OK)):
+            remedy = "Give a file of pg_dump in the format custom, tar or plain."
+            return printing.refuse(self, f"dump: {dump} is not a readable file. {remedy}")
+        args = self._task.args
+        args["request"] = {**args["request"], "dump_bytes": dump.stat().st_size, "dry": True}
+        self.says_lines = bool(self._task.check_mode)
+        result = super().run(None, task_vars)
+        if self._task.check_mode or result.get("failed") or "lines" not in result:
+            return result
+        folder = self._make_tmp_path()
+        try:
+            args["dump"], args["request"]["dry"], self.says_lines = f"{folder}/dump", False, True
+            progress.event(self._display, f"uploading {dump.name}")
+            self._connection.put_file(str(dump.absolute()), args["dump"])
+            return self._run_with_progress(task_vars)
+        finally:
+            self._remove_tmp_path(folder, force=True)

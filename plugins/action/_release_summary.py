@@ -65,6 +65,12 @@ class ActionModule(ActionBase):
             reachable = {name: host for name, host in facts.items() if name not in went_down}
             result["standby_images"] = standby.missing(wanted, reachable, args["registry"])
         retired = record.get("retired") or ()
+        if any(image.startswith(f"{args['registry']}/") for image in retired):
+            result["registry_hosts"] = [
+                name
+                for name, host in facts.items()
+                if "registry_data" in (host.get("volumes") or ()) and name not in went_down
+            ]
         old = {
             name: [image for image in retired if image in host.get("images", ())]
             for name, host in facts.items()
@@ -80,5 +86,5 @@ def _updates(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) -> lis
     changed = changed_sources(build, args["images"], seeds, args["sources"], inputs["build_args"])
     if not changed and not args["waiting"]:
         return []
-    found = waiting.findings(inputs["name"], args["waiting"], changed)
+    found = waiting.findings(inputs["name"], args["waiting"], changed, "auto_tag" in inputs)
     return [f"Warning: {one.problem}. {one.remedy}" for one in found]

@@ -44,7 +44,7 @@ class ActionModule(ActionBase):
                 self._transfer_file(local.name, remote)
             self._fixup_perms2((shell.tmpdir, remote), execute=False)
             # Leave out `builds`, because a module's arguments are logged in the host's journal.
-            given = {**common, "archive": remote}
+            given = {**common, "archive": remote, "cache_limit": args["cache_limit"]}
             with progress.following(self, task_vars):
                 result = self._execute_module(module_args=given, task_vars=task_vars)
             # Push the release tags in a separate call, which an interrupted run never makes.

@@ -231,7 +231,8 @@ class ActionModule(ActionBase):
         listed = {one.name for one in listed_stacks(task_vars, self._templar)}
         stacks |= listed
         has_edge = EDGE in {*listed, args["stack"]}
-        words = [*vocabulary()[0], *args["known_variables"], *args["words"]]
+        words = [name for name, word in vocabulary()[0].items() if not word.scoped]
+        words += [*args["known_variables"], *args["words"]]
         values = {n: self._templar.template(task_vars[n]) for n in args["words"] if n in task_vars}
         known = known_variables(words, inputs, stacks)
         # Inventories without that stack often have variables such as postgres_password.

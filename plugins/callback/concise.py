@@ -12,7 +12,8 @@ description:
   - Prints one line for each task that changes something, with its hosts. Plans, events, reports,
     warnings, diffs and the messages of M(ansible.builtin.debug) are printed as they come.
   - The run that creates a cluster lists its phases, and prints a heading when each begins.
-  - A run ends with Ansible's recap, the total time and, if it failed, the cause.
+  - A run ends with Ansible's recap, the total time and, if it failed, the cause. A read-only
+    subcommand of C(monsterstack) gets no recap.
   - With C(-v) it prints what P(ansible.builtin.default#callback) prints. The options apply to
     that output.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -51,6 +52,7 @@ class Concise(heartbeat.CallbackModule):
         self._left_out: set[str] = set()
         self._phases = phases.Phases()
         self._invocation = Invocation.current()
+        self._quiet = bool(self._invocation and self._invocation.quiet)
         # An interrupted run has no recap.
         atexit.register(lambda: self._print(self._failures.take()))
 
@@ -83,7 +85,7 @@ class Concise(heartbeat.CallbackModule):
             for part in failures.parts(answer)[1:] or [answer]:
                 text = part.get("msg") or part.get(str(result.task.args.get("var")))
                 self._print([] if part.get("skipped") else as_lines(f"{host}: {text}"))
-        elif answer.get("changed"):
+        elif answer.get("changed") and not self._quiet:
             verb = "would change" if result.task.check_mode else "changed"
             title = heartbeat.short_title(result.task)
             self._changed.setdefault(f"{title}: {verb}", []).append(host)
@@ -119,13 +121,8 @@ class Concise(heartbeat.CallbackModule):
     def v2_playbook_on_stats(self, stats: Any) -> None:
         super().v2_playbook_on_stats(stats)
         self._print_changes()
-        self._display.display("")
-        width = max(map(len, stats.processed), default=0)
-        for host in sorted(stats.processed):
-            counts = stats.summarize(host)
-            counts["failed"] = counts["failures"]
-            words = " ".join(f"{name}={counts[name]:<3}" for name in COUNTERS)
-            self._display.display(f"{host:{width}} : {words}".rstrip())
+        if not self._quiet:
+            self._print_recap(stats)
         seconds = time.monotonic() - self._began
         if lines := self._failures.take():
             self._print([f"Failed after {seconds:.0f} s:"], constants.COLOR_ERROR)
@@ -134,8 +131,17 @@ class Concise(heartbeat.CallbackModule):
             hosts = ", ".join(sorted(self._left_out))
             text = f"Finished in {seconds:.0f} s. Warning: unreachable nodes: {hosts}."
             self._print([text], constants.COLOR_WARN)
-        else:
+        elif not self._quiet:
             self._print([f"Finished in {seconds:.0f} s."], constants.COLOR_OK)
+
+    def _print_recap(self, stats: Any) -> None:
+        self._display.display("")
+        width = max(map(len, stats.processed), default=0)
+        for host in sorted(stats.processed):
+            counts = stats.summarize(host)
+            counts["failed"] = counts["failures"]
+            words = " ".join(f"{name}={counts[name]:<3}" for name in COUNTERS)
+            self._display.display(f"{host:{width}} : {words}".rstrip())
 
     def _ended(self, result: Any) -> None:
         super()._ended(result)

@@ -12,6 +12,7 @@ description:
   - B(This module is private to the collection.) It can change or go at any time. Do not use it in
     your own playbooks.
   - Keeps held packages and edited configuration files. It never reboots.
+  - With apt, it removes old kernels and the installed downloads. dnf does that by itself.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.attributes

@@ -28,6 +28,10 @@ options:
     description: Passwords by database. The action derives them for the command C(provide).
     type: dict
     default: {}
+  dump:
+    description: The file for the command C(load). The action uploads it from the controller.
+    type: str
+    default: ""
   required:
     description: Whether to fail if this node has no member that can run the command.
     type: bool
@@ -55,20 +59,24 @@ lines:
 
 import json
 import re
+import subprocess
+import tempfile
 import time
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.cluster.postgres import LONG_COMMANDS
+from ..module_utils.engine import progress
 from ..module_utils.engine.commands import run
 from ..module_utils.model.postgres_proxy import MEMBER
 
 # The exit codes of pgcluster for a command that needs another member, and of timeout.
 OTHER_MEMBER = 3
 TIMED_OUT = 124
-# These take as long as the data needs. Others would wait for ever for a synchronous replica.
-LONG_COMMANDS = ("backup", "drill", "restore")
 SECONDS = 180
 UNKNOWN_FIELD = re.compile(r"TypeError: Request\S* got an unexpected keyword argument '(\w+)'")
+UNKNOWN_COMMAND = "Give one of these commands"
+PROGRESS = "pgcluster: "
 
 
 def find_member(must_be_healthy: bool) -> str:
@@ -78,31 +86,59 @@ def find_member(must_be_healthy: bool) -> str:
     return run(["timeout", "30", "docker", "ps", "--quiet", *filters])[1].partition("\n")[0]
 
 
+def run_reporting(program: list[str], request: str, dump: str) -> tuple[int, str, str]:
+    """Like run(), with a file after the request, and with the program's progress as events."""
+    feed = 'request=$1 dump=$2; shift 2; { printf "%s\\n" "$request"; cat "$dump"; } | "$@"'
+    errors = []
+    with tempfile.TemporaryFile("w+") as output:
+        # run_command returns the output only at the end.
+        with subprocess.Popen(  # pylint: disable=ansible-bad-function
+            ["sh", "-c", feed, "sh", request, dump or "/dev/null", *program],
+            stdout=output,
+            stderr=subprocess.PIPE,
+            errors="replace",
+        ) as process:
+            for line in process.stderr or ():
+                if line.startswith(PROGRESS):
+                    progress.event(line.removeprefix(PROGRESS).rstrip())
+                else:
+                    errors.append(line)
+        output.seek(0)
+        return process.returncode, output.read(), "".join(errors)
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "command": {"type": "str", "required": True},
             "request": {"type": "dict", "default": {}},
             "passwords": {"type": "dict", "default": {}, "no_log": True},
+            "dump": {"type": "str", "default": ""},
             "required": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
     params, command = module.params, module.params["command"]
-    request = {**params["request"], "passwords": params["passwords"], "dry": module.check_mode}
+    request = {"dry": module.check_mode, **params["request"]}
     code, output, errors = OTHER_MEMBER, "", ""
     if container := find_member(must_be_healthy=command not in ("status", "leave")):
-        limit = [] if command in LONG_COMMANDS else ["timeout", str(SECONDS)]
-        program = ["docker", "exec", "--interactive", container, *limit, "pgcluster", command]
-        code, output, errors = run(program, json.dumps(request))
+        enter = ["docker", "exec", "--interactive", container]
+        if command in LONG_COMMANDS:
+            program = [*enter, "pgcluster", command]
+            code, output, errors = run_reporting(program, json.dumps(request), params["dump"])
+        else:
+            program = [*enter, "timeout", str(SECONDS), "pgcluster", command]
+            request["passwords"] = params["passwords"]
+            code, output, errors = run(program, json.dumps(request))
     if code == 0:
         module.exit_json(**json.loads(output))
     # The other members report on one that ends while it is asked for the status.
     if command == "status" or (code == OTHER_MEMBER and not params["required"]):
         module.exit_json(changed=False)
-    if unknown := UNKNOWN_FIELD.search(errors):
+    if (unknown := UNKNOWN_FIELD.search(errors)) or errors.startswith(UNKNOWN_COMMAND):
+        feature = unknown[1] if unknown else command
         module.fail_json(
-            msg=f"The image of the stack postgres is too old for `{unknown[1]}`. Update it with a "
+            msg=f"The image of the stack postgres is too old for `{feature}`. Update it with a "
             "new tag: ansible-playbook rolling_update.yml -e stack=postgres "
             f"-e tag={time.strftime('%Y-%m-%d')}"
         )

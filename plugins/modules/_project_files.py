@@ -11,6 +11,7 @@ version_added: 0.1.0
 description:
   - Writes the files of the collection's C(examples/project) that the directory does not have.
   - A new project also gets a random vault password.
+  - With O(host), it writes a smaller project around an existing Compose file.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.attributes
@@ -33,6 +34,30 @@ options:
       - The git URL that the project installs this collection from, optionally with C(,VERSION).
       - Without it the project gets an archive of the collection, in C(vendor/).
     type: str
+  host:
+    description: The servers, each as C([USER@]ADDRESS[:PORT]).
+    type: list
+    elements: str
+  domain:
+    description: The route's host name. By default it is the first server's address.
+    type: str
+  email:
+    description: The address for Let's Encrypt.
+    type: str
+  service:
+    description: The route's service.
+    type: str
+  port:
+    description: The port in that service's container.
+    type: int
+  compose_file:
+    description: The Compose files. By default they are those that Docker Compose reads.
+    type: list
+    elements: str
+  pipeline:
+    description: Whether a project around a Compose file gets the CI/CD pipeline.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

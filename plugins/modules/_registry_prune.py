@@ -11,8 +11,8 @@ version_added: 0.1.0
 description:
   - Does nothing on a manager that does not run the registry. Nobody may push meanwhile, so hold the
     cluster's lock.
-  - Keeps the images of all recorded releases and of all services, repositories that none of them
-    uses, and images that were pushed after the newest one in use.
+  - Keeps the images of all recorded releases and of all services, and images that were pushed after
+    the newest one in use. An unused repository loses only what this collection built.
   - After a removal the registry restarts once, because it caches which layers it has.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
@@ -23,6 +23,10 @@ options:
     description: The registry's host and port, as images name it.
     type: str
     required: true
+  keep_days:
+    description: Days for which a built image may wait for its repository's first release.
+    type: int
+    default: 7
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
@@ -50,74 +54,29 @@ lines:
   elements: str
 """
 
-import time
-from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import registry_storage
+from ..module_utils.cluster.registry_gc import LocalRegistry, RegistryError
+from ..module_utils.cluster.registry_retention import KEEP_DAYS
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
-from ..module_utils.release import history
-from ..module_utils.release.services import ServiceError, wait
-
-RUNNING = {"label": ["com.docker.swarm.service.name=registry"], "status": ["running"]}
-# This marker file exists from the first removal to the restart, so the next run can resume.
-UNFINISHED = ".pruning"
-
-
-def size_of(storage: Path) -> int:
-    return sum(one.stat().st_size for one in storage.glob("docker/registry/v2/blobs/*/*/*/data"))
-
-
-def collect_garbage(engine: Engine, container: Mapping[str, Any]) -> None:
-    """Collect garbage without --delete-untagged, because releases use images by digest."""
-    config = container["Command"].split()[-1]
-    body = {"Cmd": ["registry", "garbage-collect", config], "AttachStderr": True}
-    made = engine.post(f"/containers/{container['Id']}/exec", body)
-    output = engine.raw("POST", f"/exec/{made['Id']}/start", body={"Detach": False}, timeout=3600)
-    if engine.get(f"/exec/{made['Id']}/json")["ExitCode"]:
-        text = "".join(c if c.isprintable() else " " for c in output.decode("utf-8", "replace"))
-        raise ServiceError(
-            f"The registry's garbage collection failed: {text[-300:].strip()}. "
-            "backup.yml skips it with -e prune=false."
-        )
 
 
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    running = engine.get("/containers/json", filters=RUNNING)
-    if not running:
+    registry = LocalRegistry.find(engine)
+    if not registry:
         return {"changed": False, "removed": [], "lines": []}
-    container = running[0]
-    storage = Path(engine.get("/volumes/registry_data")["Mountpoint"])
-    named = registry_storage.named_images(
-        history.read_records(engine.get("/configs")), engine.get("/services"), engine.get("/tasks")
-    )
-    dropped = registry_storage.unneeded(storage, module.params["address"], named)
-    if not dropped and not (storage / UNFINISHED).exists():
+    dropped = registry.retention(module.params["address"], module.params["keep_days"]).unneeded()
+    if not dropped and not registry.was_interrupted:
         return {"changed": False, "removed": [], "lines": ["registry: no image to remove"]}
     verb = "would remove" if module.check_mode else "removed"
     lines = [f"registry: {verb} {one.repository}:{tag}" for one in dropped for tag in one.tags]
     total = f"registry: {verb} {len(dropped)} manifest{'' if len(dropped) == 1 else 's'}"
     if not module.check_mode:
-        before = size_of(storage)
-        (storage / UNFINISHED).touch()
-        registry_storage.unlink(storage, dropped)
-        try:
-            collect_garbage(engine, container)
-        finally:
-            # Swarm starts another task, and the service's spec stays as it is.
-            engine.post(f"/containers/{container['Id']}/stop", None)
-        (storage / UNFINISHED).unlink()
-        total += f", {(before - size_of(storage)) / 2**20:.1f} MiB freed"
-
-        def down() -> str:
-            return "" if engine.get("/containers/json", filters=RUNNING) else "down"
-
-        if wait(down, time.monotonic() + 120, Renewal(engine, module.params["lock_owner"]).keep):
-            raise ServiceError("The registry has not restarted: see 'docker service ps registry'.")
+        freed = registry.remove(dropped, Renewal(engine, module.params["lock_owner"]))
+        total += f", {freed / 2**20:.1f} MiB freed"
     removed = [f"{one.repository}@{one.digest}" for one in dropped]
     return {"changed": True, "removed": removed, "lines": [*lines, total]}
 
@@ -126,6 +85,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "address": {"type": "str", "required": True},
+            "keep_days": {"type": "int", "default": KEEP_DAYS},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,
         },
@@ -133,7 +93,9 @@ def main() -> None:
     )
     try:
         module.exit_json(**run(module, Engine(module.params["docker_host"], timeout=60)))
-    except (ServiceError, EngineError, LockLostError, OSError) as problem:
+    except RegistryError as problem:
+        module.fail_json(msg=f"{problem} backup.yml skips pruning with -e prune=false.")
+    except (EngineError, LockLostError, OSError) as problem:
         module.fail_json(msg=str(problem))
 
 

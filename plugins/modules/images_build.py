@@ -36,6 +36,12 @@ options:
   archive:
     description: Set by the action. Where the packed sources are on the host.
     type: path
+  cache_limit:
+    description:
+      - How much of the engine's build cache these builds keep, such as V(5GB). Layers of images do
+        not count, and the cache of other builds stays. Without it nothing is removed.
+    type: bytes
+    version_added: 0.2.0
   tags:
     description: For each name to push, an existing image. With it nothing is built.
     type: dict
@@ -92,6 +98,7 @@ findings:
 """
 
 import json
+import os
 import platform
 import shutil
 import tempfile
@@ -101,13 +108,15 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import commands
+from ..module_utils.engine import build_cache, commands
+from ..module_utils.engine.client import DEFAULT_HOST, Engine, EngineError
 from ..module_utils.engine.docker_config import other_login
 from ..module_utils.release.bake import FILE, SPEC, image_names
 from ..module_utils.release.events import Build
 
 DAY = 86400  # seconds
 PREFIX = "monsterstack-build-"  # other programs may use the same folder
+LEDGER = "monsterstack-cache"
 
 
 def remove_left(folder: Path, before: float) -> None:
@@ -136,15 +145,25 @@ def push_tags(module: AnsibleModule) -> None:
                 fail(module, f"the image is built, but cannot be pushed as {name}.", log)
 
 
+def trim_cache(module: AnsibleModule, ledger: Path, began: float) -> None:
+    """Limit the build cache. A failure only warns, because the release does not depend on it."""
+    try:
+        engine = Engine(os.environ.get("DOCKER_HOST") or DEFAULT_HOST, timeout=300)
+        build_cache.trim(engine, ledger, began, module.params["cache_limit"])
+    except (EngineError, OSError) as problem:
+        module.warn(f"The build cache on {platform.node()} was not trimmed: {problem}")
+
+
 def build(module: AnsibleModule) -> None:
     """Build and push, or push further names, and end the module."""
     if module.params["tags"]:
         push_tags(module)
         module.exit_json(changed=True)
     folder, archive = Path(module.params["folder"]), module.params["archive"]
+    began = time.time()
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-        remove_left(folder, time.time() - DAY)
+        remove_left(folder, began - DAY)
         with tempfile.TemporaryDirectory(dir=folder, prefix=PREFIX) as own:
             code, _out, log = commands.run(["tar", "-xzpf", archive, "-C", own])
             if code:
@@ -157,6 +176,8 @@ def build(module: AnsibleModule) -> None:
             code, log = commands.follow(bake, Build(names).report, folder=own)
     except OSError as problem:
         module.fail_json(msg=f"{folder} cannot be used for builds: {problem}.")
+    if module.params["cache_limit"] is not None:
+        trim_cache(module, folder / LEDGER, began)
     if code:
         fail(module, f"the build failed with the exit code {code}.", log)
     module.exit_json(changed=True, log=log)

@@ -15,6 +15,7 @@ description:
     the engine stands still. It is started again whatever happens, and left alone otherwise. The
     module ends when the node is one of the managers again. If the swarm still lists it as down
     after a minute, its engine is started once more; a warning says if that has not helped.
+  - If the certificate in an unpacked state has expired, the swarm's CA extends it.
   - The copies are tar files, made in a folder that only root and the user who logged in can
     read, fetched by an action plugin of the same name, and removed.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -167,6 +168,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import progress
+from ..module_utils.engine.certificate_extension import ExtensionError, extend_restored
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.downtime import (
     becomes_ready,
@@ -366,6 +368,7 @@ class Archiver:
                 shutil.rmtree(fresh)
             fresh.mkdir(mode=0o700)
             unpack(Path(files[self.module.params["swarm_file"]]), fresh)
+            extend_restored(fresh)
             with engine_stopped(self.engine) as took:
                 if target.exists():
                     shutil.rmtree(target)
@@ -517,6 +520,8 @@ def main() -> None:
         if module.check_mode:
             module.exit_json(changed=True, volumes=[], swarm=None)
         result = node.packed() if state == "packed" else node.unpacked()
+    except ExtensionError as error:
+        module.fail_json(msg=f"the archive's expired certificate cannot be extended: {error}")
     except (ArchiveError, EngineError, OSError, tarfile.TarError) as error:
         module.fail_json(msg=f"{error}")
     # A copy leaves the node as it was.

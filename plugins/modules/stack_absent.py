@@ -52,6 +52,12 @@ options:
     description: With O(scope=swarm), leave the stack's secrets in the swarm.
     type: bool
     default: false
+  built:
+    description: With O(scope=swarm), the built images that the nodes have, for RV(unused).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.2.0
   timeout:
     description: Seconds to wait for the containers' end, and for the networks to be free.
     type: int
@@ -91,6 +97,20 @@ volume_nodes:
   type: list
   elements: str
   version_added: 0.2.0
+retired:
+  description: The images of its releases that no other release or service names, as C(name@digest).
+  returned: when O(scope=swarm)
+  type: list
+  elements: str
+  version_added: 0.2.0
+unused:
+  description:
+    - The images for M(monsterstack.swarm.images_absent). These are RV(retired) and, unless another
+      stack is locked, those of O(built) that nothing names.
+  returned: when O(scope=swarm)
+  type: list
+  elements: str
+  version_added: 0.2.0
 left:
   description:
     - Volumes with a name that are still on this node, of whatever stack, each with its node.
@@ -107,8 +127,10 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.drain import still_there
+from ..module_utils.cluster.registry_storage import named_images
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.host import STACK_LABEL, named_volumes, summarise_services
+from ..module_utils.engine.lock import LABEL as LOCK_LABEL
 from ..module_utils.engine.lock import config_name
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import wait_until
@@ -201,12 +223,15 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     removed = [f"service {service['Spec']['Name']}" for service in pages + services]
     for kind, objects in rest.items():
         removed += [f"{kind} {item.get('Name') or item['Spec']['Name']}" for item in objects]
-    good = history.current_record(history.read_records(rest["config"])) or {}
+    records = history.read_records(rest["config"])
+    good = history.current_record(records) or {}
     tag = good["tag_from"]["value"] if good.get("tag_from") else good.get("tag")
     # The lock is removed too, but that is no change: this run has just created it.
     removed = [name for name in removed if name != f"config {config_name(stack)}"]
     result = {"changed": bool(removed), "removed": removed, "tag": tag}
     result["volume_nodes"] = volume_nodes(engine, services) if services else None
+    built = module.params.get("built") or []
+    result["retired"], result["unused"] = unused_images(engine, stack, records, others, built)
     if module.check_mode:
         return result
     for service in pages + services:
@@ -230,6 +255,27 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     if not module.params["keep"]:
         unpin(engine, services)
     return result
+
+
+def unused_images(
+    engine: Engine,
+    stack: str,
+    records: list[history.Record],
+    other_services: Iterable[Api],
+    built: list[str],
+) -> tuple[list[str], list[str]]:
+    """Return the results `retired` and `unused`."""
+    if not records and not built:
+        return [], []
+    configs = [one for one in engine.get("/configs") if labels_of(one).get(STACK_LABEL) != stack]
+    named = named_images(history.read_records(configs), other_services, [])
+    retired = history.retired(records[0] if records else None, records, named)
+    # A release in progress has built images that nothing names yet.
+    if any(LOCK_LABEL in labels_of(config) for config in configs):
+        return retired, retired
+    staying = {"", *(image.partition("@")[2] for image in named)}
+    left = [image for image in built if image.partition("@")[2] not in staying]
+    return retired, sorted({*retired, *left})
 
 
 def volume_nodes(engine: Engine, services: list[dict[str, Any]]) -> list[str]:
@@ -309,6 +355,7 @@ def main() -> None:
             "gone": {"type": "bool", "default": True},
             "keep": {"type": "bool", "default": False},
             "keep_secrets": {"type": "bool", "default": False},
+            "built": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 120},
             **ENGINE_OPTIONS,
         },

@@ -49,7 +49,7 @@ from ..module_utils.release.config import StackConfig
 from ..module_utils.release.images import path_in_registry
 from ..module_utils.release.inputs import needs_login
 from ..module_utils.release.schedules import without_replicas
-from . import controller_secrets, plain_stacks, stack_inputs
+from . import auto_tag, controller_secrets, plain_stacks, site_urls, stack_inputs
 from .documents import complete_stack, compose_document
 from .stack_files import asked_stack, content_of, defined, listed_stacks
 from .variables import Variables
@@ -178,6 +178,33 @@ class Context:
             "release": values.get("release"),
         }
         state = {run.stack: values.get("__stack_running", {}) if running is None else running}
+        stacks = self._take(located, asked, state)
+        if self._makes_tag(stacks.get(run.stack, {}), state[run.stack]):
+            own = [one for one in located if one["name"] == run.stack]
+            neutral = self._take(own, {**asked, "tag": auto_tag.PREFIX}, state)[run.stack]
+            try:
+                tag = auto_tag.of_sources(neutral)
+            except (OSError, ValueError) as failure:
+                text = f"stack {run.stack}: its sources cannot be built: {failure}"
+                raise AnsibleOptionsError(text) from None
+            stacks |= self._take(own, {**asked, "tag": tag}, state)
+        if flag(values, "survey_lint") or values.get("release_do") == "lint":
+            self.beside(survey_inputs={"stacks": stacks})._lint_template()
+        return stacks
+
+    def _makes_tag(self, inputs: Mapping[str, Any], running: Mapping[str, Any]) -> bool:
+        """Return whether the sources give the tag: in rolling_update.yml and a first release."""
+        values = self.values
+        if not (inputs.get("auto_tag") and inputs["build"]) or inputs["errors"] or "tag" in values:
+            return False
+        is_first = flag(values, "release_judges_first") and not running.get("current")
+        builds = values.get("images_mode", "build") == "build" and flag(values, "build", True)
+        return builds and (is_first or flag(values, "release_pull"))
+
+    def _take(
+        self, located: list[dict[str, str]], asked: Mapping[str, Any], state: Mapping[str, Any]
+    ) -> Stacks:
+        run, values = self.run, self.values
         stacks = stack_inputs.take(
             self._loader, values.templar, values.raw, located, asked, state, self.from_record
         )
@@ -185,10 +212,24 @@ class Context:
         registries = [run.registry, *(one["address"] for one in logins)]
         for inputs in stacks.values():
             inputs["needs_login"] = run.loads or needs_login(inputs, registries)
-            inputs["build"] = controller_secrets.guarded(inputs["build"], inputs["folder"], run)
-        if flag(values, "survey_lint") or values.get("release_do") == "lint":
-            self.beside(survey_inputs={"stacks": stacks})._lint_template()
+            inputs["build"] = controller_secrets.guarded(
+                inputs["build"], inputs["folder"], run, auto_tag.project_paths(inputs, run.here)
+            )
         return stacks
+
+    @property
+    def urls(self) -> list[str]:
+        """The lines for the released stacks with `print_url`. Reading them queries DNS."""
+        hosts = map(self.values.of_host, self.values["groups"]["several_stacks"])
+        released = {
+            host["stack"]: host.get("survey_inputs", {}).get("stacks", {}).get(host["stack"], {})
+            for host in hosts
+            if host.get("release_summary", {}).get("lines")
+        }
+        names = [name for one in released.values() if one.get("print_url") for name in one["hosts"]]
+        if not names or EDGE not in released:
+            return []
+        return site_urls.lines(names, self.hosts, self.run.virtual_addresses)
 
     @property
     def stack_config(self) -> StackConfig:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible import constants
@@ -31,12 +31,17 @@ def paths(run: RunContext) -> list[str]:
     return [path_of(run.here, path) for path in found if path]
 
 
-def guarded(builds: Mapping[str, Any], folder: str, run: RunContext) -> dict[str, Any]:
-    """Return the builds of the stack in `folder`, with `withheld` where a context has secrets."""
+def guarded(
+    builds: Mapping[str, Any], folder: str, run: RunContext, more: Sequence[str] = ()
+) -> dict[str, Any]:
+    """Return the builds of the stack in `folder`, with `withheld` where a context has secrets.
+
+    `more` are further paths to withhold.
+    """
     result = dict(builds)
     for name, build in builds.items():
         # A relative context starts where images_sources_dir does in playbooks/release.yml.
         context = os.path.join(folder, "../..", str(build.get("context", "")))
-        if withheld := within(context, paths(run)):
+        if withheld := within(context, [*paths(run), *more]):
             result[name] = {**build, "withheld": withheld}
     return result

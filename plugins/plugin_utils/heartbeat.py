@@ -119,7 +119,8 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         progress.set_status(host.get_name(), "")
         # Ansible's prompt switches the terminal to raw mode.
-        if not (task.action.rpartition(".")[2] == "pause" and "prompt" in task.args):
+        action = task.action.rpartition(".")[2]
+        if not (action == "_project_files" or (action == "pause" and "prompt" in task.args)):
             self._heartbeat.running[host.get_name()] = (self._title, time.monotonic())
 
     def v2_runner_on_ok(self, result: Any) -> None:

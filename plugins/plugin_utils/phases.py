@@ -20,7 +20,7 @@ FACT = "__phases"  # site.yml sets this fact to the tags of the phases that will
 
 
 class Phases:
-    """The phases of one run. A run never returns to an earlier phase."""
+    """The phases of one run. They begin in order, because a task may have a later phase's tag."""
 
     def __init__(self, tags: Collection[str] = ()) -> None:
         self._tags = [tag for tag in TITLES if tag in tags]
@@ -34,7 +34,7 @@ class Phases:
     def enter(self, task_tags: Collection[str]) -> str | None:
         """Return the heading of the phase that a task with these tags begins, if it begins one."""
         for number, tag in enumerate(self._tags, 1):
-            if tag in task_tags and number > self._current:
+            if tag in task_tags and number == self._current + 1:
                 self._current = number
                 return f"Phase {number} of {len(self._tags)}: {TITLES[tag]}"
         return None

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -55,7 +55,7 @@ def stack_name(folder: Path, given: str | None) -> str:
             "and hyphens, and not the name of a bundled stack."
         )
     script = folder / "ci/playbook"
-    earlier = re.findall(r"^stack=(\S+)$", _text(script), re.MULTILINE)
+    earlier = re.findall(r"^stack=(\S+)$", text_or_empty(script), re.MULTILINE)
     own = re.sub("[^a-z0-9]+", "-", folder.name.lower())[:30].strip("-")
     return given or next(name for name in (*earlier, own, "main") if is_usable(name))
 
@@ -64,13 +64,10 @@ def files(folder: Path, stack: str, url: str | None) -> dict[str, File]:
     """All files of the project, by relative path. Raises ValueError for a URL with a password."""
     if url and "://" in url and urlsplit(url).password:
         raise ValueError("collection_url: it has a password, which would be committed. Remove it.")
-    found: dict[str, File] = {}
-    # Not in a clone of an existing project: its vault files have another password.
-    if not (folder / "ansible.cfg").exists():
-        found[PASSWORD] = File(f"{secrets.token_hex(24)}\n".encode, 0o600)
+    found = password(folder)
     for path in sorted(EXAMPLE.rglob("*")):
         if path.is_file() and "__pycache__" not in path.parts:
-            text = EXAMPLE_NAME.sub(stack, _text(path))
+            text = EXAMPLE_NAME.sub(stack, text_or_empty(path))
             name = EXAMPLE_NAME.sub(stack, path.relative_to(EXAMPLE).as_posix())
             found[name] = File(text.encode, 0o777 if text.startswith("#!") else 0o666)
     found["constraints.txt"] = File(_constraints)
@@ -79,9 +76,28 @@ def files(folder: Path, stack: str, url: str | None) -> dict[str, File]:
     # JSON is YAML too, and unlike PyYAML it takes Ansible's subclasses of str.
     requirements = f"---\ncollections:\n  - {json.dumps(source)}\n"
     found["requirements.yml"] = File(requirements.encode)
-    if "vendor/" in (_text(folder / "requirements.yml") or requirements):
+    if "vendor/" in (text_or_empty(folder / "requirements.yml") or requirements):
         found[archive] = File(_packed if (COLLECTION / "MANIFEST.json").exists() else _built)
     return found
+
+
+def password(folder: Path) -> dict[str, File]:
+    """Return a new vault password, except for a clone: its vault files have another one."""
+    if (folder / "ansible.cfg").exists():
+        return {}
+    return {PASSWORD: File(f"{secrets.token_hex(24)}\n".encode, 0o600)}
+
+
+def ignore(file: Path, patterns: Sequence[str], dry: bool) -> list[str]:
+    """Append the patterns that a .gitignore lacks, and return them. Raises OSError."""
+    text = text_or_empty(file)
+    missing = [pattern for pattern in patterns if pattern not in text.splitlines()]
+    if missing and not dry:
+        file.parent.mkdir(parents=True, exist_ok=True)
+        with file.open("a", encoding="utf-8") as opened:
+            opened.write("\n" if text else "")
+            opened.write("\n".join(["# Secrets and output of monsterstack", *missing, ""]))
+    return missing
 
 
 def create(path: Path, file: File) -> None:
@@ -92,7 +108,7 @@ def create(path: Path, file: File) -> None:
         new.write(content)
 
 
-def _text(path: Path) -> str:
+def text_or_empty(path: Path) -> str:
     return path.read_text("utf-8", "replace") if path.is_file() else ""
 
 
@@ -102,21 +118,21 @@ def _constraints() -> bytes:
     The hashes are left out, because pip would then reject every package that a user adds.
     """
     pins = re.findall(
-        r"^(?!ansible[=-])(\w\S*==.*?) \\$", _text(COLLECTION / "requirements.txt"), re.M
+        r"^(?!ansible[=-])(\w\S*==.*?) \\$", text_or_empty(COLLECTION / "requirements.txt"), re.M
     )
     heading = "# The tested versions of the packages in requirements.txt and of their dependencies."
     return "\n".join([heading, *pins, ""]).encode()
 
 
 def _version() -> str:
-    if manifest := _text(COLLECTION / "MANIFEST.json"):
+    if manifest := text_or_empty(COLLECTION / "MANIFEST.json"):
         return str(json.loads(manifest)["collection_info"]["version"])
-    return str(yaml.safe_load(_text(COLLECTION / "galaxy.yml"))["version"])
+    return str(yaml.safe_load(text_or_empty(COLLECTION / "galaxy.yml"))["version"])
 
 
 def _packed() -> bytes:
     """The archive of an installed collection: the files that its manifest lists."""
-    listed = [one["name"] for one in json.loads(_text(COLLECTION / "FILES.json"))["files"]]
+    listed = [one["name"] for one in json.loads(text_or_empty(COLLECTION / "FILES.json"))["files"]]
     data = io.BytesIO()
     with tarfile.open(fileobj=data, mode="w:gz") as archive:
         for name in ("MANIFEST.json", "FILES.json", *listed):

@@ -27,6 +27,7 @@ from ..module_utils.model.definition import ENV, FILE, VARIABLE, inventory_varia
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import PROXY
 from ..module_utils.model.routes import EDGE
+from ..module_utils.model.run import flag
 from ..module_utils.model.stack_file import TEMPLATE
 from ..module_utils.release import schedules
 from ..module_utils.release.codec import encode
@@ -354,6 +355,7 @@ def _resolve_stack(
     return {
         # A key that StackConfig takes as it is written needs no field in Inputs.
         **{key.name: definition[key.name] for key in fields(StackConfig) if key.name in definition},
+        **{key: True for key in ("auto_tag", "print_url") if flag(definition, key)},
         **encode(inputs),
         "files": described.files,
         "passed_over": described.passed_over,

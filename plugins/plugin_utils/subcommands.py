@@ -41,6 +41,12 @@ class Subcommand:
     suggests: Mapping[str, Sequence[str]] = field(default_factory=dict)
     asks: bool = False
     asks_if: Mapping[str, str] = field(default_factory=dict)
+    reads: bool = False
+    reads_if: Mapping[str, Sequence[str]] = field(default_factory=dict)
+
+    def only_reads(self, values: Mapping[str, str]) -> bool:
+        """Return whether a run with these extra variables leaves the cluster unchanged."""
+        return self.reads or any(values.get(name, "") in of for name, of in self.reads_if.items())
 
     @property
     def arguments(self) -> list[str]:
@@ -53,12 +59,14 @@ class Invocation:
     """What the command tells the playbook that it starts.
 
     `access` has the options that select and open the cluster, and `stack` the STACK_VARIABLES, both
-    as the user typed them. `scaled` has the services that `monsterstack scale` was given.
+    as the user typed them. `scaled` has the services that `monsterstack scale` was given. With
+    `quiet`, the run ends without Ansible's recap.
     """
 
     access: Sequence[str] = ()
     stack: Mapping[str, str] = field(default_factory=dict)
     scaled: Sequence[str] = ()
+    quiet: bool = False
 
     def environment(self) -> dict[str, str]:
         return {INVOCATION_VARIABLE: json.dumps(asdict(self))}

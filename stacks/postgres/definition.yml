@@ -4,6 +4,8 @@ stack_definition:
   settings: {port: 0}
   strict_env: true
   files: "{{ ['docker-stack.yml'] + (['repository-path.yml'] if stack_env.REPOSITORY.startswith('/') else [])
+    + (['restore-from.yml'] if stack_env.RESTORE_FROM else [])
+    + (['restore-from-path.yml'] if stack_env.RESTORE_FROM.startswith('/') else [])
     + (['packages.yml'] if stack_env.PACKAGES else [])
     + (['monitored.yml'] if 'monitoring' in stacks | default([]) + stacks | default([]) | map(attribute='name', default='') else []) }}"
   before: [check]

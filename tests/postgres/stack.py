@@ -95,6 +95,9 @@ class Stack:
     def query(self, statement, stack="shop"):
         return self.proxy.output("psql", "-qAtw", secrets_of(stack)["main_url"], "-c", statement)
 
+    def wait_for_proxy(self, stack="shop"):
+        until(lambda: self.psql(secrets_of(stack)["main_url"], "SELECT").returncode == 0)
+
     def writes(self):
         return ledger.acknowledged(self.writer.log.read_text())
 

@@ -28,6 +28,7 @@ mount --bind -o ro {root} {root}; cd {root}
 mount -t proc proc proc
 for folder in tmp dev/shm; do mount -t tmpfs -o noexec tmpfs $folder; done
 mount --bind {volume} data; mount --bind {secrets} run/secrets; mount --bind {shared} repository
+mount --bind -o ro {origin} restore-from
 exec chroot . "$@"
 """
 
@@ -55,6 +56,7 @@ class Task:
         for name, value in secrets.items():
             (folder / name).write_text(value)
         paths = {"root": swarm.root, "volume": swarm.volume(node), "shared": swarm.volume("shared")}
+        paths["origin"] = swarm.volume("origin")
         quoted = {key: shlex.quote(str(path)) for key, path in {**paths, "secrets": folder}.items()}
         script = START.format(address=self.address, hostname=self.hostname, **quoted)
         isolated = ("unshare", "--net", "--mount", "--pid", "--uts", "--ipc", "--fork")

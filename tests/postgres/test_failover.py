@@ -1,6 +1,7 @@
 """Three members under failures, while a client numbers its writes."""
 
 import signal
+from unittest.mock import ANY
 
 import pytest
 
@@ -43,7 +44,7 @@ def test_a_switchover_moves_the_primary(stack):
     with stack.losing_nothing("switchover"):
         stack.members[before].admin("leave")
     assert stack.primary != before
-    assert stack.metrics(before) == {"postgres_primary": 0}
+    assert stack.metrics(before) == {"postgres_primary": 0, "postgres_disk_free_bytes": ANY}
 
 
 def test_the_proxy_finds_a_primary_that_dns_lacks(stack):

@@ -108,15 +108,38 @@ def test_a_restored_database_equals_the_original(stack, name):
     assert contents(stack, name) == before
 
 
+def test_another_stack_gets_a_copy_and_the_original_stays(stack):
+    for name in ("live", "pr-1"):
+        stack.provide(name)
+    stack.query("CREATE SCHEMA AUTHORIZATION CURRENT_USER;" + CASES["functions"][0], "live")
+    remote = """
+        CREATE EXTENSION postgres_fdw; CREATE SERVER erp FOREIGN DATA WRAPPER postgres_fdw;
+        CREATE USER MAPPING FOR live_main SERVER erp OPTIONS (password 'secret')"""
+    as_superuser(stack, remote, "live")
+    stack.provide("live", release=2)
+    stack.query("DELETE FROM dishes WHERE key = 'pate'", "live")
+    before = stack.member.output("pg_dump", "--restrict-key=x", "live_main")
+    stack.member.rejection("restore", database="pr-2_main", from_database="live_main", release=2)
+    for target, keys in (({"release": 2}, ["creme", "pate"]), ({"time": "now"}, ["creme"])):
+        stack.member.admin("restore", database="pr-1_main", from_database="live_main", **target)
+        assert stack.query("SELECT key FROM dishes", "pr-1").split() == keys
+        assert stack.query("DROP TABLE dishes CASCADE; TABLE pg_user_mappings", "pr-1") == ""
+    assert stack.member.output("pg_dump", "--restrict-key=x", "live_main") == before
+
+
 def test_the_drill_fails_while_a_database_cannot_be_restored(stack):
     stack.provide("broken")
     function = "CREATE OR REPLACE FUNCTION key(int) RETURNS int IMMUTABLE RETURN {};"
     table = "CREATE TABLE t AS VALUES (1), (2); CREATE UNIQUE INDEX i ON t (key(column1));"
     stack.query(function.format("$1") + table + function.format("0"), "broken")
     stack.provide("broken", release=2)
-    stack.member.rejection("restore", database="broken_main", release=2)
+    advice = stack.member.rejection("restore", database="broken_main", release=2)
     assert "broken_main" in stack.member.rejection("drill")
     assert "postgres-drill" in stack.errors()
+    stack.query("DELETE FROM t", "broken")
+    command, moment = re.search(r"do=(\w+) -e to_time=(\S+)", advice).groups()
+    stack.member.admin(command, time=moment)
+    stack.wait_for_proxy("broken")
     assert stack.query("DROP INDEX i; SELECT count(*) FROM t", "broken") == "2"
     stack.member.admin("drill")
     assert not stack.errors()

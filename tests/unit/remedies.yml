@@ -17,6 +17,10 @@ docker image prune:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
     - plugins/module_utils/watch/diagnosis_nodes.py
+docker builder prune:
+  test: "molecule/aging/tests/test_retention.py::test_disk_use_and_swarm_objects_stay_level"
+  where:
+    - plugins/module_utils/watch/diagnosis_nodes.py
 docker node update --label-add:
   test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:

@@ -102,6 +102,8 @@ def start(*words, program=("-P", "-m", "monsterstack"), stdin=subprocess.DEVNULL
 LINES = {
     "apply": ("site", {}),
     "site": ("site", {}),
+    "init . --host a@b --host c:22": ("init", {"dir": ".", "host": "a@b,c:22"}),
+    "scale web=2 email=3": ("scale", {"web": "2", "email": "3"}),
     "rolling-update --no-build": ("rolling_update", {"build": "false"}),
     "deploy --tag 2.10 --canary": ("rolling_update", {"tag": "2.10", "canary": "true"}),
     "deploy --services a --services b,c": ("rolling_update", {"services": "a,b,c"}),
@@ -147,12 +149,40 @@ def test_every_variable_is_an_option(playbook):
 def test_the_table_agrees_with_the_playbook(playbook):
     command = subcommands()[playbook]
     named = {*command.arguments, *command.defaults, *command.explains, *command.asks_if}
-    assert named <= set(command.variables)
+    assert named | set(command.reads_if) <= set(command.variables)
+    assert {name for word in command.variables.values() for name in word.affects} <= {*PLAYBOOKS}
     for name, values in command.suggests.items():
         for value in values:
             typed = {**dict.fromkeys(command.required, "x"), name: value}
             asked = refusals.Asked(typed, refusals.Stack("shop"))
             assert not refusals.refusals(Path(playbook).stem, asked)
+
+
+@pytest.mark.parametrize(
+    ("reading", "changing"),
+    [
+        ("status", "apply"),
+        ("jobs", "jobs run wiki"),
+        ("locks", "locks --release-lock shop"),
+        ("volume backup list", "volume backup"),
+    ],
+)
+def test_only_a_command_that_reads_is_quiet(reading, changing):
+    sent = [json.loads(invoke(line).env["MONSTERSTACK_INVOCATION"]) for line in (reading, changing)]
+    assert [invocation["quiet"] for invocation in sent] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("option", "listed", "hidden"),
+    [
+        ("--backup-keep", "backup", "deploy"),
+        ("--probe-rate", "deploy", "logs"),
+        ("--dry-run", "deploy", "releases"),
+    ],
+)
+def test_help_lists_only_options_with_an_effect(option, listed, hidden):
+    assert option in invoke(f"help {listed}").output
+    assert option not in invoke(f"help {hidden}").output
 
 
 REJECTED = {

@@ -7,6 +7,7 @@ import re
 
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phases import Phases
 from tests.unit.playing import CONCISE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
@@ -95,10 +96,20 @@ def test_each_phase_gets_one_heading(tmp_path):
     ]
 
 
+def test_an_early_task_with_a_later_tag_skips_no_phase():
+    phases = Phases(["registry", "virtual_address", "stack"])
+    headings = [phases.enter([tag]) for tag in ("registry", "stack", "virtual_address", "stack")]
+    assert [heading and heading.split()[1] for heading in headings] == ["1", None, "2", "3"]
+
+
 def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
     last = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[-1]
     hosts = {"m1": {"stack": "good", "release_summary": {"lines": ["stack good: converged"]}}}
     hosts |= {"w1": {"stack": "bad"}, "w2": {"stack": "off"}}
+    hosts["w3"] = {**hosts["m1"], "stack": "edge"}
+    for number, host in enumerate(hosts.values(), 1):
+        inputs = {"hosts": [f"192.0.2.{number}"], "print_url": host["stack"] != "edge"}
+        host |= {"ansible_host": "127.0.0.1", "survey_inputs": {"stacks": {host["stack"]: inputs}}}
     tasks = [{"group_by": {"key": "several_stacks"}}]
     plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}, {**last, "hosts": "m1"}]
     for stopped, expected in ((["off"], ["bad"]), (["off", "bad"], [])):
@@ -106,6 +117,7 @@ def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
         done = Stage(tmp_path / stopped[-1], {}).play(plays, "-e", facts, hosts=hosts)
         assert done.code == 0, done.output
         assert re.findall(r"^stack (\w+)", done.output, re.M) == expected
+        assert re.findall(r"^URL: (.*)", done.output, re.M) == ["https://192.0.2.1/"]
         assert "None" not in done.output
 
 

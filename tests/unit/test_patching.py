@@ -1,6 +1,7 @@
 """Automatic updates and patches. The real apt runs in a temporary directory."""
 
 import configparser
+import os
 import shutil
 import subprocess
 from dataclasses import asdict
@@ -64,6 +65,42 @@ def test_apt_leaves_out_the_engine_and_held_packages(tmp_path, monkeypatch):
     (tmp_path / "etc/apt/sources.list").write_text(f"deb copy:{tmp_path}/gone ./\n")
     with pytest.raises(patches.PackageError, match="gone"):
         patches.Apt().refresh()
+
+
+@pytest.mark.waits
+@pytest.mark.skipif(not shutil.which("apt-get") or os.geteuid() != 0, reason="needs apt and root")
+def test_a_patch_removes_old_kernels_and_its_downloads_only(tmp_path, monkeypatch):
+    subprocess.run(["sh", "-c", repository_script(tmp_path / "etc/apt")], check=True)
+    cache, dpkg = tmp_path / "var/cache/apt/archives", tmp_path / "var/lib/dpkg"
+    for folder in (cache / "partial", dpkg, "var/lib/apt/lists/partial", "var/log/apt"):
+        (tmp_path / folder).mkdir(parents=True)
+    (cache / "theirs_1_all.deb").touch()
+    # Each package's version is its position here.
+    releases = ("1.0.0-1", "1.0.0-2", "1.0.0-3", os.uname().release, "98.0.0-1", "99.0.0-1")
+    by_name, held, _old, running, _unbooted, newest = kernels = [
+        f"linux-image-{release}" for release in releases
+    ]
+    names = [ORDINARY, "orphan", *kernels, "linux-headers-1.0.0-3"]
+    with (dpkg / "status").open("w") as status, (dpkg / "../apt/extended_states").open("w") as auto:
+        for version, name in enumerate(names):
+            state = "hold" if name == held else "install"
+            status.write(f"Package: {name}\nStatus: {state} ok installed\nVersion: {version}\n")
+            status.write("Architecture: all\nMaintainer: test\nDescription: test\n\n")
+            auto.write(f"Package: {name}\nAuto-Installed: {int(name != by_name)}\n\n")
+    (tmp_path / "config").write_text(
+        f'Dir "{tmp_path}"; Dir::State::status "{dpkg}/status";\n'
+        f'DPkg::Options {{ "--root={tmp_path}"; "--log={tmp_path}/log"; }};\n'
+        '#include "/etc/apt/apt.conf.d/01autoremove";\n'
+    )
+    monkeypatch.setenv("APT_CONFIG", str(tmp_path / "config"))
+    patches.Apt().refresh()
+    patches.Apt().download()
+    assert len(list(cache.glob("*.deb"))) == 2
+    patches.Apt().install()
+    query = ["dpkg-query", f"--admindir={dpkg}", "--show", "--showformat=${Package} "]
+    left = subprocess.check_output(query, text=True).split()
+    assert set(left) == {ORDINARY, "orphan", by_name, held, running, newest}
+    assert [file.name for file in cache.glob("*.deb")] == ["theirs_1_all.deb"]
 
 
 def process(unit, path):

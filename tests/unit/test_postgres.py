@@ -10,6 +10,7 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import postgres as checks
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgres import (
+    CATCH_UP,
     CREATE_ETCD,
     CREATE_POSTGRES,
     VOLUME,
@@ -27,6 +28,7 @@ from tests.unit.stand_ins import PROJECT
 from tests.unit.test_release_recordings import AS_SITE, PLAIN, release
 
 EMPTY, ALONE, OF_THREE = Disk(), Disk(True, True, 1), Disk(True, True, 3)
+CONTINUE = [CATCH_UP, CREATE_ETCD]
 NEW = Seed("a", [CREATE_POSTGRES, CREATE_ETCD])
 
 
@@ -41,9 +43,9 @@ SEEDS = {
     "others still copy": ([OF_THREE, Disk(etcd=True), EMPTY], {"accepts_loss": True}, Seed()),
     "one lost": ([EMPTY, OF_THREE, OF_THREE], {"accepts_loss": True}, Seed()),
     "one lost, one unreachable": ([EMPTY, None, OF_THREE], {"accepts_loss": True}, Seed()),
-    "two lost": ([EMPTY, EMPTY, OF_THREE], {"accepts_loss": True}, Seed("c", [CREATE_ETCD])),
+    "two lost": ([EMPTY, EMPTY, OF_THREE], {"accepts_loss": True}, Seed("c", CONTINUE)),
     "all lost": ([EMPTY] * 3, {"accepts_loss": True}, NEW),
-    "etcd never started": ([Disk(postgres=True), EMPTY, EMPTY], {}, Seed("a", [CREATE_ETCD])),
+    "etcd never started": ([Disk(postgres=True), EMPTY, EMPTY], {}, Seed("a", CONTINUE)),
 }
 
 
@@ -102,6 +104,11 @@ def test_the_members_labels(running, wanted, levels):
         ("drop", "", 1),
         ("drop", "on_database to_time", 1),
         ("restore", "on_database", 1),
+        ("restore", "on_database from_database to_time", 0),
+        ("restore", "from_database to_time", 1),
+        ("restore_all", "on_database to_time", 1),
+        ("load", "on_database dump", 0),
+        ("load", "on_database dump from_database", 1),
         ("restore", "on_database to_time", 0),
         ("restore", "on_database to_time before_release", 1),
     ],
@@ -247,7 +254,19 @@ def test_the_playbook_passes_a_restore_to_a_member(tmp_path, requests):
     assert done.code == 0, done.output
     wanted = {"database": "shop_main", "release": 3, "dry": True}
     assert json.loads(requests.read_text()).items() >= wanted.items()
+    assert "from_database" not in requests.read_text()  # an earlier image would reject it
     assert "the member has answered" in done.output
+
+
+def test_a_dump_reaches_the_member_after_a_dry_run(tmp_path, requests):
+    (dump := tmp_path / "shop.dump").write_bytes(bytes(range(256)))
+    with requests.with_name("docker").open("a") as client:
+        client.write("echo 'pgcluster: half of it is done' >&2\n")
+    done = release(tmp_path, "postgres.yml", "-e", f"do=load on_database=shop_main dump={dump}")
+    assert done.code == 0, done.output
+    *lines, data = requests.read_bytes().split(b"\n", 2)
+    assert ([json.loads(line)["dry"] for line in lines], data) == ([True, False], dump.read_bytes())
+    assert "half of it is done" in done.output
 
 
 @pytest.mark.parametrize(

@@ -22,7 +22,7 @@ REMEDIES: dict[str, dict[str, Any]] = yaml.safe_load((ROOT / "tests/unit/remedie
 # Keys of tasks, and of findings built in YAML, whose texts people read.
 SPOKEN = ("fail_msg", "lines", "msg", "problem", "remedy")
 DOCUMENTATION = ("DOCUMENTATION", "EXAMPLES", "RETURN")
-KINDS = "node|service|swarm|config|secret|volume|network|system|stack|image|container"
+KINDS = "node|service|swarm|config|secret|volume|network|system|stack|image|container|builder"
 VERBS = (
     "rm|ls|ps|df|prune|demote|promote|update|leave|join|init|ca|unlock-key|unlock|save|load|info|stats|"
     "commit|kill|stop|restart|inspect|logs|scale|rollback|deploy|create|pull|push|tag|login"

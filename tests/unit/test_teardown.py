@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import json
 import platform
 import re
 from pathlib import Path
@@ -11,6 +13,8 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
 from tests.unit import test_deprecated
 from tests.unit.stand_ins import OURS, PROJECT, Stage
@@ -92,7 +96,7 @@ def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: 
     done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="map")
     assert done.code == 0, done.output
     assert [call["args"] for call in done.of("stack_absent")] == [
-        {"stack": "map", "alone": ends, "keep": True, "keep_secrets": False}
+        {"stack": "map", "alone": ends, "keep": True, "keep_secrets": False, "built": []}
     ]
 
 
@@ -249,3 +253,21 @@ def test_only_a_removed_stack_needs_no_call_to_unlock(mock_engine, run_tasks):
     assert (run.rejected["failed"], run.removed["failed"]) == (True, False)
     assert not run.unlock_rejected.get("skipped")
     assert run.unlock_removed["skipped"]
+
+
+@pytest.mark.parametrize("locked", ["mine", "shop"])
+def test_a_teardown_gives_up_only_images_that_no_other_stack_needs(locked):
+    own, recorded, running, stray = built = [f"reg:1/web@sha256:{n * 64}" for n in "1234"]
+    records = {
+        "mine": {"number": 1, "images": {"a": own, "b": recorded, "c": running}},
+        "shop": {"number": 1, "images": {"a": recorded.replace("web", "shop")}},
+    }
+    configs = [{"Spec": lock.new_config(locked, {})}]
+    for stack, record in records.items():
+        labels = {LABEL: stack, history.RELEASE_LABEL: "1"}
+        data = base64.b64encode(json.dumps(record).encode())
+        configs.append({"Spec": {"Labels": labels, "Data": data}})
+    engine: Any = SimpleNamespace(get={"/configs": configs}.get)
+    others = [{"Spec": {"TaskTemplate": {"ContainerSpec": {"Image": running}}}}]
+    found = stack_absent.unused_images(engine, "mine", [records["mine"]], others, built)
+    assert found == ([own], [own, stray] if locked == "mine" else [own])

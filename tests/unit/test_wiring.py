@@ -189,6 +189,7 @@ def test_what_was_deleted_from_the_sources_is_in_no_later_image(tmp_path: Path) 
     (build,) = building["tasks"]
     delete = {"ansible.builtin.file": {"path": str(context / "secret.txt"), "state": "absent"}}
     path = {"PATH": f"{client.parent}:{os.environ['PATH']}"}
+    path["DOCKER_HOST"] = f"unix://{tmp_path}/none"  # a cache that cannot be trimmed fails no build
     done = stage.play([{**building, "environment": path, "tasks": [build, delete, build]}])
     assert done.code == 0, done.output
     target = json.dumps(

@@ -11,9 +11,15 @@ import urllib.request
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import registry_storage
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.registry_retention import (
+    DAY,
+    Marks,
+    Retention,
+)
 from tests.machines.s3 import free_ports
 
 OCI = "application/vnd.oci.image"
+OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 class Registry:
@@ -28,8 +34,7 @@ class Registry:
     def ask(self, path, method="GET", data=None, kind="application/octet-stream"):
         url = path if "://" in path else f"http://{self.address}/v2/{path}"
         headers = {"Content-Type": kind, "Accept": f"{OCI}.manifest.v1+json, {OCI}.index.v1+json"}
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(urllib.request.Request(url, data, headers, method=method)) as response:
+        with OPENER.open(urllib.request.Request(url, data, headers, method=method)) as response:
             return response.headers
 
     def has(self, path):
@@ -61,6 +66,25 @@ class Registry:
         parts = [f"{name}/manifests/{one['digest']}" for one in (index, image)]
         parts += [f"{name}/blobs/{one['digest']}" for one in layers]
         return f"{self.address}/{name}:{tag}@{index['digest']}", parts
+
+    def build(self, name, tag):
+        """Push as the role images does: under the hash of the sources, and then under the tag."""
+        content = f"{name}:{tag}".encode()
+        self.push(name, f"src-{digest(content)[-12:]}", content)
+        return self.push(name, tag, content)
+
+    def retention(self, named, day=0):
+        found, marks = registry_storage.read(self.storage), Marks.read(self.storage)
+        return Retention(found, self.address, named, marks, 2000 + day * DAY)
+
+    def remove(self, dropped):
+        registry_storage.unlink(self.storage, dropped)
+        collect = ["docker-registry", "garbage-collect", self.config]
+        subprocess.run(collect, check=True, capture_output=True)
+        registry_storage.remove_remains(self.storage)
+
+    def whole(self, pushed):
+        return {what for what, (_image, parts) in pushed.items() if all(map(self.has, parts))}
 
 
 def digest(data):
@@ -113,14 +137,61 @@ def test_only_images_that_nothing_names_go(registry):
         {"Spec": spec(image["by its tag alone"].partition("@")[0])},
     ]
     named = registry_storage.named_images(records, services, [])
-    registry_storage.unlink(
-        registry.storage, registry_storage.unneeded(registry.storage, registry.address, named)
-    )
-    subprocess.run(
-        ["docker-registry", "garbage-collect", registry.config], check=True, capture_output=True
-    )
+    registry.remove(registry.retention(named).unneeded())
     there = {what: [registry.has(part) for part in one[1]] for what, one in pushed.items()}
     gone = {"forgotten", "replaced under its tag"}
     assert there == {what: [what not in gone] * 2 + [True, what not in gone] for what in pushes}
     assert [registry.has(f"shop/web/manifests/{tag}") for tag in "12"] == [False, True]
-    assert registry_storage.unneeded(registry.storage, registry.address, named) == []
+    assert registry.retention(named).unneeded() == []
+
+
+def test_a_prune_removes_a_torn_down_preview_with_its_repository(registry):
+    staying = {
+        "production": registry.build("shop/web", "1"),
+        "waits for its release": registry.build("shop/web", "2"),
+        "waits for its first release": registry.build("pr-2/web", "1"),
+        "by hand": registry.push("pr-3/web", "src-mine", b"by hand"),
+    }
+    previews = {name: registry.build(name, "pr") for name in ("pr-1/web", "pr-3/web", "shop/web")}
+    ended = [*previews.values(), staying["production"], staying["by hand"]]
+    Marks({}, {image.partition("@")[2]: 2000 for image, _parts in ended}).write(registry.storage)
+    named = [staying["production"][0]]
+    registry.remove(registry.retention(named).unneeded())
+    assert registry.whole(staying | previews) == set(staying)
+    registry.remove(registry.retention(named, day=7).unneeded())
+    repositories = registry.storage / registry_storage.BASE / "repositories"
+    assert sorted(os.listdir(repositories)) == ["pr-3", "shop"]
+
+
+def test_only_built_images_expire_and_only_once_a_week(registry):
+    pushed = {"by hand": registry.push("shop/web", "debug", b"by hand")}
+    pushed["under another address"] = registry.build("tools/cron", "1")
+    files = {}
+    for day in range(0, 33, 4):
+        pushed[day] = registry.build("shop/web", str(day))
+        retention = registry.retention([pushed[day][0], "localhost:5443/tools/cron:1"], day)
+        retention.current_marks().write(registry.storage)
+        if dropped := retention.expired():
+            registry.remove(dropped)
+            files[day] = sum(path.is_file() for path in registry.storage.rglob("*"))
+    assert files == {20: files[20], 32: files[20]}
+    assert registry.whole(pushed) == {"by hand", "under another address", 24, 28, 32}
+
+
+def test_an_image_expires_only_with_a_mark_since_its_last_push(registry):
+    registry.build("pr-1/web", "1")
+    assert not registry.retention([], day=900).expired()
+    registry.retention([]).current_marks().write(registry.storage)
+    assert registry.retention([], day=14).expired()
+    registry.clock += DAY
+    registry.build("pr-1/web", "1")
+    assert not registry.retention([], day=14).expired()
+
+
+def test_a_push_is_in_progress_until_its_manifest_arrives(registry):
+    registry.blob("shop/web", b"base", "")
+    assert registry_storage.is_receiving(registry.storage, 0)
+    registry.clock = time.time() + DAY
+    assert not registry_storage.is_receiving(registry.storage, registry.clock)
+    registry.push("shop/web", "1", b"1")
+    assert not registry_storage.is_receiving(registry.storage, 0)

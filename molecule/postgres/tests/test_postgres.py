@@ -114,6 +114,23 @@ def test_a_restore_undoes_a_migration():
     succeed("postgres.yml", "do=backup")
 
 
+@sampled
+def test_a_restore_of_all_databases_undoes_a_loaded_dump(tmp_path):
+    succeed("postgres.yml", "do=backup")
+    query("CREATE TABLE marks AS SELECT 'dumped' AS mark")
+    dump = tmp_path / "ledger.sql"
+    dump.write_text(postgres.inside(postgres.primary(), MEMBER, "pg_dump ledger_main") + "\n")
+    query("UPDATE marks SET mark = 'changed'")
+    moment = query("SELECT now()").replace(" ", "T")
+    succeed("postgres.yml", "do=load", "on_database=ledger_main", f"dump={dump}")
+    assert query("TABLE marks") == "dumped"
+    succeed("postgres.yml", "do=restore_all", f"to_time={moment}")
+    postgres.forget_writes()
+    postgres.wait_until_whole()
+    assert query("TABLE marks") == "changed"
+    query("DROP TABLE marks")
+
+
 def test_a_new_limit_restarts_no_task_and_leaves_no_password(undo):
     node = cluster().managers[0]
     password = postgres.inside(node, "ledger_writer", "cat /run/secrets/main_password")

@@ -30,6 +30,7 @@ from ..release import (
     isolation,
     jobs,
     obstacles,
+    postgres_backups,
     restarts,
     schedules,
     spec_diff,
@@ -173,6 +174,8 @@ def _recorded_release(
         )
     if not (kept := whole.get("compose")):
         raise NoRecordError(f"the release {number} of {stack} was recorded without its file.")
+    current = (history.current_record(view.records) or {}).get("compose")
+    kept = postgres_backups.kept(stack, kept, current)
     if options.volumes is not None:
         # A release from before a pin must not take the service from its data.
         kept = volumes.pinned(stack, kept, view.cluster, new=False)

@@ -26,6 +26,8 @@ OPERATIONS: dict[str, list[tuple[str, ...]]] = {
     "switchover": [],
     "resync": [("node",)],
     "restore": [("on_database",), ("to_time", "before_release")],
+    "restore_all": [("to_time",)],
+    "load": [("on_database",), ("dump",)],
     "drop": [("on_database",)],
 }
 
@@ -107,5 +109,6 @@ def check_operation(typed: Mapping[str, Any]) -> list[str]:
         if sum(name in typed for name in names) != 1
     ]
     known = {name for groups in OPERATIONS.values() for names in groups for name in names}
+    known |= set() if operation == "restore" else {"from_database"}
     unused = sorted(known.intersection(typed).difference(*needed))
     return errors + [f"{name}: do={operation} does not read it. Remove it." for name in unused]

@@ -36,7 +36,7 @@ class Word:
     that may stand for a number. `default` is what counts where it is not typed, None where that
     differs; `help` says what it does.
     `inventory` is true for settings that may stand in the inventory as well, `playbooks` are the
-    files that read any other word. `several` allows paths separated by commas. With `asks`, the
+    files that read any other word. `several` allows values separated by commas. With `asks`, the
     command monsterstack asks for confirmation when the variable is set.
     """
 
@@ -52,6 +52,11 @@ class Word:
     several: bool = False
     asks: bool = False
     multiline: bool = False  # it may have line breaks, tabs and other control characters
+    scoped: bool = False  # outside its playbooks, the name is free for the user's own variable
+    affects: Sequence[str] = ()  # the playbooks whose help lists this setting; by default all
+
+    def is_listed_for(self, playbook: str) -> bool:
+        return not self.affects or playbook in self.affects
 
     @property
     def value(self) -> str:
@@ -155,8 +160,10 @@ def explain(words: Mapping[str, Word], playbooks: Mapping[str, str], only: str =
         "Extra variables, passed with -e:": [
             name for name, word in words.items() if set(word.playbooks) & set(shown)
         ],
-        "Settings of every playbook, passed with -e or set in the inventory:": [
-            name for name, word in words.items() if word.inventory
+        "Settings, passed with -e or set in the inventory:": [
+            name
+            for name, word in words.items()
+            if word.inventory and any(map(word.is_listed_for, shown))
         ],
     }
     for title, names in parts.items():

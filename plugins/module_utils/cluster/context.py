@@ -17,6 +17,7 @@ from ..model.routes import EDGE
 from ..model.run import RunContext, Values, flag, path_of
 from ..model.text import listed_in
 from ..release.ports import on_serving_nodes
+from .expired_nodes import plan_extension
 
 # TCP ports that the servers of a shared storage open to the nodes.
 STORAGE_PORTS = {"nfs": [2049], "glusterfs": [24007, 49152, 49153, 49154]}
@@ -210,12 +211,13 @@ def endpoint(
 
 
 def to_wake(run: RunContext, values: Values, hosts: Hosts) -> list[str]:
-    """Return all responding nodes if the run must first start an engine or unlock a manager."""
+    """Return all responding nodes if the run must first start, unlock or recertify one."""
     seen = {name: hosts.facts(name) for name in run.nodes if "engine" in hosts.facts(name)}
     engines = [facts["engine"] for facts in seen.values()]
     stopped = any(one.get("installed") and not one.get("running") for one in engines)
     locked = any(facts.get("swarm", {}).get("state") == "locked" for facts in seen.values())
-    wakes = (stopped and flag(values, "survey_start")) or (locked and flag(values, "survey_unlock"))
+    barred = locked or bool(plan_extension(seen, run.managers).nodes)
+    wakes = (stopped and flag(values, "survey_start")) or (barred and flag(values, "survey_unlock"))
     return list(seen) if wakes else []
 
 

@@ -15,6 +15,7 @@ from ..model.mounts import PIN
 from ..model.nodes import MAINTENANCE
 from ..model.ports import CLUSTER_PORT
 from . import pins
+from .expired_nodes import expiry_error, has_expired, may_return
 from .plan_types import Host, Nodes, Plan, Wishes, hidden_data, hidden_data_errors
 from .removals import plan_removals, plan_replacements
 
@@ -243,7 +244,9 @@ def _find_primary(
     members = [
         h for h in hosts if h.group == "managers" and h.member and h.cluster_id == cluster_id
     ]
-    if not any(host.swarm.get("state") == "locked" for host in members):
+    # _plan_host reports a locked manager and an expired certificate.
+    expired = any(has_expired(host) for host in members if host.name not in wishes.remove)
+    if not expired and not any(host.swarm.get("state") == "locked" for host in members):
         errors = "; ".join(f"{h.name}: {h.swarm['error']}" for h in members if h.swarm.get("error"))
         # Managers with a stopped engine are not lost: they keep their certificate and Raft log.
         asleep = [h for h in hosts if h.asleep and h.cluster_id == cluster_id]
@@ -302,6 +305,11 @@ def _plan_host(
             "Take it out of the inventory. If it is to move, it first leaves its swarm "
             f"gracefully, with that swarm's inventory: playbooks/node_remove.yml -e node={name}."
         )
+        return
+    # A running node keeps its connections when its certificate expires.
+    is_out = not nodes or swarm.get("state") in ("error", "locked")
+    if is_out and has_expired(host) and may_return(host, list(nodes.values())):
+        plan.errors.append(expiry_error(host))
         return
     if swarm.get("state") == "locked":
         if plan.unlocks and plan.primary:

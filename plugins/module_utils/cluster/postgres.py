@@ -16,6 +16,9 @@ from pathlib import Path
 VOLUME = "postgres_pgcluster"
 USER = 999
 CREATE_ETCD, CREATE_POSTGRES = "create-etcd", "create-postgres"
+CATCH_UP = "catch-up"  # the member compares its disk with the repository, and takes the newer data
+# These take as long as the data needs. Others would wait for ever for a synchronous replica.
+LONG_COMMANDS = ("backup", "drill", "restore", "restore_all", "load")
 CONFIRM = "ansible-playbook site.yml -e data=lost"
 
 
@@ -95,6 +98,6 @@ def plan_seed(
     if disk.voters > 1 and not accepts_loss:
         raise SeedError(
             f"Only {survivor} still has PostgreSQL's data, and it may lack the last commits. To "
-            f"continue from its copy: {CONFIRM}"
+            f"continue from its copy, or from the repository if that is newer: {CONFIRM}"
         )
-    return Seed(survivor, [CREATE_ETCD])
+    return Seed(survivor, [CATCH_UP, CREATE_ETCD])

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from .expired_nodes import expiry_error, has_expired
 from .plan import second_leader
 from .plan_types import Host
 
@@ -62,6 +63,12 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
             and host.cluster_id == chosen.cluster_id
             and host.swarm.get("role") == "manager"
             and host.engine.get("state") in ("stopped", "starting", "hung", "silent")
+        ]
+        # So has a manager whose certificate has expired.
+        plan.errors += [
+            expiry_error(host)
+            for host in (chosen, *mine)
+            if host.swarm.get("role") == "manager" and has_expired(host)
         ]
         if plan.errors:
             return plan

@@ -19,6 +19,8 @@ from .system import package_manager, read
 _DELETED_CODE = re.compile(r"(?m) r-xp .* /(usr|lib|lib64|bin|sbin)/.* \(deleted\)$")
 # A container's control group is a scope, so it does not match.
 _SYSTEM_UNIT = re.compile(r"(?m):/(?:system\.slice/)?([^/\n]+\.service|init\.scope)$")
+# A kernel's image, modules, headers and tools have its version in their names.
+_UNUSED_KERNEL = re.compile(r"(?m)^(?:Remv|Purg) (linux-\S*\d+\.\d+\S*)")
 
 
 class PackageError(Exception):
@@ -65,7 +67,11 @@ class Apt:
         self._upgrade("--download-only")
 
     def install(self) -> None:
+        self._remove_old_kernels()  # /boot may have no space for another one
+        names = re.findall(r"(?m)^Inst ([^\s:]+)", self._upgrade("--simulate"))
         self._upgrade("-oDpkg::Options::=--force-confdef", "-oDpkg::Options::=--force-confold")
+        self._remove_old_kernels()
+        self._remove_downloads(names)
 
     def pending(self) -> Pending:
         offered = self._origins(_run("apt-get", "--simulate", "--ignore-hold", "dist-upgrade"))
@@ -80,6 +86,24 @@ class Apt:
             held=sorted(offered.keys() - origins.keys() - set(ENGINE_PACKAGES)),
             lists_days=_age_in_days(lists),
         )
+
+    @staticmethod
+    def _remove_old_kernels() -> None:
+        """Purge the kernels that `apt-get autoremove` would remove, but not its other packages.
+
+        apt keeps the running kernel, the newest one, and those that are held or installed by name.
+        """
+        if unused := _UNUSED_KERNEL.findall(_run("apt-get", "--simulate", "autoremove")):
+            _run("apt-get", "purge", "--yes", "--no-auto-remove", *unused)
+
+    @staticmethod
+    def _remove_downloads(names: list[str]) -> None:
+        """Remove all versions of these packages from apt's cache, which apt-get never empties."""
+        setting = _run("apt-config", "shell", "CACHE", "Dir::Cache::archives/d")
+        for folder in re.findall("'(/.*)'", setting):
+            for file in Path(folder).glob("*.deb"):
+                if file.name.partition("_")[0] in names:
+                    file.unlink(missing_ok=True)
 
     @staticmethod
     def _origins(simulation: str) -> dict[str, str]:

@@ -101,6 +101,12 @@ SCHEMA = Key(
         ),
         "profiles": Key("list", "profiles whose services run too", each=TEXT),
         "tag_variable": Key("text", "the variable that `-e tag=` sets (default: TAG)"),
+        "auto_tag": Key(
+            "truth", "whether a release without a tag [makes one](builds.md#automatic-tags)"
+        ),
+        "print_url": Key(
+            "truth", "whether `site.yml` ends with the routes' URLs, and checks their DNS records"
+        ),
         "strict_env": Key(
             "truth", "whether a name in the inventory's `NAME_env` that `.env` lacks is an error"
         ),

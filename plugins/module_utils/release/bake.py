@@ -23,6 +23,7 @@ SPEC: dict[str, Any] = {
     "builds": {"type": "list", "elements": "dict", "default": []},
     "folder": {"type": "path", "required": True},
     "archive": {"type": "path"},
+    "cache_limit": {"type": "bytes"},
     "tags": {"type": "dict", "default": {}},
     "secrets": {"type": "dict", "default": {}, "no_log": True},
     "login": {

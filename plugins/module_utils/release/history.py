@@ -487,10 +487,10 @@ def retired(before: Record | None, forgotten: Iterable[Record], named: Iterable[
     """
     old = [image for record in forgotten for image in record["images"].values()]
     found = [*map(_listed, old), *((before or {}).get("retired") or [])]
-    staying = {_listed(image) for image in named}
-    return [image for image in dict.fromkeys(found) if image and image not in staying][
-        :RETIRED_KEPT
-    ]
+    # A node removes an image with all its names, so a digest stays if any name of it is in use.
+    staying = {"", *(parse_reference(image).digest for image in named)}
+    unused = [image for image in dict.fromkeys(found) if image.partition("@")[2] not in staying]
+    return unused[:RETIRED_KEPT]
 
 
 def _listed(image: str) -> str:

@@ -59,7 +59,9 @@ def services(document: Api, running: Mapping[str, Api]) -> list[str]:
     )
 
 
-def findings(stack: str, deferred: Collection[str], stale: Collection[str]) -> list[Finding]:
+def findings(
+    stack: str, deferred: Collection[str], stale: Collection[str], auto_tag: bool = False
+) -> list[Finding]:
     """Return a warning for each command that a stack needs.
 
     `deferred` are services with waiting changes, and `stale` are images with newer sources.
@@ -69,7 +71,10 @@ def findings(stack: str, deferred: Collection[str], stale: Collection[str]) -> l
     if stale:
         text = f"the sources or build arguments of {', '.join(stale)} have changed since the build"
         remedy = "A tag is built only once, so release them under a new one"
-        found.append(warning(f"stack {stack}", text, f"{remedy}: {command} -e tag=NEW_TAG", CHECK))
+        remedy = (
+            f"To release them: {command}" if auto_tag else f"{remedy}: {command} -e tag=NEW_TAG"
+        )
+        found.append(warning(f"stack {stack}", text, remedy, CHECK))
     # A new image brings a service's deferred changes with it.
     if others := [name for name in deferred if name not in stale]:
         text = f"an update of {', '.join(others)} waits, because it replaces running tasks"

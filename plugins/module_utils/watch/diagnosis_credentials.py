@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..cluster import expired_nodes
 from ..engine.client import epoch
 from ..model.api import Api
 from ..model.findings import Finding, error, warning
@@ -29,8 +30,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         left = epoch(own) - case.now if own else lifetime
         if left < 0:
             text = f"its certificate in the Swarm expired {_duration(-left)} ago"
-            remedy = "Take it out and let it join again: node_remove.yml, then site.yml."
-            findings.append(error(host.name, text, remedy))
+            findings.append(error(host.name, text, expired_nodes.REMEDY))
         elif left < 0.15 * lifetime:  # swarmkit renews between half and four fifths of the time
             text = f"its certificate in the Swarm expires in {_duration(left)} and was not renewed"
             remedy = "On it: systemctl restart docker; it must reach 2377/tcp of a manager."

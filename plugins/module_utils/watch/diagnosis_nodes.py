@@ -76,7 +76,10 @@ def check_capacity(case: Case) -> list[Finding]:
         for disk in checkup["disks"]:
             share = disk["free"] / max(1, disk["size"])
             text = f"{disk['path']} has {mebibytes(disk['free'])} left, {share:.0%}"
-            remedy = "docker system df shows what takes it, docker image prune frees some."
+            remedy = (
+                "docker system df shows what takes it, docker image prune frees some. "
+                "docker builder prune frees the build cache."
+            )
             if share < 0.03 or disk["free"] < DISK_MIN:
                 findings.append(error(name, text, remedy))
             elif share < 0.1 or disk["free"] < 2**30:

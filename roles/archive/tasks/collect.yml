@@ -3,6 +3,7 @@
 - name: Collect | Remove images that no recorded release names
   monsterstack.swarm._registry_prune:
     address: "{{ archive_prune_registry }}"
+    keep_days: "{{ registry_keep_days | default(omit) }}"
   when: archive_prune_registry | length > 0 and 'registry_data' in __archive_looked.volumes | map(attribute='name')
 
 - name: Collect | Copy and encrypt

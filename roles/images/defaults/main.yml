@@ -39,3 +39,6 @@ images_build_missing: true
 
 # Folder on the builder for the sources.
 images_build_dir: /var/lib/monsterstack-swarm/build
+
+# Build cache that these builds keep on a builder, beside the layers of its images. Empty: no limit.
+images_build_cache_limit: 5GB

@@ -64,3 +64,7 @@ argument_specs:
         type: str
         default: /var/lib/monsterstack-swarm/build
         description: Folder on the builder for the sources.
+      images_build_cache_limit:
+        type: str
+        default: 5GB
+        description: Build cache that these builds keep on a builder, beside the layers of its images. Empty for no limit.

@@ -31,6 +31,7 @@
   monsterstack.swarm.images_build:
     builds: "{{ __images_fresh }}"
     secrets: "{{ images_build_secrets }}"
+    cache_limit: "{{ omit if images_build_cache_limit == '' else images_build_cache_limit }}"
     folder: "{{ images_build_dir }}"
     login: "{{ images_push_login or omit }}"
   when: __images_fresh | length > 0 and not ansible_check_mode

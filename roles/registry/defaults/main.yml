@@ -62,6 +62,11 @@ registry_node_label: monsterstack.registry
 registry_limit_memory: 256M
 registry_limit_cpus: 1.0
 
+# Whether releases and teardowns remove built images that nothing names from the managed registry, and
+# for how many days such an image stays at least. The playbooks read both from the inventory.
+registry_auto_prune: true
+registry_keep_days: 7
+
 # Seconds that lock.yml waits for others who work on the cluster or a stack.
 registry_lock_wait: 0
 

@@ -105,6 +105,14 @@ argument_specs:
         type: float
         default: 1.0
         description: CPU limit of the registry.
+      registry_auto_prune:
+        type: bool
+        default: true
+        description: Whether releases and teardowns remove built images that nothing names from the managed registry.
+      registry_keep_days:
+        type: int
+        default: 7
+        description: Days for which such an image stays at least.
       registry_lock_wait:
         type: int
         default: 0

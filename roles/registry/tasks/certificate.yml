@@ -61,7 +61,7 @@
         provider: ownca
         ownca_content: "{{ __registry_ca_pem }}"
         ownca_privatekey_content: "{{ registry_ca_key or lookup('ansible.builtin.file', __registry_ca_key_file) }}"
-        ownca_not_after: +825d
+        ownca_not_after: +{{ 825 + __registry_days_ahead }}d
         force: true
         mode: "0644"
       when: registry_certificate | length == 0

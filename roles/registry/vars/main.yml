@@ -5,6 +5,9 @@ __registry_ca_key_file: "{{ registry_credentials_dir }}/registry_ca.key"
 __registry_certificate_file: "{{ registry_credentials_dir }}/registry.pem"
 __registry_key_file: "{{ registry_credentials_dir }}/registry.key"
 
+# The nodes verify the certificate, so their date counts if it is later than the controller's.
+__registry_days_ahead: "{{ [0, ((registry_host_info.time_epoch | default(0) - now().timestamp()) / 86400) | int] | max }}"
+
 # What the inventory gives comes before the files.
 __registry_ca_pem: "{{ registry_ca_certificate | trim or lookup('ansible.builtin.file', __registry_ca_file) }}"
 __registry_certificate_pem: "{{ registry_certificate | trim or lookup('ansible.builtin.file', __registry_certificate_file) }}"
@@ -51,7 +54,8 @@ __registry_given:
   certificate_given: "{{ registry_certificate | length > 0 }}"
   certificate_info: "{{ __registry_certificate_pem | community.crypto.x509_certificate_info }}"
   # The moment from which it must still be valid, written as certificates write it.
-  renew_when: "{{ '%Y%m%d%H%M%SZ' | strftime(now().timestamp() + registry_certificate_renew_days | int * 86400, utc=true) }}"
+  renew_when: "{{ '%Y%m%d%H%M%SZ' | strftime(now().timestamp()
+    + (__registry_days_ahead + registry_certificate_renew_days | int) * 86400, utc=true) }}"
   archive: "{{ registry_image_archive }}"
   image: "{{ registry_image }}"
   note: "{{ __registry_note }}"

@@ -8,7 +8,7 @@ survey_reads_stack: false
 
 # Start engines that are installed and stand still.
 survey_start: false
-# Give managers that wait for their key the key.
+# Unlock locked managers, and extend expired node certificates.
 survey_unlock: false
 
 # Ask the managers for their services too.

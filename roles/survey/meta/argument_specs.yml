@@ -27,7 +27,7 @@ argument_specs:
       survey_unlock:
         type: bool
         default: false
-        description: Whether managers that wait for their key get it.
+        description: Whether to unlock managers and extend expired node certificates.
       survey_services:
         type: bool
         default: true

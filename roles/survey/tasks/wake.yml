@@ -17,6 +17,15 @@
   when: survey_start and ansible_play_hosts | map('extract', hostvars, '__engine_start') | select('defined') | length > 0
   tags: [always]
 
+# A manager with an expired certificate cannot be unlocked.
+- name: Bring back the nodes whose certificates have expired
+  ansible.builtin.include_tasks:
+    file: extend.yml
+    apply:
+      tags: [always]
+  when: survey_unlock and (hostvars | monsterstack.swarm._expired_nodes(ansible_play_hosts, __managers)).nodes | length > 0
+  tags: [always]
+
 - name: Unlock the managers that wait for their key
   ansible.builtin.include_tasks:
     file: unlock.yml

@@ -23,7 +23,7 @@ fi
 groupmod --non-unique --gid 999 postgres
 usermod --non-unique --uid 999 --gid 999 --home /tmp postgres
 install -d -o 999 -g 999 -m 700 /data
-install -d /repository
+install -d /repository /restore-from
 
 # The root file system is read-only, so the programs' usual paths lead to /tmp.
 rm -rf /etc/pgbackrest /run/postgresql

@@ -306,6 +306,7 @@ RETIRED: dict[str, tuple[list[str], list[str], list[str], list[str]]] = {
         [OLD.replace("@", ":2@")],
         [OLDER],
     ),
+    "in use under another name": ([], [OLD], [f"preview/web@{OLD.partition('@')[2]}"], []),
     "released again": ([OLD, OLDER], [], [OLD], [OLDER]),
     "no digest": ([], ["redis:8.0"], [], []),
     "as the engine lists it": (

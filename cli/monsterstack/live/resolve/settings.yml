@@ -1,6 +1,6 @@
 ---
 - name: Resolve the nodes' connection settings
-  hosts: managers:workers
+  hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
   tasks:

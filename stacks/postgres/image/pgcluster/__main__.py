@@ -31,10 +31,11 @@ def main(command: str) -> int:
         case "check":
             settings = Settings.read()
             parameters.check(settings.parameters)
-            if settings.repository:
+            if settings.repository or settings.restore_from:
                 repository.check(settings)
         case name if name in COMMANDS:
-            request = Request(**json.loads(sys.stdin.read() or "{}"))
+            text = sys.stdin.buffer.readline() if name == "load" else sys.stdin.buffer.read()
+            request = Request(**json.loads(text or "{}"))
             print(json.dumps(asdict(COMMANDS[name](Settings.read(), request))))
         case _:
             raise ClusterError(f"Give one of these commands: {', '.join(COMMANDS)}.")

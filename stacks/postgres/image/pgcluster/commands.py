@@ -1,21 +1,25 @@
-"""The operations that the playbooks request. A backup and a drill need a certain member."""
+"""The operations that the playbooks request. Some of them need a certain member."""
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from . import (
     access,
+    cluster_restore,
     databases,
     drill,
     duties,
     extensions,
     journal,
+    load,
     patroni,
     recovery,
     repository,
     restore,
+    space,
     sql,
     switchover,
 )
@@ -30,6 +34,8 @@ class Request:
 
     dry: bool = False
     database: str = ""
+    from_database: str = ""
+    dump_bytes: int = 0  # the size of the dump that follows the request on standard input
     stack: str = ""
     node: str = ""
     time: str = ""
@@ -125,18 +131,53 @@ def _drop(_settings: Settings, request: Request) -> Response:
 
 
 def _restore(settings: Settings, request: Request) -> Response:
-    name = request.database
+    name, origin = request.database, request.from_database or request.database
     databases.check_name(name)
+    databases.check_name(origin)
     repository.require(settings)
     with sql.on_primary() as primary:
+        if origin != name:
+            databases.require(primary, name)
         if request.release:
-            target = restore.target_before(primary, name, request.release)
+            target = restore.target_before(primary, origin, request.release)
         else:
             target = restore.target_at(primary, request.time)
-        lines = [f"database {name}: {request.did('restored')} to {target.at.isoformat()}"]
+        how = "to" if origin == name else f"from {origin} as of"
+        lines = [f"database {name}: {request.did('restored')} {how} {target.at.isoformat()}"]
         if request.dry:
-            recovery.check_target(target)
-        elif kept := restore.restore(primary, name, target):
+            recovery.check(primary, target, databases.size(primary, origin))
+        elif kept := restore.restore(primary, name, origin, target):
+            lines.append(f"The replaced database is kept as {kept}.")
+    return Response(True, lines)
+
+
+def _restore_all(settings: Settings, request: Request) -> Response:
+    repository.require(settings)
+    if not patroni.passes("/primary"):
+        raise OtherMemberError(f"{settings.node} is not the primary.")
+    with sql.on_primary() as primary:
+        target = restore.target_at(primary, request.time)
+        lines = [f"all databases: {request.did('restored')} to {target.at.isoformat()}"]
+        if request.dry:
+            cluster_restore.check(primary, target)
+            return Response(True, lines)
+        result = cluster_restore.restore(settings, primary, target)
+    lines += [f"database {name}: did not exist at that time" for name in result.missing]
+    lines.append(f"The member on {settings.node} keeps the replaced files in {result.kept}.")
+    lines.append(f"To undo this, restore to {result.replaced_at:%Y-%m-%dT%H:%M:%S.%fZ}.")
+    return Response(True, lines)
+
+
+def _load(_settings: Settings, request: Request) -> Response:
+    name = request.database
+    databases.check_name(name)
+    lines = [f"database {name}: {request.did('loaded')} from the dump"]
+    with sql.on_primary() as primary:
+        databases.require(primary, name)
+        space.check(3 * request.dump_bytes, on_others=request.dump_bytes)
+        if not request.dry:
+            kept, left_out = load.load(primary, name, sys.stdin.buffer)
+            lines += [f"left out: {one}" for one in left_out]
             lines.append(f"The replaced database is kept as {kept}.")
     return Response(True, lines)
 
@@ -200,6 +241,8 @@ COMMANDS: dict[str, Callable[[Settings, Request], Response]] = {
     "provide": _provide,
     "drop": _drop,
     "restore": _restore,
+    "restore_all": _restore_all,
+    "load": _load,
     "backup": _backup,
     "drill": _drill,
     "switchover": _switchover,

@@ -30,6 +30,20 @@ def names(session: Session) -> list[str]:
     return [row[0] for row in session.run("SELECT datname FROM pg_database WHERE oid >= 16384")]
 
 
+def size(session: Session, name: str) -> int:
+    """Return a database's size in bytes, or 0 if it does not exist."""
+    statement = "SELECT pg_database_size(oid) FROM pg_database WHERE datname = %s"
+    return session.value(statement, name) or 0
+
+
+def require(session: Session, name: str) -> None:
+    if name not in (found := sorted(filter(is_of_a_stack, names(session)))):
+        raise ClusterError(
+            f"on_database: {name} does not exist. Release its stack first, or name another one. "
+            f"Databases: {', '.join(found) or 'none'}."
+        )
+
+
 def has_role(session: Session, name: str) -> bool:
     return bool(session.run("SELECT 1 FROM pg_roles WHERE rolname = %s", name))
 

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import time
 
-from . import databases, journal, patroni, recovery, sql, transfer
+from . import databases, journal, patroni, recovery, restore, sql, transfer
 from .journal import Chore, LastResult
 from .patroni import Member, Role
-from .recovery import Target
 from .repository import DAY
 from .settings import Settings
 from .sql import Session
@@ -24,10 +23,9 @@ def node(members: list[Member]) -> str:
 
 def drill(primary: Session) -> list[str]:
     """Restore all databases to this moment, and record the result. Return their names."""
-    ((now, lsn),) = primary.run("SELECT now(), pg_create_restore_point('drill')")
     with (
         journal.recording(primary, Chore.DRILL),
-        recovery.recovered(primary, Target(now, lsn)) as scratch,
+        recovery.recovered(primary, restore.target_now(primary)) as scratch,
     ):
         found = sorted(name for name in databases.names(scratch) if not transfer.is_partial(name))
         if errors := [error for name in found if (error := _error(scratch, name))]:

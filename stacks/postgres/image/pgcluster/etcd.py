@@ -82,6 +82,10 @@ def voters() -> list[Peer]:
     return [peer for peer in quorum()[1] if not peer.learner]
 
 
+def has_key(key: str) -> bool:
+    return "kvs" in _post(quorum()[0], "kv/range", key=base64.b64encode(key.encode()).decode())
+
+
 def local_values(prefix: str) -> dict[str, str]:
     """Return the keys below a prefix and their values, from this task's etcd without a quorum."""
     first, end = (base64.b64encode(prefix.encode() + tail).decode() for tail in (b"", b"\xff"))

@@ -1,4 +1,4 @@
-"""Restore points and the results of backups and drills, in the database postgres."""
+"""Restore points, past timelines and the results of chores, in the database postgres."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 
+from .lineage import timeline_of
 from .sql import Session
 from .system import ClusterError
 
@@ -46,6 +47,32 @@ def restore_points(primary: Session, database: str) -> list[tuple[int, datetime,
     """Return (release, time, WAL position), oldest first."""
     statement = "SELECT release, at, lsn FROM public.restore_points WHERE database = %s ORDER BY at"
     return primary.run(statement, database)
+
+
+def _timelines(primary: Session) -> list[tuple[int, datetime]]:
+    """Return the timelines that restores have abandoned, then the current one, with their ends."""
+    ((segment, now),) = primary.run("SELECT pg_walfile_name(pg_current_wal_lsn()), now()")
+    has_table = primary.value("SELECT to_regclass('public.abandoned_timelines')")
+    past = primary.run("TABLE public.abandoned_timelines ORDER BY ended") if has_table else []
+    return [*past, (timeline_of(segment), now)]
+
+
+def timeline_at(primary: Session, moment: datetime) -> int:
+    """Return the timeline whose history has what the applications saw at a moment."""
+    *past, (current, _now) = _timelines(primary)
+    return next((timeline for timeline, ended in past if moment <= ended), current)
+
+
+def abandon_timeline(primary: Session, successor: Session) -> datetime:
+    """Record the primary's timelines in the data that replaces it, and return their end."""
+    successor.run(
+        "DROP TABLE IF EXISTS public.abandoned_timelines;"
+        "CREATE TABLE public.abandoned_timelines (timeline integer, ended timestamptz)"
+    )
+    rows = _timelines(primary)
+    for row in rows:
+        successor.run("INSERT INTO public.abandoned_timelines VALUES (%s, %s)", *row)
+    return rows[-1][1]
 
 
 @contextlib.contextmanager

@@ -59,8 +59,13 @@ class Changes:
         copy.run(_ACCEPT_CHECKS, self.checks)
 
 
+def search_path(source: Session) -> str:
+    """Return the application's setting, as search_path=VALUE."""
+    return source.value(_SEARCH_PATH) or 'search_path="$user", public'
+
+
 def prepare(source: Session) -> Changes:
-    path = source.value(_SEARCH_PATH) or 'search_path="$user", public'
+    path = search_path(source)
     return Changes(
         functions=[name for (name,) in source.run(_SET_PATHS, path)],
         checks=[name for (name,) in source.run(_POSTPONE_CHECKS)],

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-import shlex
+import os
 import signal
 import subprocess
 import threading
@@ -14,12 +14,15 @@ from typing import Any
 
 from . import (
     access,
+    cluster_restore,
+    disk,
     drill,
     duties,
     etcd,
     journal,
     metrics,
     patroni,
+    rebuild,
     recovery,
     repository,
     restarts,
@@ -30,10 +33,11 @@ from . import (
 )
 from .settings import Settings
 from .sql import Session
-from .system import CREATE_POSTGRES, PGDATA, RUNTIME, ClusterError, log
+from .system import CATCH_UP, CREATE_POSTGRES, PGDATA, RUNTIME, ClusterError, log
 
 CONFIGURATION = RUNTIME / "patroni.yml"
 HEALTHY = RUNTIME / "healthy"
+STALLED_SECONDS = 1800
 
 
 def _bootstrap(settings: Settings) -> dict[str, Any]:
@@ -42,10 +46,8 @@ def _bootstrap(settings: Settings) -> dict[str, Any]:
         "dcs": patroni.shared_configuration(settings),
         "post_bootstrap": "pgcluster finish-bootstrap",
     }
-    if settings.repository and repository.backups():
-        log("restoring the cluster from the repository")
-        command = shlex.join([*repository.RESTORE, repository.FETCH_WAL])
-        method = {"command": command, "no_params": True, "keep_existing_recovery_conf": True}
+    if rebuild.from_repository(settings):
+        method = {"command": f"mv --no-target-directory {rebuild.DATA} {PGDATA}", "no_params": True}
         return {**section, "method": "repository", "repository": method}
     # The builtin collation never changes with the C library, so a new image cannot break indexes.
     locale = [{"encoding": "UTF8"}, {"locale-provider": "builtin"}, {"locale": "C.UTF-8"}]
@@ -73,12 +75,13 @@ def finish_bootstrap() -> None:
         journal.create_tables(primary)
         access.protect_own_database(primary)
     system.remove_durably(CREATE_POSTGRES)
+    rebuild.clean_up()
 
 
 def _clear_interrupted_work() -> None:
     recovery.remove_scratch()
-    # Patroni would promote a half-recovered server. pg_control is the last file of a copy.
-    if CREATE_POSTGRES.exists() or not (PGDATA / "global/pg_control").exists():
+    # Patroni would promote a half-recovered server.
+    if CREATE_POSTGRES.exists() or not disk.is_complete(PGDATA):
         system.set_aside(PGDATA)
 
 
@@ -116,6 +119,27 @@ class _Health:
             return bool(primary.run(statement, self._address)) and patroni.passes("/quorum")
 
 
+def _progress() -> object:
+    """Return a value that changes while this member waits for data, copies it or replays it."""
+    with contextlib.suppress(ClusterError):
+        etcd.quorum()
+        return disk.checkpoint() if disk.is_complete(PGDATA) else time.monotonic()
+    return None
+
+
+def end_stalled_start(seconds: float = STALLED_SECONDS) -> None:
+    """End a start that makes no progress. Swarm's own limit has to allow for a long recovery."""
+    last, since = None, time.monotonic()
+    while time.monotonic() - since < seconds:
+        time.sleep(seconds / 10)
+        if HEALTHY.exists():
+            return
+        if (current := _progress()) not in (last, None):
+            last, since = current, time.monotonic()
+    log(f"the start has made no progress for {seconds:.0f} s")
+    os.kill(os.getpid(), signal.SIGTERM)
+
+
 def _repeat(seconds: float, work: Callable[[], None]) -> None:
     def loop() -> None:
         while True:
@@ -130,6 +154,7 @@ def _repeat(seconds: float, work: Callable[[], None]) -> None:
 
 def serve(settings: Settings) -> int:
     """Run until Patroni ends. PostgreSQL ends with the container, so it never runs unsupervised."""
+    threading.Thread(target=end_stalled_start, daemon=True).start()
     system.lock_until_exit("member")
     address = system.own_address()
     tls.issue(address)
@@ -138,6 +163,8 @@ def serve(settings: Settings) -> int:
         repository.configure(settings)
     etcd.wait_for_quorum()  # without it, Patroni exits at its start
     _clear_interrupted_work()
+    if CATCH_UP.exists():
+        rebuild.catch_up(settings)
     configuration = patroni.configuration(settings, address)
     if CREATE_POSTGRES.exists():
         configuration["bootstrap"] = _bootstrap(settings)
@@ -160,6 +187,7 @@ def serve(settings: Settings) -> int:
     _repeat(2, _Health(settings, address).update)
     _repeat(3, timelines.provide_renamed_segments)
     _repeat(10, lambda: duties.reconcile(settings))
+    _repeat(10, lambda: cluster_restore.resume(settings))
     _repeat(60, access.reconcile)
     if settings.repository:
         _repeat(10, duties.BackupSchedule().run_due)

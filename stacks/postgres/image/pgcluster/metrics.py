@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 import threading
 
 from . import databases, pages, patroni, proxies
 from .settings import Settings
 from .sql import Session
 from .status import Archive
-from .system import RUNTIME, VOTERS, ClusterError
+from .system import RUNTIME, VOLUME, VOTERS, ClusterError
 
 PORT = 9187
 
@@ -60,6 +61,7 @@ class ProxyMetrics:
 def start(settings: Settings, of_proxies: ProxyMetrics) -> None:
     def page() -> str:
         values = {"primary": int(patroni.passes("/primary"))}
+        values["disk_free_bytes"] = shutil.disk_usage(VOLUME).free
         if values["primary"]:
             values |= of_proxies.values
             with contextlib.suppress(ClusterError, OSError, ValueError):

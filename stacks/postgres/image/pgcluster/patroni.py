@@ -81,6 +81,15 @@ class Member:
         )
 
 
+@dataclass(frozen=True)
+class State:
+    """What one Patroni says of itself. etcd has that only later."""
+
+    name: str
+    timeline: int | None
+    paused: bool
+
+
 def shared_parameters(settings: Settings) -> dict[str, str]:
     return {name: settings.parameters.get(name, value) for name, value in _SHARED_DEFAULTS.items()}
 
@@ -193,6 +202,15 @@ def passes(check: str, host: str = "127.0.0.1") -> bool:
     except ClusterError:
         return False
     return True
+
+
+def state(host: str = "127.0.0.1") -> State:
+    found = json.loads(request("GET", "/patroni", host=host))
+    return State(found["state"], found.get("timeline"), found.get("pause", False))
+
+
+def is_paused() -> bool:
+    return bool(json.loads(request("GET", "/config")).get("pause"))
 
 
 def members() -> list[Member]:

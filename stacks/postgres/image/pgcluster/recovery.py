@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import contextlib
 import shutil
-import subprocess
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from . import repository
+from . import journal, replay, repository, space
+from .lineage import lsn
+from .replay import SOCKETS
+from .repository import Backup
 from .sql import Session
-from .system import RUNTIME, VOLUME, ClusterError, locked, run
+from .system import VOLUME, ClusterError, locked, log
 
 SCRATCH = VOLUME / "scratch"
-SOCKETS = RUNTIME / "scratch"
 ARCHIVE_SECONDS = 90
-SPARE_BYTES = 512 * 2**20
 
 
 @dataclass(frozen=True)
@@ -32,30 +32,42 @@ class Target:
             return "--type=lsn", f"--target={self.lsn}"
         return "--type=time", f"--target={self.at.astimezone(UTC):%Y-%m-%d %H:%M:%S.%f}+00"
 
+    def follows(self, backup: Backup) -> bool:
+        if self.lsn:
+            return backup.end.lsn <= lsn(self.lsn)
+        return backup.finished + 1 <= self.at.timestamp()  # a backup's times are rounded down
 
-def check_space(needed: int) -> None:
-    if (lacking := needed + SPARE_BYTES - shutil.disk_usage(VOLUME).free) > 0:
-        raise ClusterError(f"The member's disk lacks {lacking // 2**20 + 1} MiB. Free that space.")
+
+@dataclass(frozen=True)
+class Source:
+    """The backup and the timeline that lead to a target."""
+
+    target: Target
+    backup: Backup
+    timeline: int
 
 
-def check_target(target: Target) -> None:
-    """Raise ClusterError unless a backup precedes the target, and fits on the disk."""
-    backups = repository.backups()
-    if not backups:
+def source_of(primary: Session, target: Target) -> Source:
+    """Choose within this cluster's history: the repository may have other timelines too."""
+    contents = repository.contents()
+    if not contents.backups:
         raise ClusterError("The repository has no backup yet. doctor.yml says why.")
-    if target.at.timestamp() < backups[0].finished:
-        raise ClusterError(f"The backups begin at {backups[0].first_target}. Give a later target.")
-    check_space(max(backup.size for backup in backups))
+    backups, timeline = contents.backups, journal.timeline_at(primary, target.at)
+    if target.at.timestamp() >= backups[0].finished:
+        backups = contents.backups_of(contents.lineage(timeline))
+        if earlier := list(filter(target.follows, backups)):
+            return Source(target, earlier[-1], timeline)
+    raise ClusterError(f"The backups begin at {backups[0].first_target}. Give a later target.")
 
 
-def _archive_now(primary: Session) -> None:
+def archive_now(primary: Session) -> None:
     """Wait until the archive has a commit of this moment: a recovery stops at a later commit."""
     primary.run("SELECT pg_logical_emit_message(true, 'pgcluster', '')")
     segment = primary.value("SELECT pg_walfile_name(pg_switch_wal() - 1)")
-    for _attempt in range(ARCHIVE_SECONDS):
+    for _attempt in range(ARCHIVE_SECONDS * 5):
         if primary.value("SELECT last_archived_wal >= %s FROM pg_stat_archiver", segment):
             return
-        time.sleep(1)
+        time.sleep(0.2)
     raise ClusterError("The primary cannot archive its WAL. See the logs of the stack postgres.")
 
 
@@ -63,59 +75,37 @@ def remove_scratch() -> None:
     """Stop and remove the temporary server, also that of an interrupted command."""
     if SOCKETS.exists():  # else its process ID is from an earlier container
         with contextlib.suppress(ClusterError):
-            run("pg_ctl", "stop", "--mode=immediate", "-D", SCRATCH)
+            replay.stop(SCRATCH, "immediate")
     for folder in (SCRATCH, SOCKETS):
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def _start_scratch() -> Session:
-    options = (
-        "listen_addresses=",
-        f"unix_socket_directories={SOCKETS}",
-        f"hba_file={SCRATCH}/pg_hba.conf",
-        "archive_mode=off",  # its timeline must never reach the repository
-        "hot_standby=off",
-        "synchronous_standby_names=",
-        "shared_buffers=32MB",
-        "max_wal_size=128MB",
-        "wal_keep_size=0",
-        "max_logical_replication_workers=0",  # a subscription would take the primary's changes
-        "autovacuum=off",
-        "fsync=off",
-        "logging_collector=off",
-    )
-    SOCKETS.mkdir()
-    logins = "local all postgres peer\nlocal sameuser all scram-sha-256\n"
-    (SCRATCH / "pg_hba.conf").write_text(logins)
-    log = SCRATCH / "recovery.log"
-    with log.open("w") as output:
-        command = ["postgres", "-D", str(SCRATCH), *(f"--{option}" for option in options)]
-        server = subprocess.Popen(command, stdout=output, stderr=output)
-    while server.poll() is None:
-        time.sleep(1)
-        with contextlib.suppress(ClusterError):
-            run("pg_isready", "--host", SOCKETS)
-            break
-    else:
-        lines = log.read_text(errors="replace").splitlines()
-        reasons = [line for line in lines if "FATAL" in line and "database system is" not in line]
-        raise ClusterError(f"The recovery failed: {' '.join((reasons or lines)[-3:])}")
-    return Session(str(SOCKETS))
+def start_scratch(source: Source, *options: str) -> Session:
+    target = (*source.target.options(), "--target-action=promote")
+    repository.fetch(source.backup, source.timeline, SCRATCH, *target)
+    return replay.start(SCRATCH, *options)
+
+
+def check(primary: Session, target: Target, copied: int = 0) -> Source:
+    """Check the target and the disks. `copied` is today's size of a database to restore."""
+    source = source_of(primary, target)
+    copied = min(copied, source.backup.size)
+    space.check(source.backup.size + 3 * copied, on_others=2 * copied)
+    return source
 
 
 @contextlib.contextmanager
-def recovered(primary: Session, target: Target) -> Iterator[Session]:
+def recovered(primary: Session, target: Target, copied: int = 0) -> Iterator[Session]:
     """Yield a session of a temporary server that has all databases as they were at the target."""
     with locked("scratch"):
         remove_scratch()
-        check_target(target)
-        _archive_now(primary)
+        source = check(primary, target, copied)
         try:
-            run(
-                *(*repository.RESTORE, repository.FETCH_WAL, f"--pg1-path={SCRATCH}"),
-                *(*target.options(), "--target-action=promote"),
-            )
-            with _start_scratch() as session:
+            archive_now(primary)
+        except ClusterError as error:  # PostgreSQL fails by itself if it cannot reach the target
+            log(f"{error} Trying with what the archive has.")
+        try:
+            with start_scratch(source, *replay.DISPOSABLE) as session:
                 yield session
         finally:
             remove_scratch()

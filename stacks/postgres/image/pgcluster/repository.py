@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
-from dataclasses import dataclass
+import shutil
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from pathlib import Path
 
+from .lineage import Lineage, Position, lsn, timeline_of
 from .settings import Settings, cluster_key
-from .system import PGDATA, RUNTIME, ClusterError, log, run
+from .system import PGDATA, RUNTIME, ClusterError, log, reporting, run, used_bytes
 
 DAY = 86400
-RESTORE = ("pgbackrest", "--stanza=postgres", "restore")
-FETCH_WAL = "--recovery-option=restore_command=fetch-wal %f %p"
-MOUNT = "/repository"
+MOUNT, ORIGIN_MOUNT = "/repository", "/restore-from"
+RESTORE_PROCESSES = 4
 
 _SERVER = r"(?P<host>[\w.-]+)(?::(?P<port>\d+))?"
 _S3 = re.compile(rf"s3://{_SERVER}/(?P<bucket>[\w.-]+)(?P<path>(?:/[\w.-]+)*)/?")
@@ -31,6 +35,9 @@ class DamagedError(ClusterError):
 class Backup:
     """The times are seconds since 1970. `size` is that of the restored data, in bytes."""
 
+    label: str
+    start_lsn: int
+    end: Position
     full: bool
     started: int
     finished: int
@@ -42,10 +49,36 @@ class Backup:
         return f"{datetime.fromtimestamp(self.finished + 1, UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def configure(settings: Settings) -> None:
+@dataclass(frozen=True)
+class Contents:
+    """The backups, oldest first, and the WAL archive's folder and highest segment."""
+
+    backups: list[Backup]
+    folder: str
+    last_segment: str
+
+    @property
+    def timeline(self) -> int:
+        return timeline_of(self.last_segment or "0")
+
+    def lineage(self, timeline: int) -> Lineage:
+        """A timeline that began before the archive has no history there."""
+        name = f"{timeline:08X}.history"
+        if not run("pgbackrest", "repo-ls", f"--filter=^{name}$", self.folder).strip():
+            return Lineage(timeline, {})
+        return Lineage.parse(timeline, run("pgbackrest", "repo-get", f"{self.folder}/{name}"))
+
+    def backups_of(self, lineage: Lineage) -> list[Backup]:
+        """Return the backups that lead to a timeline. Raises ClusterError if there is none."""
+        if found := [backup for backup in self.backups if lineage.contains(backup.end)]:
+            return found
+        raise ClusterError(f"No backup leads to timeline {lineage.timeline}. Run doctor.yml.")
+
+
+def configure(settings: Settings, mount: str = MOUNT) -> None:
     """Write pgBackRest's configuration. Raises ClusterError for wrong settings."""
     options = {
-        **_storage_options(settings),
+        **_storage_options(settings, mount),
         "cipher-type": "aes-256-cbc",
         "cipher-pass": cluster_key(),
         "retention-full-type": "time",
@@ -73,10 +106,10 @@ def configure(settings: Settings) -> None:
     _write("pgbackrest.conf", "\n".join(lines))
 
 
-def _storage_options(settings: Settings) -> dict[str, str]:
+def _storage_options(settings: Settings, mount: str) -> dict[str, str]:
     login = settings.login
     if settings.repository.startswith("/"):
-        return {"path": MOUNT}
+        return {"path": mount}
     if url := _S3.fullmatch(settings.repository):
         _check_login(login, ("access_key", "secret_key"), optional=("ca",))
         return {
@@ -124,14 +157,43 @@ def _write(name: str, text: str) -> str:
     return str(RUNTIME / name)
 
 
+@contextlib.contextmanager
+def reading_origin(settings: Settings) -> Iterator[Contents]:
+    """Point pgBackRest to RESTORE_FROM. No server that archives may run meanwhile."""
+    try:
+        try:
+            configure(replace(settings, repository=settings.restore_from), ORIGIN_MOUNT)
+            found = contents()
+        except ClusterError as error:
+            raise ClusterError(str(error).replace(".REPOSITORY", ".RESTORE_FROM")) from None
+        if not found.backups:
+            raise ClusterError("postgres_env.RESTORE_FROM: it has no backup. Correct or remove it.")
+        yield found
+    finally:
+        (RUNTIME / "pgbackrest.conf").unlink(missing_ok=True)
+        if settings.repository:
+            configure(settings)
+
+
 def check(settings: Settings) -> None:
-    configure(settings)
-    if settings.repository.startswith("/") and not os.access(MOUNT, os.W_OK):
-        raise ClusterError(
-            f"postgres_env.REPOSITORY: {settings.repository} on {settings.node} is not writable. "
-            "Give that folder to the user 999."
-        )
-    if found := backups():
+    found = []
+    if settings.repository:
+        if settings.repository.rstrip("/") == settings.restore_from.rstrip("/"):
+            raise ClusterError(
+                "postgres_env.REPOSITORY: it equals RESTORE_FROM, which must only be read. Give "
+                "it a new folder, or none."
+            )
+        configure(settings)
+        if settings.repository.startswith("/") and not os.access(MOUNT, os.W_OK):
+            raise ClusterError(
+                f"postgres_env.REPOSITORY: {settings.repository} on {settings.node} is not "
+                "writable. Give that folder to the user 999."
+            )
+        found = backups()
+    if settings.restore_from and not found:
+        with reading_origin(settings) as origin:
+            found = origin.backups
+    if found:
         log(f"the last backup is from {found[-1].first_target}; a new cluster starts from it")
     else:
         log("the repository has no backup, so a new cluster starts empty")
@@ -143,7 +205,11 @@ def require(settings: Settings) -> None:
 
 
 def backups() -> list[Backup]:
-    """Return the backups, oldest first. Raises ClusterError if the repository is unreadable."""
+    return contents().backups
+
+
+def contents() -> Contents:
+    """Raises ClusterError if the repository is unreadable."""
     command = ("pgbackrest", "--stanza=postgres", "--output=json", "--io-timeout=5", "info")
     (stanza,) = json.loads(run(*command, timeout=60), strict=False)
     status = stanza["repo"][0]["status"]
@@ -154,8 +220,11 @@ def backups() -> list[Backup]:
             f"The repository cannot be read: {reason} Check postgres_env.REPOSITORY, "
             "postgres_repository_login, and that postgres.cluster_key is the key of these backups."
         )
-    return [
+    found = [
         Backup(
+            label=entry["label"],
+            start_lsn=lsn(entry["lsn"]["start"]),
+            end=Position(timeline_of(entry["archive"]["stop"]), lsn(entry["lsn"]["stop"])),
             full=entry["type"] == "full",
             started=entry["timestamp"]["start"],
             finished=entry["timestamp"]["stop"],
@@ -164,6 +233,28 @@ def backups() -> list[Backup]:
         )
         for entry in stanza["backup"]
     ]
+    archive = stanza["archive"][-1] if stanza["archive"] else {"id": "", "max": ""}
+    return Contents(found, f"archive/postgres/{archive['id']}", archive["max"] or "")
+
+
+def fetch(backup: Backup, timeline: int, folder: Path, *options: str) -> None:
+    """Put a backup's files into a folder. Those of an interrupted attempt are not fetched again."""
+    if (folder / "backup.manifest").exists() or (folder / "PG_VERSION").exists():
+        (folder / "postmaster.pid").unlink(missing_ok=True)
+        options = (*options, "--delta")
+    else:
+        shutil.rmtree(folder, ignore_errors=True)
+    # PostgreSQL takes a number only if the archive has that timeline's history.
+    wanted = "current" if timeline == backup.end.timeline else timeline
+    with reporting(
+        f"fetching the backup of {backup.first_target}",
+        lambda: f"{min(used_bytes(folder), backup.size) // 2**20} of {backup.size // 2**20} MiB",
+    ):
+        run(
+            *("pgbackrest", "--stanza=postgres", "restore", f"--pg1-path={folder}", *options),
+            *(f"--set={backup.label}", f"--target-timeline={wanted}"),
+            f"--process-max={RESTORE_PROCESSES}",
+        )
 
 
 def back_up(now: float) -> None:

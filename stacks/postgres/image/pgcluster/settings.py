@@ -21,6 +21,7 @@ class Settings:
 
     node: str
     repository: str
+    restore_from: str
     s3_region: str
     s3_uri_style: str
     keep_days: int
@@ -34,6 +35,7 @@ class Settings:
         return cls(
             node=os.environ["NODE"],
             repository=os.environ["REPOSITORY"],
+            restore_from=os.environ.get("RESTORE_FROM", ""),
             s3_region=os.environ["S3_REGION"],
             s3_uri_style=os.environ["S3_URI_STYLE"],
             keep_days=_days("KEEP_DAYS", least=1),

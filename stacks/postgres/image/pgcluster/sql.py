@@ -54,6 +54,9 @@ class Session:
         return self
 
     def __exit__(self, *_error: object) -> None:
+        self.close()
+
+    def close(self) -> None:
         self._connection.close()
 
     def run(self, statement: str, *values: object) -> list[Any]:

@@ -57,6 +57,7 @@ class Status:
     voters: dict[str, bool] = field(default_factory=dict)
     members: list[Member] = field(default_factory=list)
     strict: bool = False
+    paused: bool = False
     archive: Archive | None = None  # None without a primary
     database_names: list[str] | None = None
     paths: dict[str, Proxies] = field(default_factory=dict)  # by stack
@@ -70,6 +71,7 @@ class Status:
             status.members = patroni.members()
             shared = json.loads(patroni.request("GET", "/config"))
             status.strict = shared.get("synchronous_mode_strict", False)
+            status.paused = shared.get("pause", False)
             with Session(patroni.primary().host) as primary:
                 status.archive = Archive.read(primary)
                 status.database_names = databases.names(primary)
@@ -97,6 +99,9 @@ class Status:
             remedy = "Start the members' nodes. If their disks are lost, see docs/postgres.md."
             return [Finding("error", "postgres-quorum", "etcd has no quorum", remedy)]
         found = self._member_findings()
+        if self.paused:
+            remedy = 'If that lasts, see "Restore all databases" in docs/postgres.md.'
+            found.append(Finding("error", "postgres-primary", "failover is paused", remedy))
         if self.archive is None:
             found.append(Finding("error", "postgres-primary", "no primary takes connections"))
         elif self.has_repository:

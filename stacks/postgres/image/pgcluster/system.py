@@ -8,8 +8,9 @@ import os
 import socket
 import subprocess
 import sys
+import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -20,10 +21,13 @@ RUNTIME = Path("/tmp")
 # cluster without them, because it cannot tell a new cluster from peers that are unreachable.
 CREATE_ETCD = VOLUME / "create-etcd"
 CREATE_POSTGRES = VOLUME / "create-postgres"
+# site.yml writes this on the last node that has data.
+CATCH_UP = VOLUME / "catch-up"
 # The number of etcd's voters. site.yml reads it to tell a single member from the last of three.
 VOTERS = VOLUME / "voters"
 
 ETCD_TASKS = "tasks.postgres_etcd"
+REPORT_SECONDS = 20
 
 
 class ClusterError(Exception):
@@ -35,7 +39,30 @@ class OtherMemberError(ClusterError):
 
 
 def log(text: str) -> None:
-    print(f"pgcluster: {text}", file=sys.stderr, flush=True)
+    with contextlib.suppress(BrokenPipeError):  # a restore goes on without its client
+        print(f"pgcluster: {text}", file=sys.stderr, flush=True)
+
+
+@contextlib.contextmanager
+def reporting(work: str, progress: Callable[[], str]) -> Iterator[None]:
+    """Log that some work begins, and then its progress at intervals."""
+    ended = threading.Event()
+
+    def report() -> None:
+        while not ended.wait(REPORT_SECONDS):
+            with contextlib.suppress(ClusterError, OSError):
+                log(f"{work}: {progress()}")
+
+    log(work)
+    threading.Thread(target=report, daemon=True).start()
+    try:
+        yield
+    finally:
+        ended.set()
+
+
+def used_bytes(path: Path) -> int:
+    return int(run("du", "--summarize", "--block-size=1", path).split()[0])
 
 
 def run(
@@ -96,10 +123,13 @@ def timestamp() -> str:
     return f"{datetime.now(UTC):%Y%m%dT%H%M%S}"
 
 
-def set_aside(folder: Path) -> None:
-    """Rename a folder that is in the way, if it exists."""
-    if folder.exists():
-        log(f"{folder} is kept as {folder.rename(f'{folder}.{timestamp()}')}")
+def set_aside(folder: Path) -> Path | None:
+    """Rename a folder that is in the way, if it exists, and return its new path."""
+    if not folder.exists():
+        return None
+    kept = folder.rename(f"{folder}.{timestamp()}")
+    log(f"{folder} is kept as {kept}")
+    return kept
 
 
 def remove_durably(marker: Path) -> None:

@@ -6,13 +6,14 @@ import contextlib
 import itertools
 import secrets
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from enum import IntEnum, auto
 
-from . import databases, extensions, loadable, recovery
+from . import databases, extensions, loadable, space
 from .databases import COPY
 from .recovery import SCRATCH
 from .sql import Session, quoted
-from .system import run
+from .system import reporting, run
 
 DUMP, CONTENTS = SCRATCH / "database.dump", SCRATCH / "database.list"
 _INCOMING = f"{COPY}incoming"
@@ -30,6 +31,22 @@ WHERE nspname !~ '^pg_' AND NOT has_schema_privilege(%s, oid, 'USAGE')
 """
 
 
+class Phase(IntEnum):
+    """The order in which a dump's entries are loaded."""
+
+    OBJECTS = auto()
+    GRANTS_AND_REFRESHES = auto()
+    EVENT_TRIGGERS = auto()
+
+
+@dataclass(frozen=True)
+class Incoming:
+    """A database that is being filled, and libpq's variables for a login with its owner's role."""
+
+    name: str
+    login: dict[str, str] = field(repr=False)
+
+
 @dataclass(frozen=True)
 class Entry:
     """A line of `pg_restore --list`: "NUMBER; CATALOG OID KIND SCHEMA NAME OWNER"."""
@@ -44,43 +61,59 @@ class Entry:
         """An entry without an owner, such as a cast, counts as the role's."""
         return self.line.endswith((f" {role}", " pg_database_owner", " "))
 
-    def phase(self, role: str) -> int:
-        """Return the load order: 0 for most, 1 for grants and view refreshes, 2 for event triggers.
-
-        An administrator's grants come at once, because the role's objects may need them.
-        """
+    def phase(self, role: str) -> Phase:
+        """An administrator's grants come at once, because the role's objects may need them."""
         kind = self.line.split(maxsplit=3)[3]
         if kind.startswith(("EVENT TRIGGER ", "COMMENT - EVENT TRIGGER ")):
-            return 2
+            return Phase.EVENT_TRIGGERS
         is_own_grant = kind.startswith("ACL ") and self.belongs_to(role)
-        return int(is_own_grant or kind.startswith(("DEFAULT ACL ", "MATERIALIZED VIEW DATA ")))
+        if is_own_grant or kind.startswith(("DEFAULT ACL ", "MATERIALIZED VIEW DATA ")):
+            return Phase.GRANTS_AND_REFRESHES
+        return Phase.OBJECTS
 
 
 def is_partial(name: str) -> bool:
     return name.endswith(_INCOMING)
 
 
-def check_space(scratch: Session, name: str) -> None:
-    """The dump, the new database and its WAL must fit."""
-    recovery.check_space(3 * scratch.value("SELECT pg_database_size(%s)", name))
+def check_space(scratch: Session, name: str, is_replicated: bool = False) -> None:
+    """The new database and its WAL must fit, and on this member the dump too."""
+    size = databases.size(scratch, name)
+    space.check(3 * size, on_others=2 * size if is_replicated else 0)
+
+
+@contextlib.contextmanager
+def receiving(server: Session, name: str) -> Iterator[Incoming]:
+    """Yield an empty database of the role `name`. It is dropped unless it gets renamed."""
+    incoming, password = name + _INCOMING, secrets.token_hex()
+    login = {"PGHOST": server.host, "PGUSER": incoming, "PGPASSWORD": password}
+    _discard(server, incoming)
+    try:
+        databases.create(server, incoming, owner=name)
+        databases.set_login(server, incoming, server.verifier(password))
+        server.run(f"GRANT {quoted(name)} TO {quoted(incoming)}")
+        with reporting(f"copying {name}", lambda: _progress(server, incoming)):
+            yield Incoming(incoming, login)
+    finally:
+        _discard(server, incoming)
+
+
+def _progress(server: Session, incoming: str) -> str:
+    dumped, loaded = DUMP.stat().st_size, databases.size(server, incoming)
+    return f"the dump has {dumped // 2**20} MiB, and the new database {loaded // 2**20} MiB"
 
 
 @contextlib.contextmanager
 def copied(scratch: Session, server: Session, name: str) -> Iterator[str]:
     """Yield the name of a complete copy on the server. It is dropped unless it gets renamed."""
-    incoming = name + _INCOMING
-    _discard(server, incoming)
-    try:
-        for (role,) in scratch.run(_USED_ROLES, name):
-            if not databases.has_role(server, role):
-                server.run(f"CREATE ROLE {quoted(role)} NOLOGIN")
-        databases.create(server, incoming, owner=name)
-        with Session(scratch.host, name) as source, Session(server.host, incoming) as copy:
+    for (role,) in scratch.run(_USED_ROLES, name):
+        if not databases.has_role(server, role):
+            server.run(f"CREATE ROLE {quoted(role)} NOLOGIN")
+    with receiving(server, name) as incoming:
+        with Session(scratch.host, name) as source, Session(server.host, incoming.name) as copy:
             _Copy(source, copy, name, incoming).fill()
-        _copy_settings(scratch, server, name, incoming)
-        yield incoming
-    finally:
-        _discard(server, incoming)
+        _copy_settings(scratch, server, name, incoming.name)
+        yield incoming.name
 
 
 def _discard(server: Session, incoming: str) -> None:
@@ -94,13 +127,11 @@ class _Copy:
     Loading runs the application's functions, so its objects are never loaded as the superuser.
     """
 
-    def __init__(self, source: Session, copy: Session, name: str, incoming: str) -> None:
-        self._source, self._copy, self._name, self._incoming = source, copy, name, incoming
-        self._password = secrets.token_hex()
+    def __init__(self, source: Session, copy: Session, name: str, incoming: Incoming) -> None:
+        self._source, self._copy, self._name = source, copy, name
+        self._incoming, self._login = incoming.name, incoming.login
 
     def fill(self) -> None:
-        databases.set_login(self._copy, self._incoming, self._copy.verifier(self._password))
-        self._copy.run(f"GRANT {quoted(self._name)} TO {quoted(self._incoming)}")
         selections, existing = self._create_extensions(), set()
         for catalog, oid, schema, owner in self._source.run(_EXTENSION_SCHEMAS):
             self._copy.run(f"ALTER SCHEMA {quoted(schema)} OWNER TO {quoted(owner)}")
@@ -125,7 +156,7 @@ class _Copy:
         return [rows, rest] if tables else [rest]
 
     def _dump(self, selection: list[str]) -> list[Entry]:
-        options = ("--format=custom", "--no-sync", "--no-subscriptions", *selection)
+        options = ("-Fc", "--compress=zstd", "--no-sync", "--no-subscriptions", *selection)
         run("pg_dump", *options, "--file", DUMP, self._name, environment=self._source.environment())
         lines = run("pg_restore", "--list", DUMP).split("\n")
         return [Entry(line) for line in lines if line[:1].isdigit()]
@@ -133,7 +164,6 @@ class _Copy:
     def _load(self, entries: list[Entry]) -> None:
         """Run pg_restore for each series of entries that need the same rights."""
         command = ("pg_restore", "--exit-on-error", "-d", self._incoming, "--use-list", CONTENTS)
-        login = {"PGHOST": self._copy.host, "PGUSER": self._incoming, "PGPASSWORD": self._password}
         # A materialized view over a table with FORCE ROW LEVEL SECURITY needs the last option.
         as_owner = ("--no-owner", f"--role={self._name}", "--enable-row-security")
         ordered = sorted(entries, key=lambda entry: entry.phase(self._name))
@@ -141,7 +171,7 @@ class _Copy:
             CONTENTS.write_text("".join(f"{entry.line}\n" for entry in series))
             if is_own:
                 with self._schemas_opened():
-                    run(*command, *as_owner, DUMP, environment=login)
+                    run(*command, *as_owner, DUMP, environment=self._login)
             else:
                 run(*command, DUMP, environment=self._copy.environment())
 

@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Derive a release's tag from the sources of its images."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from ..module_utils.release.images import planned_builds, wanted_images
+
+# Build arguments may contain the tag, so the sources are hashed with this constant one.
+PREFIX = "auto"
+# Runs and pipelines change these paths of a project. As sources, they would change the tag.
+PROJECT_PATHS = (
+    *("ansible.cfg", "artifacts", "inventory/hosts.yml", "inventory/group_vars", "known_hosts"),
+    *("inventory/host_vars", "collections/ansible_collections", ".cache/pip"),
+)
+
+
+def project_paths(inputs: Mapping[str, Any], root: str) -> list[str]:
+    """Return the project's own paths, if they stay out of this stack's build contexts."""
+    if not inputs.get("auto_tag"):
+        return []
+    return [inputs["file"], *(os.path.join(root, path) for path in PROJECT_PATHS)]
+
+
+def of_sources(inputs: Mapping[str, Any]) -> str:
+    """Return the tag for inputs that were resolved with PREFIX. Raises OSError and ValueError."""
+    wanted = wanted_images(inputs["build"], {}, {}, "", PREFIX, f"{inputs['folder']}/../..")
+    plans = planned_builds(wanted, inputs["build_args"])
+    seeds = " ".join(sorted(f"{plan['key']}={plan['seed']}" for plan in plans))
+    return f"{PREFIX}-{hashlib.sha256(seeds.encode()).hexdigest()[:12]}"

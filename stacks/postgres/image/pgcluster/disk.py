@@ -1,0 +1,35 @@
+"""Read how far this member's data has come, without a running server."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from .lineage import Lineage, Position, lsn, timeline_of
+from .system import PGDATA, run
+
+
+def is_complete(folder: Path) -> bool:
+    """pg_control is the last file of a copy."""
+    return (folder / "global/pg_control").exists()
+
+
+def checkpoint() -> Position:
+    control = dict(re.findall(r"(.+?): +(.*)", run("pg_controldata", PGDATA)))
+    timeline = int(control["Latest checkpoint's TimeLineID"])
+    return Position(timeline, lsn(control["Latest checkpoint location"]))
+
+
+def wal_end() -> Position:
+    """Return a position within the last record on this disk."""
+    folder, last = PGDATA / "pg_wal", checkpoint()
+    timeline = max([last.timeline, *(timeline_of(one.name) for one in folder.glob("0" + "?" * 23))])
+    start = last.lsn
+    if timeline != last.timeline:
+        history = (folder / f"{timeline:08X}.history").read_text()
+        start = max(Lineage.parse(timeline, history).forks.values())
+    options = (f"--timeline={timeline}", f"--start={start >> 32:X}/{start & 0xFFFFFFFF:X}")
+    # pg_waldump always fails at the end of the WAL.
+    line = run("sh", "-c", 'pg_waldump "$@" | tail -n 1', "sh", f"--path={folder}", *options)
+    found = re.search(r"lsn: (\w+/\w+)", line)
+    return Position(timeline, lsn(found[1]) + 1 if found else start)
