@@ -75,7 +75,11 @@ class Handler(BaseHTTPRequestHandler):
         if framing in ("closed", "broken"):
             lines.append("Connection: close")
             self.close_connection = True
-        self.wfile.write("\r\n".join([f"HTTP/1.1 {status} Status", *lines, "", ""]).encode())
+        head = "\r\n".join([f"HTTP/1.1 {status} Status", *lines, "", ""]).encode()
+        if "hint" in query or self.headers["Expect"]:
+            # Debian's HAProxy, unlike the stack's, can lose a late body after a 1xx response.
+            head, body = head + body, b""
+        self.wfile.write(head)
         if framing == "stream":
             self.server.received.acquire(timeout=60)
         if self.command != "HEAD":
