@@ -17,7 +17,7 @@ REGISTRY_PORT = 5443
 @pytest.fixture(scope="module")
 def notes(tmp_path_factory):
     """A stack with data on the worker, in a cluster with autolock."""
-    stack = Stack(tmp_path_factory.mktemp("notes"), "notes")
+    stack = Stack(tmp_path_factory.mktemp("notes"), "diary")
     stack.variables = {"swarm_autolock": True}
     web = service("data:/data", on="node.role == worker")
     stack.write({"web": web}, {"data": {}}, backup=[{"name": "data", "service": "web"}])
