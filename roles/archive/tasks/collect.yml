@@ -23,7 +23,7 @@
         name: monsterstack.swarm.swarm
         tasks_from: autolock.yml
       vars:
-        swarm_autolock: false
+        __swarm_locks: false
         swarm_plan: "{{ archive_cluster }}"
       when: archive_state and archive_cluster.autolock
 
@@ -43,12 +43,11 @@
         apply:
           any_errors_fatal: false  # the run fails, but the copies do not stay where they are
       vars:
-        swarm_autolock: true
+        __swarm_locks: true
         swarm_plan: "{{ archive_cluster }}"
         swarm_credentials_dir: "{{ archive_credentials_dir }}"
       loop: [autolock, unlock_key]
-      # An earlier run may have been killed in between, and left them unlocked. The inventory's own word: `swarm_autolock`
-      # alone would be this task's.
+      # An earlier run may have been killed in between, and left them unlocked.
       when: archive_state and (archive_cluster.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool)
 
     # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
