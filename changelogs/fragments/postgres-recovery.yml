@@ -5,6 +5,7 @@ minor_changes:
   - "``postgres_env.RESTORE_FROM`` starts a new cluster from a repository that it only reads."
   - PostgreSQL's restores report their progress, and check the free space of all members first.
 bugfixes:
+  - A replica of PostgreSQL takes the WAL that the primary no longer has from the repository.
   - With one surviving member of PostgreSQL, ``data=lost`` also takes the newer data of the repository.
   - A recovery of PostgreSQL is no longer killed after 30 minutes, and continues after an interruption.
   - A restore of a database follows its own cluster's timeline, even if the repository has a higher one.

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.machines
 
 @pytest.fixture(scope="module", autouse=True)
 def grown_from_one(stack):
+    stack.env["REPOSITORY"] = "/mnt/backups"
     stack.seed("a")
     stack.start("a")
     stack.start_application()

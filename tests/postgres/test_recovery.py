@@ -206,3 +206,22 @@ def test_a_surviving_replica_gets_what_only_the_archive_has(stack):
     stack.swarm.kill("b")
     start_survivor(stack, "b")
     assert (rows(stack, "b"), kept(stack, "b")) == ([1, 2], [])
+
+
+def test_a_replica_catches_up_from_the_archive(stack):
+    stack.start("b")
+    stack.swarm.stop([stack.members["b"]])
+    for setting in ("synchronous_commit=local", "wal_keep_size=0", "max_slot_wal_keep_size=0"):
+        sql(stack, f"ALTER SYSTEM SET {setting}")
+    sql(stack, "SELECT pg_reload_conf()")
+    for number in (2, 3, 4):
+        write(stack, number)
+        sql(stack, "CHECKPOINT")
+    sql(stack, "ALTER SYSTEM RESET ALL")
+    sql(stack, "SELECT pg_reload_conf()")
+    stack.members["b"] = stack.task("b", "member")
+    until(lambda: stack.members["b"].healthy)
+    assert rows(stack, "b") == [1, 2, 3, 4]
+    assert "restored log file" in stack.members["b"].log.read_text()
+    slot = "SELECT wal_status FROM pg_replication_slots WHERE active"
+    until(lambda: sql(stack, slot) == "reserved", pause=2)

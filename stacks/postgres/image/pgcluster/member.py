@@ -21,6 +21,7 @@ from . import (
     etcd,
     journal,
     metrics,
+    missed_wal,
     patroni,
     rebuild,
     recovery,
@@ -189,7 +190,9 @@ def serve(settings: Settings) -> int:
     _repeat(10, lambda: duties.reconcile(settings))
     _repeat(10, lambda: cluster_restore.resume(settings))
     _repeat(60, access.reconcile)
+    _repeat(60, missed_wal.drop_lost_slots)
     if settings.repository:
+        _repeat(10, missed_wal.record_oldest_segment)
         _repeat(10, duties.BackupSchedule().run_due)
         if settings.drill_days:
             _repeat(60, drill.Schedule(settings).run_due)

@@ -16,6 +16,8 @@ from .system import ETCD_TASKS, PGDATA, RUNTIME, ClusterError
 
 PORT = 8008
 _ARCHIVE = "pgbackrest --stanza=postgres archive-push %p || sh /srv/accept-superseded-wal $? %p"
+OLDEST_SEGMENT = RUNTIME / "oldest-segment"  # the primary's, without its timeline
+_FETCH = f"sh /srv/fetch-missed-wal {OLDEST_SEGMENT} %f %p"
 # Patroni takes these parameters only from etcd, because the members must agree on them.
 _SHARED_DEFAULTS = {
     "max_connections": "200",
@@ -153,6 +155,7 @@ def configuration(settings: Settings, address: str) -> dict[str, Any]:
                 "replication": {**_login("replicator"), "sslmode": "disable"},
             },
             "basebackup": {"checkpoint": "fast"},
+            "recovery_conf": {"restore_command": _FETCH} if settings.repository else {},
             "pg_hba": [
                 "local all postgres peer",
                 "host replication replicator all scram-sha-256",
