@@ -48,7 +48,9 @@ def test_alerts_and_the_dashboard_use_metrics_that_exist(stack):
     files = ("postgres.yml", "postgres.json")
     text = "".join((FOLDER.parent / "monitoring/postgres" / name).read_text() for name in files)
     used = set(re.findall(r"\bpostgres_\w+", text)) - {"postgres_member"}
-    assert used - set(stack.metrics(stack.primary)) == {"postgres_replica_lag_bytes"}
+    until(lambda: "postgres_proxies" in str(stack.metrics("a")), pause=3)  # made once a minute
+    found = {name.partition("{")[0] for name in stack.metrics(stack.primary)}
+    assert used - found == {"postgres_replica_lag_bytes"}
 
 
 def test_a_stack_reaches_only_its_own_database(stack):

@@ -1,6 +1,7 @@
 """Three members under failures, while a client numbers its writes."""
 
 import signal
+import time
 from unittest.mock import ANY
 
 import pytest
@@ -123,6 +124,9 @@ def test_a_replica_catches_up_after_two_promotions_in_one_wal_segment(stack):
     stack.swarm.stop([stack.members[away]])
     with stack.losing_nothing("first promotion"):
         stack.members[first].admin("switchover")
+    # Patroni promotes only a replica that it has recorded as synchronous since the switchover.
+    time.sleep(6)  # three of its cycles
+    until(lambda: "Quorum" in stack.member.output("patronictl", "-c", "/tmp/patroni.yml", "list"))
     stack.swarm.stop([stack.members[second]], signal.SIGKILL)
     until(lambda: stack.metrics(first)["postgres_primary"])
     with stack.losing_nothing("second promotion"):  # a commit needs the returning replica

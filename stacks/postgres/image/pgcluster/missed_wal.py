@@ -26,7 +26,7 @@ def drop_lost_slots() -> None:
         dropped = server.run(
             "SELECT slot_name, pg_terminate_backend(active_pid, 5000), "
             "pg_drop_replication_slot(slot_name) FROM pg_replication_slots "
-            "WHERE wal_status = 'lost' AND slot_type = 'physical' AND NOT temporary"
+            "WHERE invalidation_reason IS NOT NULL AND slot_type = 'physical' AND NOT temporary"
         )
         for name, *_results in dropped:
             log(f"the replication slot {name} had lost its WAL, and is created anew")
