@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from . import compose
@@ -96,10 +96,17 @@ def _port(entry: Any) -> Any:
     return f"{address}:{published}:{port.get('target')}/{port.get('protocol') or 'tcp'}"
 
 
-def report_ports(draft: Draft, drafts: Mapping[str, Draft]) -> None:
+def report_ports(
+    draft: Draft, drafts: Mapping[str, Draft], edge_only: Collection[tuple[str, str]]
+) -> None:
     """Name what differs about a service's ports. Raises ComposeError."""
     service = draft.parsed()
-    if meshed := {port.target for port in service.ports if port.mode == "ingress"}:
+    published = [
+        port
+        for port in service.ports
+        if port.protocol != "tcp" or (draft.name, str(port.target)) not in edge_only
+    ]
+    if meshed := {port.target for port in published if port.mode == "ingress"}:
         # Mail and DNS servers often trust private addresses, and would then trust everybody.
         rule = DROPPED if meshed & {25, 53} else DIFFERS
         remedy = "If it needs their own, use a route, or publish with `mode: host`."

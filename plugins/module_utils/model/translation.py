@@ -40,6 +40,7 @@ class Settings:
     profiles: Collection[str] = ()
     routes: Mapping[str, int] = field(default_factory=dict)
     jobs: Collection[str] = ()
+    edge_only: Collection[tuple[str, str]] = ()  # each service and port that a route unpublishes
 
     @classmethod
     def of(cls, definition: Mapping[str, Any], values: Mapping[str, str]) -> Settings:
@@ -51,7 +52,12 @@ class Settings:
             if str(route.get("port")).isdecimal() and not route.get("redirect")
         }
         jobs = [*as_list(definition.get("before")), *as_mapping(definition.get("schedule"))]
-        return cls(values, [str(name) for name in profiles], routes, jobs)
+        edge_only = [
+            (str(route.get("service")), str(route.get("port")))
+            for route in map(as_mapping, as_list(definition.get("routes")))
+            if str(route.get("edge_only")).lower() == "true"
+        ]
+        return cls(values, [str(name) for name in profiles], routes, jobs, edge_only)
 
 
 @dataclass
@@ -160,7 +166,7 @@ class _Services:
     def linked(self, draft: Draft) -> None:
         mounts.share_volumes(draft, self.drafts)
         networks.translate_names(draft, self.drafts)
-        networks.report_ports(draft, self.drafts)
+        networks.report_ports(draft, self.drafts, self.settings.edge_only)
 
     def running(self, draft: Draft) -> None:
         if draft.notes.is_job:

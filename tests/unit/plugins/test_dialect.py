@@ -294,3 +294,13 @@ def test_a_port_of_the_edge_is_taken_until_the_route_is_edge_only(edge_only, err
     document = stack_file.completed(FILES["edge-port"][MAIN], {}, {}, {}, {}, labels)
     found = lint.lint(compose.parse(document), "shop", lint.Swarm(stacks=frozenset({"edge"})))
     assert [item.rule for item in found if "edge_only" in item.remedy] == errors
+
+
+@pytest.mark.parametrize(
+    ("edge_only", "more", "remarks"),
+    [(True, [], 0), (False, [], 1), (True, ["2222:22"], 1), (True, ["8080:80/udp"], 1)],
+)
+def test_a_port_that_edge_only_removes_gets_no_advice(tmp_path, edge_only, more, remarks):
+    routed = [{**ROUTES[0], "edge_only": edge_only}]
+    stack = read(tmp_path, web(ports=["8080:80", *more]), routes=routed)
+    assert [found.rule for found in stack.remarks].count("compose-differs") == remarks
