@@ -49,6 +49,7 @@ node:
   type: str
 volumes:
   description: C(driver), C(options) without passwords and C(empty) by name; no keys if missing.
+    C(compose) has the running containers of Docker Compose that can write to it.
   returned: success
   type: dict
 paths:
@@ -80,7 +81,19 @@ def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
         return {}
     mount = Mount("volume", name, "", driver=found["Driver"], options=found.get("Options") or {})
     empty = mount.is_plain and folders.is_empty(found["Mountpoint"])
-    return {"driver": mount.driver, "options": masked(mount.options), "empty": empty}
+    # Images that Compose built have its project label too, but only its containers have this one.
+    filters = {"volume": [name], "label": ["com.docker.compose.config-hash"]}
+    writers = [
+        container["Names"][0].lstrip("/")
+        for container in engine.get("/containers/json", filters=filters)
+        if any(one.get("Name") == name and one["RW"] for one in container["Mounts"])
+    ]
+    return {
+        "driver": mount.driver,
+        "options": masked(mount.options),
+        "empty": empty,
+        "compose": writers,
+    }
 
 
 def try_writes(wanted: list[dict[str, Any]]) -> tuple[str, dict[str, str]]:

@@ -177,6 +177,7 @@ def check(release: Release, hooked: bool = False) -> Outcome:
                 outcome.findings += _check_missing(release, service, mount, usable)
             outcome.findings += _check_left_behind(release, service, mount, places)
             outcome.findings += _other_options(release, service, mount, places)
+            outcome.findings += _used_by_compose(release, service, mount, places)
             outcome.findings += _unwritable(release, service, mount, usable)
     return outcome
 
@@ -428,6 +429,20 @@ def _other_options(
         )
         remedy = "Give the volume a new `name` in the stack file. The old one stays as it is."
         yield _finding("volume-options", service, text, remedy)
+
+
+def _used_by_compose(
+    release: Release, service: Service, mount: Mount, places: Sequence[Node]
+) -> Iterator[Finding]:
+    """Report a second writer: a Compose project with the stack's name has the same volumes."""
+    if mount.external or mount.read_only or release.is_mounted(mount):
+        return
+    for node in places:
+        entry = release.seen.get(node.name, {}).get("volumes", {}).get(mount.name) or {}
+        if writers := ", ".join(entry.get("compose", ())):
+            text = f"its volume {mount.name} on {node.name} is in use by {writers} of Compose"
+            remedy = "Stop that project first: docs/coming-from-compose.md."
+            yield _finding("volume-in-use", service, text, remedy)
 
 
 def _options(options: Mapping[str, str]) -> str:

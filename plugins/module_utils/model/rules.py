@@ -163,6 +163,7 @@ RULES: dict[str, Rule] = {
     ),
     "data-left-behind": _error("a change after which a service would find other data than before"),
     "volume-options": _error("a volume that a node has with other options than the file's"),
+    "volume-in-use": _error("a volume that is new to the stack, and that Compose still writes to"),
     "volume-external": _warning("an external volume that no node has"),
     "volume-unwritable": _error("shared storage or NFS that an eligible node cannot write to"),
     "volume-unknown": _warning("a volume in definition.yml that the stack file does not have"),

@@ -215,6 +215,18 @@ GUARDED = {
         },
         [*LEFT, "volume-options"],
     ),
+    "Compose still runs on the volume": (
+        file(),
+        cluster(),
+        {"w1": {"s_data": {**FULL, "compose": ["s-web-1"]}}},
+        ["volume-in-use"],
+    ),
+    "an external volume may be shared with Compose": (
+        file(one(W1), OLD),
+        cluster(),
+        {"w1": {"old": {**FULL, "compose": ["s-web-1"]}}},
+        [],
+    ),
     "an external volume elsewhere": (file(one(W2), OLD), cluster(), {"w1": {"old": FULL}}, LEFT),
     "an external volume on one of the nodes": (
         file(body=OLD),

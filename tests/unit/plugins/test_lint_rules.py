@@ -576,7 +576,7 @@ def test_every_rule_has_a_case() -> None:
     # entries without a use.
     elsewhere = {"place-away", "ignore-unused", "route-neighbour"}
     # test_data.py has those that need the nodes' disks or definition.yml.
-    elsewhere |= {"data-left-behind", "bind-missing"}
+    elsewhere |= {"data-left-behind", "bind-missing", "volume-in-use"}
     elsewhere |= {f"volume-{end}" for end in ("options", "external", "unwritable", "unknown")}
     # The reader of plain stack files finds these.
     elsewhere |= {"bind-carried", "bind-data", "bind-written", "network-bridge", "ignored-key"}
