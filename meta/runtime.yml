@@ -20,6 +20,7 @@ action_groups:
     - _task_stats_info
     - _volume_backup_info
     - _volume_copy
+    - _volume_import
     - _volume_move_plan
     - _volume_probe
     - _volume_restore
@@ -130,6 +131,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _volume_copy:
       action_plugin: monsterstack.swarm._volume_restore
+    _volume_import:
+      action_plugin: monsterstack.swarm._print_failure
     _volume_move_plan:
       action_plugin: monsterstack.swarm._print_failure
     # Old names; docs/upgrading.md lists them.

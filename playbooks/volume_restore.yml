@@ -73,52 +73,17 @@
     - name: Replace the data
       when: __plan.hosts | length > 0
       block:
-        - name: Send the archive's volumes to their nodes
-          when: archive is defined and not ansible_check_mode
-          block:
-            - name: Unpack the volumes on the controller
-              monsterstack.swarm.sealed_archive:
-                <<: *archives
-                state: unpacked
-                archives: "{{ __opened.archives | map(attribute='path') }}"
-                members: "{{ __plan.hosts.values() | flatten | map(attribute='file') }}"
-              run_once: true
-
-            - name: Create a temporary folder on the node
-              ansible.builtin.file:
-                path: /var/lib/monsterstack-swarm-archive
-                state: directory
-                mode: "0711"
-              when: __own | length > 0
-
-            - name: Copy the volumes to the node
-              ansible.builtin.copy:
-                src: "{{ __unpacked }}/{{ item.file }}"
-                dest: /var/lib/monsterstack-swarm-archive/{{ item.name }}.tar
-                mode: "0600"
-              loop: "{{ __own }}"
-              loop_control:
-                label: "{{ item.name }}"
-              diff: false
-
-        - name: Restore into scratch volumes, while the services run
-          monsterstack.swarm._volume_restore:
-            state: staged
-            volumes: "{{ __own }}"
-          when: __own | length > 0
-
-        - name: Stop the services
-          monsterstack.swarm._volume_services:
-            state: stopped
-            services: "{{ __plan.stop }}"
-          delegate_to: "{{ survey_plan.primary }}"
+        - name: Unpack the volumes on the controller
+          monsterstack.swarm.sealed_archive:
+            <<: *archives
+            state: unpacked
+            archives: "{{ __opened.archives | map(attribute='path') }}"
+            members: "{{ __plan.hosts.values() | flatten | map(attribute='file') }}"
           run_once: true
+          when: archive is defined and not ansible_check_mode
 
-        - name: Move the present data aside, and the restored data in
-          monsterstack.swarm._volume_restore:
-            state: replaced
-            volumes: "{{ __own }}"
-          when: __own | length > 0
+        - name: Stop the services and exchange the data
+          ansible.builtin.import_tasks: tasks/volumes_replace.yml
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:
@@ -136,38 +101,5 @@
           run_once: true
           when: archive is defined
 
-    - name: Start the services
-      monsterstack.swarm._volume_services:
-        state: started
-        services: "{{ __plan.start }}"
-      register: __started
-      delegate_to: "{{ survey_plan.primary }}"
-      run_once: true
-      when: __plan.start | length > 0
-
-    - name: Wait until the services are healthy
-      monsterstack.swarm.stack_verdict:
-        stack: "{{ __stack }}"
-        services: "{{ __own_started }}"
-        timeout: "{{ stack_timeout | default(0) | int or omit }}"
-        patience: "{{ stack_patience | default(90) }}"
-      register: __verdict
-      delegate_to: "{{ survey_plan.primary }}"
-      run_once: true
-      vars:
-        __own_started: "{{ hostvars[survey_plan.primary].survey_host.stacks[__stack].services | map('regex_replace', '^', __stack ~ '_')
-          | select('in', __started.services) | map('regex_replace', '^' ~ __stack ~ '_', '') | list }}"
-      when: __started is changed and __own_started | length > 0
-
-    - name: Print the state of the services
-      monsterstack.swarm.say:
-        lines: "{{ __verdict.summary }}"
-      run_once: true
-      when: __verdict is not skipped
-
-    - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
-        scope: cluster
-        state: released
-      delegate_to: "{{ survey_plan.primary }}"
-      run_once: true
+    - name: Start the services and unlock the cluster
+      ansible.builtin.import_tasks: tasks/volumes_resume.yml

@@ -11,7 +11,7 @@
 # playbooks  the playbooks that read the variable, from -e only; other playbooks reject it
 # inventory  true instead of playbooks: a setting that an inventory may have too, so every playbook takes it
 # affects    the playbooks whose help lists such a setting; the others accept it too
-# scoped     true for a variable of init.yml whose name other playbooks leave to the user
+# scoped     true for a variable whose name other playbooks leave to the user
 # several    true for a path or text that may be several, separated by commas
 # asks       true if the command monsterstack asks for confirmation when the variable is set
 #
@@ -31,6 +31,7 @@ playbooks:
   lint.yml: checks the stack file for problems on this cluster
   probe.yml: sends requests through every node and counts the failures
   volume_move.yml: moves a volume and its services to another node or to the shared storage
+  volume_import.yml: copies a folder, a tar file or a Compose volume into a stack's volume
   teardown.yml: removes the stack
   maintenance.yml: drains one node at a time to reboot, patch, upgrade or reconfigure it
   rebalance.yml: spreads tasks over new or recovered nodes
@@ -105,6 +106,14 @@ commands:
   adopt.yml: {optional: [stack]}
   rotate_secrets.yml: {name: rotate secrets, asks: true}
   volume_move.yml: {name: volume move, required: [volume, to], suggests: {to: [shared]}, asks: true}
+  volume_import.yml:
+    name: volume import
+    required: [volume]
+    explains:
+      volume: the stack's volume, by its name in the stack file
+      node: the node that has the source
+      to: the node that gets a source from the controller, if several could
+    asks_if: {aside: "true"}
   teardown.yml: {optional: [stack], asks: true}
   maintenance.yml:
     required: [do]
@@ -167,7 +176,8 @@ words:
       [adopt.yml, backup.yml, doctor.yml, exec.yml, export_credentials.yml, init.yml, jobs.yml, lint.yml, logs.yml,
        maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, postgres.yml, probe.yml,
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
-       scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml]
+       scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
+       volume_import.yml]
   stacks_dir:
     kind: path
     help: the folder that contains the stacks; by default the bundled ones
@@ -176,7 +186,7 @@ words:
       [adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -186,7 +196,7 @@ words:
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       volume_restore.yml]
+       volume_restore.yml, volume_import.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -276,7 +286,7 @@ words:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       registry_prune.yml, volume_restore.yml, postgres.yml]
+       registry_prune.yml, volume_restore.yml, postgres.yml, volume_import.yml]
   skip_checks:
     kind: names
     help: checks of preflight, the lint and the doctor whose errors become warnings; the inventory may give a list
@@ -285,7 +295,7 @@ words:
       [adopt.yml, backup.yml, doctor.yml, lint.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, postgres.yml, rebalance.yml, recover_quorum.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
   recreate:
     kind: names
     asks: true
@@ -357,7 +367,7 @@ words:
     inventory: true
     affects:
       [node_replace.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml,
-       site.yml, start.yml, stop.yml, volume_move.yml, volume_restore.yml]
+       site.yml, start.yml, stop.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
   stack_patience:
     kind: whole
     least: 0
@@ -367,7 +377,7 @@ words:
     inventory: true
     affects:
       [node_replace.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, volume_move.yml, volume_restore.yml]
+       start.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
   confirm:
     kind: name
     help: the name of the stack that is removed
@@ -381,11 +391,21 @@ words:
   volume:
     kind: text
     help: the volume, by its name in the stack file; for volume_restore.yml also the path of a host folder
-    playbooks: [volume_move.yml, volume_restore.yml]
+    playbooks: [volume_move.yml, volume_restore.yml, volume_import.yml]
+  from_path:
+    kind: path
+    scoped: true
+    help: the folder or tar file to import; it is on the controller unless a node is named
+    playbooks: [volume_import.yml]
+  from_volume:
+    kind: text
+    scoped: true
+    help: the volume to import, by its name in Docker on a node
+    playbooks: [volume_import.yml]
   to:
     kind: name
     help: where the volume goes, a node or `shared`
-    playbooks: [volume_move.yml]
+    playbooks: [volume_move.yml, volume_import.yml]
   swarm:
     kind: bool
     asks: true
@@ -395,7 +415,7 @@ words:
   node:
     kind: names
     help: the nodes to work on, by their names in the inventory
-    playbooks: [maintenance.yml, node_remove.yml, node_replace.yml, postgres.yml]
+    playbooks: [maintenance.yml, node_remove.yml, node_replace.yml, postgres.yml, volume_import.yml]
   do:
     kind: text
     help: the operation on each node, one of reboot, restart, patch, upgrade, engine, nothing, or a task file;
@@ -444,8 +464,8 @@ words:
   aside:
     kind: bool
     default: false
-    help: moves existing data to a separate volume before the restore
-    playbooks: [restore.yml]
+    help: moves existing data to a separate volume before it is replaced
+    playbooks: [restore.yml, volume_import.yml]
   without:
     kind: names
     help: stacks that are in no archive and may start with empty volumes
@@ -472,8 +492,8 @@ words:
   again:
     kind: bool
     default: false
-    help: restores a volume even if its last restore used the same backup
-    playbooks: [volume_restore.yml]
+    help: fills a volume even if its last restore or import had the same source
+    playbooks: [volume_restore.yml, volume_import.yml]
   only:
     kind: text
     one_of: [volumes]
@@ -544,7 +564,7 @@ words:
       [adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       registry_prune.yml, volume_restore.yml]
+       registry_prune.yml, volume_restore.yml, volume_import.yml]
   release_lock:
     kind: name
     asks: true

@@ -72,8 +72,11 @@ class ActionModule(ActionBase):
         operation = args["operation"]
         # Read as a file: as a variable it would come with everything that is evaluated beside it.
         words, playbooks = vocabulary()
-        if operation != "init":
-            words = {name: word for name, word in words.items() if not word.scoped}
+        words = {
+            name: word
+            for name, word in words.items()
+            if not word.scoped or f"{operation}.yml" in word.playbooks
+        }
         phrases = [name for name, word in words.items() if word.kind == "phrase"]
         typed, taken = whole_phrases(_compat.extra_variables(), phrases)
         others = self._templar.template(task_vars.get("other_variables") or [])

@@ -37,13 +37,16 @@ options:
         type: str
         required: true
       source:
-        description: The ID of a snapshot, or the name of an archive.
+        description: The ID of a snapshot, the name of an archive, or an import's fingerprint.
         type: str
         required: true
       file:
         description: Set for an archive. The data is then in C(NAME.tar) in O(folder).
         type: str
         default: ""
+      imported:
+        description: The volume or path that an import copies. Without C(file) it is on this node.
+        type: str
       aside:
         description: The new volume that gets the present data.
         type: str
@@ -92,44 +95,40 @@ network:
   type: dict
 """
 
-import contextlib
 import fcntl
 import json
 import os
 import re
 import shutil
-import socket
 import tarfile
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import backups, commands, folders, progress
+from ..module_utils.engine import backups, commands, folders, import_source, progress
 from ..module_utils.engine.backups import BackupError
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
+from ..module_utils.engine.volume_folders import (
+    MARK,
+    STORAGE_SECONDS,
+    bound_folder,
+    command,
+    is_plain,
+    need_space,
+    opened,
+)
 from ..module_utils.model import mounts
 from ..module_utils.model.api import Api
 
 SERVICE = "com.docker.swarm.service.name"
 SCRATCH = ".restoring"  # the suffix of a scratch volume's name
-# This file lies beside the volume's data, so that it is removed with the volume.
-MARK = "restored.json"
-STORAGE_SECONDS = "60"
 MOUNTS = Path("/proc/self/mounts")
 # The arguments of find that match sockets, pipes and devices.
 SPECIAL = ("(", "-type", "s", "-o", "-type", "p", "-o", "-type", "b", "-o", "-type", "c", ")")
-
-
-def command(*words: str) -> str:
-    """Run a program and return its output. Raises BackupError."""
-    code, output, errors = commands.run(words)
-    if code:
-        raise BackupError(" ".join(errors.split())[:500] or f"{words[-1]} does not respond.")
-    return output
 
 
 def found(engine: Engine) -> dict[str, Any]:
@@ -202,53 +201,6 @@ def host_path(name: str, scratch: Path) -> Path:
     return path
 
 
-def bound_folder(volume: Api) -> str:
-    """Return the host's folder behind a volume, or an empty text."""
-    options = volume.get("Options") or {}
-    return options["device"] if {"bind", "rbind"} & set(options.get("o", "").split(",")) else ""
-
-
-def is_plain(volume: Api) -> bool:
-    """Whether the data is a folder of the engine that can be renamed."""
-    data = volume["Mountpoint"]
-    return not (volume.get("Options") or os.path.islink(data) or os.path.ismount(data))
-
-
-@contextlib.contextmanager
-def opened(volume: Api) -> Iterator[Path]:
-    """Yield the data folder of a volume that is not plain, mounted as the engine would."""
-    options = volume.get("Options") or {}
-    if bound_folder(volume) or "device" not in options:
-        folder = bound_folder(volume) or volume["Mountpoint"]
-        command("timeout", "-s", "KILL", STORAGE_SECONDS, "stat", "-f", f"{folder}/.")
-        yield Path(folder).resolve()
-        return
-    flags = re.sub(
-        r"\baddr=([^,:]+)(?=,|$)",
-        lambda match: f"addr={socket.gethostbyname(match[1])}",
-        options.get("o", "rw"),
-    )
-    folder = tempfile.mkdtemp(prefix="swarm-restore.", dir=backups.LOCK.parent)
-    try:
-        mount = ("mount", "-i", "-t", options["type"], "-o", flags, options["device"], folder)
-        command("timeout", "-s", "KILL", STORAGE_SECONDS, *mount)
-        try:
-            yield Path(folder)
-        finally:
-            command("umount", folder)
-    finally:
-        os.rmdir(folder)
-
-
-def need_space(size: int, folder: Path, what: str) -> None:
-    free = shutil.disk_usage(folder).free
-    if size + folders.SPARE_BYTES > free:
-        raise BackupError(
-            f"{what} needs {(size + folders.SPARE_BYTES) >> 20} MiB, and {folder} has "
-            f"{free >> 20} MiB free: free space there."
-        )
-
-
 def scratch_of(name: str) -> str:
     return mounts.volume_stem(name) + SCRATCH
 
@@ -268,7 +220,11 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
     path = host_path(name, scratch) if name.startswith("/") else None
     root, fetched = scratch / "root", scratch / "fetched"
     fetched.mkdir()
-    if wanted["file"]:
+    if wanted.get("imported") and wanted["file"]:
+        import_source.unpack(tar_folder / f"{name}.tar", root)
+    elif wanted.get("imported"):
+        import_source.copy(engine, wanted["imported"], wanted["source"], root)
+    elif wanted["file"]:
         file = tar_folder / f"{name}.tar"
         need_space(file.stat().st_size, scratch, "the restored data")
         with tarfile.open(file) as tar:
@@ -382,6 +338,8 @@ def replace(engine: Engine, wanted: Api) -> None:
     mark.write_text(json.dumps({"name": name, "source": wanted["source"], "time": time.time()}))
     unfinished.unlink()
     command("sync", "-f", str(mark))
+    if wanted.get("imported") and not any(aside.iterdir()):
+        engine.delete(f"/volumes/{wanted['aside']}")
 
 
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
@@ -392,7 +350,8 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     for wanted in [] if module.check_mode else volumes:
         try:
             if state == "staged":
-                progress.event(f"fetching the backup of {wanted['name']}")
+                what = wanted["imported"] or f"the backup of {wanted['name']}"
+                progress.event(f"fetching {what}")
                 stage(engine, wanted, folder)
             elif state == "replaced":
                 progress.event(f"replacing the data of {wanted['name']}")
@@ -438,6 +397,7 @@ def main() -> None:
                     "name": {"type": "str", "required": True},
                     "source": {"type": "str", "required": True},
                     "file": {"type": "str", "default": ""},
+                    "imported": {"type": "str"},
                     "aside": {"type": "str", "required": True},
                     "create": {"type": "dict"},
                 },

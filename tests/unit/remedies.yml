@@ -77,6 +77,7 @@ systemctl restart docker:
 -e aside:
   test: "tests/unit/plugins/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
   where:
+    - plugins/module_utils/cluster/imports.py
     - plugins/module_utils/cluster/restore_plan.py
     - plugins/modules/node_archive.py
 -e data=lost:

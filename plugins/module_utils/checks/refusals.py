@@ -270,6 +270,22 @@ def _volume_move(asked: Asked) -> list[str]:
     return []
 
 
+def _volume_import(asked: Asked) -> list[str]:
+    typed = asked.typed
+    if "volume" not in typed or ("from_path" in typed) == ("from_volume" in typed):
+        return ["Name the volume, and one source: -e from_path=FOLDER or -e from_volume=NAME."]
+    for word in ("node", "to"):
+        if word in typed and typed[word] not in asked.nodes:
+            return [f"{word}={typed[word]}: name one of {_listed(asked.nodes)}."]
+    if "to" in typed and {"node", "from_volume"} & set(typed):
+        return ["to: a source on a node is imported on that node. Move the volume afterwards."]
+    if "/" in str(typed.get("from_volume", "")):
+        return ["from_volume takes a name. For a folder, use -e from_path=FOLDER."]
+    if "node" in typed and not str(typed.get("from_path", "/")).startswith("/"):
+        return [f"from_path={typed['from_path']}: a path on a node must be absolute."]
+    return []
+
+
 def _jobs(asked: Asked) -> list[str]:
     operation, known = asked.typed.get("do", "list"), ("list", "logs", "run")
     if operation not in known:
@@ -325,6 +341,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "rolling_update": _rolling_update,
     "scale": _scale,
     "teardown": _teardown,
+    "volume_import": _volume_import,
     "volume_move": _volume_move,
     "volume_backup": _volume_backup,
     "volume_restore": _volume_restore,

@@ -189,7 +189,10 @@ class _Carrier:
             self._replace(bind, {**mount, "read_only": True} if bind.read_only else mount)
         text = f"{first.shown} is data, and becomes the volume {name}"
         if filled:
-            remedy = "Mount it with :ro if the service only reads them, or copy them in yourself."
+            remedy = (
+                "Mount it with :ro if the service only reads them, or copy them in with "
+                "'monsterstack volume import'."
+            )
             self._warn(first, f"{text}; the files in that folder are not copied", remedy)
         else:
             self.stack.remarks.append(notice(f"service {first.service}", text, "bind-data"))

@@ -1,0 +1,39 @@
+---
+# For volume_restore.yml and volume_import.yml. __own is this host's part of __plan, and __unpacked has its tar files.
+- name: Send the tar files to their nodes
+  when: __own | selectattr('file') | length > 0 and not ansible_check_mode
+  block:
+    - name: Create a temporary folder on the node
+      ansible.builtin.file:
+        path: /var/lib/monsterstack-swarm-archive
+        state: directory
+        mode: "0711"
+
+    - name: Copy the volumes to the node
+      ansible.builtin.copy:
+        src: "{{ __unpacked }}/{{ item.file }}"
+        dest: /var/lib/monsterstack-swarm-archive/{{ item.name }}.tar
+        mode: "0600"
+      loop: "{{ __own }}"
+      loop_control:
+        label: "{{ item.name }}"
+      diff: false
+
+- name: Fill the scratch volumes, while the services run
+  monsterstack.swarm._volume_restore:
+    state: staged
+    volumes: "{{ __own }}"
+  when: __own | length > 0
+
+- name: Stop the services
+  monsterstack.swarm._volume_services:
+    state: stopped
+    services: "{{ __plan.stop }}"
+  delegate_to: "{{ survey_plan.primary }}"
+  run_once: true
+
+- name: Move the present data aside, and the new data in
+  monsterstack.swarm._volume_restore:
+    state: replaced
+    volumes: "{{ __own }}"
+  when: __own | length > 0

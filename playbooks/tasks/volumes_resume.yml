@@ -1,0 +1,37 @@
+---
+# After volumes_replace.yml.
+- name: Start the services
+  monsterstack.swarm._volume_services:
+    state: started
+    services: "{{ __plan.start }}"
+  register: __started
+  delegate_to: "{{ survey_plan.primary }}"
+  run_once: true
+  when: __plan.start | length > 0
+
+- name: Wait until the services are healthy
+  monsterstack.swarm.stack_verdict:
+    stack: "{{ __stack }}"
+    services: "{{ __own_started }}"
+    timeout: "{{ stack_timeout | default(0) | int or omit }}"
+    patience: "{{ stack_patience | default(90) }}"
+  register: __verdict
+  delegate_to: "{{ survey_plan.primary }}"
+  run_once: true
+  vars:
+    __own_started: "{{ hostvars[survey_plan.primary].survey_host.stacks[__stack].services | default([])
+      | map('regex_replace', '^', __stack ~ '_') | select('in', __started.services) | map('regex_replace', '^' ~ __stack ~ '_', '') | list }}"
+  when: __started is changed and __own_started | length > 0
+
+- name: Print the state of the services
+  monsterstack.swarm.say:
+    lines: "{{ __verdict.summary }}"
+  run_once: true
+  when: __verdict is not skipped
+
+- name: Unlock the cluster
+  monsterstack.swarm.stack_lock:
+    scope: cluster
+    state: released
+  delegate_to: "{{ survey_plan.primary }}"
+  run_once: true
