@@ -24,7 +24,7 @@
       archive_stacks: "{{ __inputs_all | list }}"
       archive_state: "{{ only is not defined }}"
       archive_volumes: "{{ ([{'name': 'registry_data', 'service': 'registry'}] if __run.managed_registry
-        and only is not defined else []) + __inputs_all.values() | map(attribute='backup') | flatten }}"
+        and only is not defined else []) + query('monsterstack.swarm._context', 'archived_volumes')[0] }}"
       archive_prune_registry: "{{ __run.registry if prune | default(true) | bool else '' }}"
       archive_keep: "{{ __run.backup_keep }}"
       archive_force: "{{ __force }}"

@@ -44,7 +44,7 @@ options:
         type: str
         required: true
       service:
-        description: Full name of the service that uses it. Needed to look and to pack.
+        description: Full name of the service that uses it. If empty, any service counts.
         type: str
       before:
         description: Command that is run in the service's container before the copy.
@@ -178,7 +178,7 @@ from ..module_utils.engine.downtime import (
 )
 from ..module_utils.engine.host import summarise_node
 from ..module_utils.engine.system import free_bytes
-from ..module_utils.engine.tar_files import ArchiveError, pack, size_of, unpack
+from ..module_utils.engine.tar_files import ArchiveError, pack, pack_at_rest, size_of, unpack
 from ..module_utils.engine.volume_users import (
     SERVICE_LABEL,
     as_mounted,
@@ -333,11 +333,19 @@ class Archiver:
         name = volume["name"]
         progress.event(f"copying the volume {name}")
         inspected = self.engine.get(f"/volumes/{as_mounted(self.engine, volume)['name']}")
+        source, target = Path(inspected["Mountpoint"]), self.folder / f"{name}.tar"
         try:
             if volume["before"]:
                 why = f"the command before the copy of {name}"
                 execute(self.engine, container, volume["before"], why)
-            packed = pack(Path(inspected["Mountpoint"]), self.folder / f"{name}.tar")
+                packed = pack(source, target)
+            else:
+                packed, was_at_rest = pack_at_rest(source, target)
+                if not was_at_rest:
+                    self.module.warn(
+                        f"{name} changed during its copy, so a database in that copy may not open. "
+                        "Dump the database with `before` under `backup` in definition.yml."
+                    )
         finally:
             if volume["after"]:
                 why = f"the command after the copy of {name}"

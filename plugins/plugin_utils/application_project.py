@@ -42,6 +42,7 @@ stack_definition:
       edge_only: true  # the nodes do not publish this port
   settings: {{port: 0}}  # checks go through the route
   print_url: true
+  backup_all: true  # an archive takes every volume
   auto_tag: true  # a deploy without a tag builds the changed sources
   tag_variable: RELEASE_TAG  # TAG keeps the value that it has under Compose
 """

@@ -20,7 +20,7 @@ from ansible.template import Templar
 
 from ..module_utils.checks import definition_names
 from ..module_utils.checks.edge import check_edge_values
-from ..module_utils.cluster import certificates
+from ..module_utils.cluster import backup, certificates
 from ..module_utils.cluster.context import (
     ClusterContext,
     Endpoint,
@@ -216,6 +216,12 @@ class Context:
                 inputs["build"], inputs["folder"], run, auto_tag.project_paths(inputs, run.here)
             )
         return stacks
+
+    @property
+    def archived_volumes(self) -> list[Mapping[str, Any]]:
+        """The stacks' volumes that backup.yml saves."""
+        running = self.hosts.facts(self.hosts.primary).get("stacks") or {}
+        return backup.volumes_to_archive(self.stacks, running)
 
     @property
     def urls(self) -> list[str]:

@@ -355,7 +355,7 @@ def _resolve_stack(
     return {
         # A key that StackConfig takes as it is written needs no field in Inputs.
         **{key.name: definition[key.name] for key in fields(StackConfig) if key.name in definition},
-        **{key: True for key in ("auto_tag", "print_url") if flag(definition, key)},
+        **{key: True for key in ("auto_tag", "backup_all", "print_url") if flag(definition, key)},
         **encode(inputs),
         "files": described.files,
         "passed_over": described.passed_over,

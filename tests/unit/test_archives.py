@@ -14,6 +14,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive
     Keys,
     read,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import (
+    summarise_services,
+)
+from tests.unit.plugins.test_backup import DATA, mounting
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
 
 HOSTS = {name: {"ansible_host": f"192.0.2.{at}"} for at, name in enumerate(("m1", "m2", "w1"), 1)}
@@ -291,3 +295,14 @@ def test_only_the_one_manager_becomes_a_cluster_of_one(tmp_path: Path) -> None:
     # In the order in which the hosts answered.
     included = re.findall(rf"included: {OURS}[.]swarm for (.+)\n", done.output)
     assert [sorted(one.split(", ")) for one in included] == [["m2"], ["m1", "m2", "w1"]]
+
+
+def test_backup_all_copies_a_volume_that_only_the_cluster_knows(tmp_path, monkeypatch):
+    folder = tmp_path / "stacks/shop"
+    folder.mkdir(parents=True)
+    (folder / "compose.yml").write_text("services: {db: {image: 'db:1'}}")
+    (folder / "definition.yml").write_text("stack_definition: {dialect: compose, backup_all: true}")
+    monkeypatch.setitem(INFO, "stacks", summarise_services([mounting("db")]))
+    done = Backup(tmp_path, "-e", f"stack=shop stacks_dir={folder.parent} only=volumes").done
+    assert done.code == 0, done.output
+    assert done.of("backup_plan")[0]["args"]["volumes"] == [DATA]

@@ -76,6 +76,25 @@ class BackupPlan:
     notices: list[str] = field(default_factory=list)
 
 
+def volumes_to_archive(
+    stacks: Mapping[str, Mapping[str, Any]], running: Mapping[str, Any]
+) -> list[Mapping[str, Any]]:
+    """Return the stacks' `backup` entries, and with `backup_all` one for each other plain volume.
+
+    `running` is host_info's `stacks`. An entry has no service if no task needs to run with its
+    volume, as after a job.
+    """
+    listed = [entry for inputs in stacks.values() for entry in inputs["backup"]]
+    users: dict[str, str] = {}
+    for stack in (name for name, inputs in stacks.items() if inputs.get("backup_all")):
+        for name, service in running.get(stack, {}).get("services", {}).items():
+            is_due = service["stopped"] or not (service["may_end"] or service["replicas"] == 0)
+            for volume in service["plain_volumes"]:
+                users[volume] = users.get(volume) or (f"{stack}_{name}" if is_due else "")
+    others = sorted(users.keys() - {entry["name"] for entry in listed})
+    return [*listed, *({"name": name, "service": users[name]} for name in others)]
+
+
 def plan_backup(
     hosts: Sequence[Host],
     looked: Mapping[str, Mapping[str, Any]],
@@ -113,6 +132,10 @@ def plan_backup(
         return plan
     leader = next((h for h in managers if by_id[h.swarm["node_id"]]["leader"]), managers[0])
     chosen = leader
+    unused = [volume for volume in volumes if not _nodes_with(volume["name"], looked)]
+    if idle := [volume["name"] for volume in unused if not volume["service"]]:
+        plan.notices.append(f"not kept, because no running task uses them: {', '.join(idle)}.")
+    volumes = [volume for volume in volumes if volume["name"] not in idle]
     if state:
         total = quorum.managers(nodes).total
         chosen = _choose_manager(plan, managers, leader, total, looked, force)
@@ -126,7 +149,7 @@ def plan_backup(
         )
     others_up = [h for h in (leader, *managers) if h.name != plan.copied_from]
     plan.through = (others_up or [leader])[0].name
-    lacks = [volume for volume in volumes if not _nodes_with(volume["name"], looked)]
+    lacks = [volume for volume in unused if volume["service"]]
     if copied := [volume["name"] for volume in volumes if volume not in lacks]:
         plan.steps.append(f"copies {', '.join(copied)}")
     if state and chosen.swarm.get("autolock"):
@@ -154,7 +177,7 @@ def plan_backup(
     stored = _volume_index(chosen)
     kept = {volume["name"] for volume in volumes}
     mounted = [name for covered in stacks for name in stored["stacks"].get(covered, [])]
-    plan.notices += _omission_notices(mounted, looked, stacks, kept)
+    plan.notices += _omission_notices(mounted, looked, stacks, {*kept, *idle})
     plan.notices += [
         f"not kept: the data of the stack {other} ({', '.join(names)}). They need a run of their "
         f"own: backup.yml -e stack={other}."

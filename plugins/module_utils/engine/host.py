@@ -126,14 +126,14 @@ def summarise_services(services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     Services of no stack are listed under "". `memory_bytes` and `cpus` are reservations. `volumes`
     names the writable local volumes. `stopped` means that stop.yml removed the tasks, and
     `under_way` that the last update may still roll back. `spec_sha256` is the hash of the Spec as
-    JSON with sorted keys.
+    JSON with sorted keys. `plain_volumes` are in the engine's own folder, writable or not.
     """
     stacks: dict[str, Any] = {}
     for service in services:
         spec = service["Spec"]
         stack = (spec.get("Labels") or {}).get(STACK_LABEL, "")
         template, mode = spec.get("TaskTemplate") or {}, spec.get("Mode") or {}
-        kind = mode_name(spec)
+        kind, restart = mode_name(spec), template.get("RestartPolicy") or {}
         cpus, memory = reservation(template)
         # The endpoint also has the ports that Swarm chose itself.
         ports = (service.get("Endpoint") or {}).get("Ports") or []
@@ -164,6 +164,8 @@ def summarise_services(services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
                 for mount in (template.get("ContainerSpec") or {}).get("Mounts") or []
                 if mount.get("Type") == "volume" and _writes_locally(mount)
             ),
+            "plain_volumes": sorted(one.name for one in mounts.of_spec(spec) if one.is_plain),
+            "may_end": kind.endswith("Job") or restart.get("Condition", "any") != "any",
             "stopped": stopped.is_stopped(spec),
             "under_way": (service.get("UpdateStatus") or {}).get("State") in objects.UNDER_WAY,
             "spec_sha256": hashlib.sha256(json.dumps(spec, sort_keys=True).encode()).hexdigest(),

@@ -8,10 +8,14 @@ import contextlib
 import hashlib
 import os
 import tarfile
+import time
 from pathlib import Path
 from typing import IO, Any
 
 from .private_files import private
+
+# A copy of changing files is made this often at most, and does not begin again after this time.
+COPIES, RETRY_SECONDS = 3, 60
 
 
 class ArchiveError(Exception):
@@ -72,6 +76,29 @@ def pack(source: Path, target: Path) -> dict[str, Any]:
     # sudo names who logged in: that user fetches the file, and nobody else may read it.
     os.chown(target, int(os.environ.get("SUDO_UID", os.getuid())), -1)
     return {"file": target.name, "sha256": digest, "bytes": output.size}
+
+
+def pack_at_rest(source: Path, target: Path) -> tuple[dict[str, Any], bool]:
+    """Pack a folder, and again if it changed meanwhile. Also return whether it was at rest.
+
+    Such a copy shows one moment, so a database recovers from it as it does from a power loss.
+    """
+    deadline, after = time.monotonic() + RETRY_SECONDS, _fingerprint(source)
+    for _copy in range(COPIES):
+        packed = pack(source, target)
+        before, after = after, _fingerprint(source)
+        if before == after or time.monotonic() > deadline:
+            break
+    return packed, before == after
+
+
+def _fingerprint(folder: Path) -> int:
+    total = 0
+    for path in folder.rglob("*"):
+        with contextlib.suppress(FileNotFoundError):
+            status = path.lstat()
+            total += hash((path, status.st_size, status.st_ctime_ns))
+    return total
 
 
 def unpack(source: Path, target: Path) -> None:

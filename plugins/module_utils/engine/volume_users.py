@@ -50,8 +50,11 @@ def written_mounts(containers: list[dict[str, Any]]) -> list[dict[str, str]]:
 
 
 def users_of(engine: Engine, volume: dict[str, Any]) -> list[str]:
-    """Return the ids of the service's running containers that mount the volume here."""
-    label = f"{SERVICE_LABEL}={volume['service']}"
+    """Return the ids of the service's running containers that mount the volume here.
+
+    Without a service, those of all services count.
+    """
+    label = f"{SERVICE_LABEL}={volume['service']}" if volume["service"] else SERVICE_LABEL
     found = engine.get("/containers/json", filters={"label": [label], "status": ["running"]})
     return [
         container["Id"]

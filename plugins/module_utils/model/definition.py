@@ -202,6 +202,7 @@ SCHEMA = Key(
                 },
             ),
         ),
+        "backup_all": Key("truth", "whether `backup.yml` also saves the unlisted local volumes"),
         "backup": Key(
             "list",
             "volumes that `backup.yml` saves",

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import (
     outdated,
     plan_backup,
+    volumes_to_archive,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restore_plan import (
@@ -741,3 +742,45 @@ def test_restore_refused(hosts: list[Host], manifests: list[dict[str, Any]], pie
     plan = restore(hosts, *manifests)
     assert len(plan.errors) == 1
     assert piece in plan.errors[0]
+
+
+def mounting(name, mount=(), mode=None, restart="any"):
+    """Return a service of the stack shop that mounts shop_data."""
+    mounts = [{"Type": "volume", "Source": "shop_data", **dict(mount)}]
+    template = {"ContainerSpec": {"Mounts": mounts}, "RestartPolicy": {"Condition": restart}}
+    spec = {"Name": f"shop_{name}", "Labels": {"com.docker.stack.namespace": "shop"}}
+    return {"Spec": {**spec, "Mode": mode or {"Global": {}}, "TaskTemplate": template}}
+
+
+JOB = mounting("job", mode={"ReplicatedJob": {}})
+IDLE, DUMPED = {**DATA, "service": ""}, {**DATA, "before": ["dump"]}
+TMPFS = {"VolumeOptions": {"DriverConfig": {"Options": {"type": "tmpfs"}}}}
+
+
+@pytest.mark.parametrize(
+    ("services", "keys", "expected"),
+    [
+        pytest.param([mounting("db")], {"backup_all": False}, [], id="off"),
+        pytest.param([JOB, mounting("db"), mounting("web")], {}, [DATA], id="several-users"),
+        pytest.param([mounting("db")], {"backup": [DUMPED]}, [DUMPED], id="listed"),
+        pytest.param([mounting("db", {"ReadOnly": True})], {}, [DATA], id="read-only"),
+        pytest.param([mounting("db", TMPFS)], {}, [], id="tmpfs"),
+        pytest.param([JOB], {}, [IDLE], id="job"),
+        pytest.param([mounting("db", restart="on-failure")], {}, [IDLE], id="may-end"),
+        pytest.param([mounting("db", mode={"Replicated": {"Replicas": 0}})], {}, [IDLE], id="zero"),
+        pytest.param([], {}, [], id="not-deployed"),
+    ],
+)
+def test_backup_all_adds_each_plain_volume_once(services, keys, expected):
+    stacks = {"shop": {"backup": [], "backup_all": True, **keys}}
+    assert volumes_to_archive(stacks, summarise_services(services)) == expected
+
+
+@pytest.mark.parametrize(("data_on", "copies", "notices"), [("w1", 1, 0), ("", 0, 1)])
+def test_a_volume_that_needs_no_task_is_copied_or_named(data_on, copies, notices):
+    plan = plan_backup(ALL, looked({}, data_on), [IDLE], "now")
+    assert (plan.errors, plan.manifest["lacks"]) == ([], [])
+    assert [str(part).count("shop_data") for part in (plan.steps, plan.notices)] == [
+        copies,
+        notices,
+    ]

@@ -301,6 +301,8 @@ def test_services_by_stack() -> None:
         "volumes": ["shop_data"],
         "stopped": False,
         "under_way": False,
+        "plain_volumes": ["shop_data", "shop_ro"],
+        "may_end": False,
     }
     assert found[""]["services"]["alone"]["mode"] == "global"
     assert "PASSWORD" not in json.dumps(found)

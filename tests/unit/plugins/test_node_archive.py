@@ -12,7 +12,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import downtime, waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    downtime,
+    tar_files,
+    waiting,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     Engine,
     EngineError,
@@ -512,3 +516,26 @@ def test_a_locked_state_is_not_copied(
     else:
         with pytest.raises(ArchiveError, match="the key of a locked manager after 0 s"):
             downtime.wait_for_plain_key(tmp_path, 0)
+
+
+@pytest.mark.parametrize(("writes", "size", "warns"), [(0, 0, 0), (2, 2, 0), (3, 2, 1)])
+def test_a_changing_volume_is_copied_again_or_gets_a_warning(
+    tmp_path, monkeypatch, writes, size, warns
+):
+    file = tmp_path / "volume/log"
+    file.parent.mkdir()
+    file.touch()
+
+    def pack_and_write(source, target):
+        packed = pack(source, target)
+        if file.stat().st_size < writes:
+            file.write_text(file.read_text() + "x")
+        return packed
+
+    monkeypatch.setattr(tar_files, "pack", pack_and_write)
+    monkeypatch.setattr(node_archive, "as_mounted", lambda _engine, volume: volume)
+    made, warnings = node(file.parent), []
+    made.folder, made.module.warn = tmp_path, warnings.append
+    made.pack_volume({"name": "shop_data", "before": [], "after": []}, "container")
+    with tarfile.open(tmp_path / "shop_data.tar") as tar:
+        assert (tar.getmember("log").size, len(warnings)) == (size, warns)
