@@ -62,6 +62,8 @@
     # Those of a node that is in a swarm already are site.yml's, one after the other and without work.
     - role: monsterstack.swarm.docker_engine
       docker_engine_host: "{{ survey_host }}"
+      docker_engine_builds: "{{ inventory_hostname in __cluster.builders }}"
+      docker_engine_mtu: "{{ __cluster.mtu }}"
       docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
       docker_engine_firewall_data_port: "{{ __cluster.data_port }}"
       docker_engine_firewall_node_ports: "{{ __run.node_ports }}"

@@ -264,3 +264,15 @@ def test_words_of_a_restore(word: str, taken: bool, controller: Controller, tmp_
         done.stdout
     )
     assert ("PLAY [Gather facts and plan the run]" in done.stdout) == taken, done.stdout
+
+
+def test_a_restore_sets_an_engine_up_as_a_first_run_does() -> None:
+    """A cluster takes its MTU from its engines, so site.yml would not correct it afterwards."""
+    first, restored = (
+        {name: value for name, value in role.items() if name.startswith("docker_engine_")}
+        for playbook in ("site.yml", "restore.yml")
+        for play in yaml.safe_load((PROJECT / "playbooks" / playbook).read_text())
+        for role in play.get("roles", ())
+        if role["role"] == "monsterstack.swarm.docker_engine"
+    )
+    assert restored == first

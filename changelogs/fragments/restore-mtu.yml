@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - A restore onto new machines gives their engines the MTU of the network, instead of 1500.
