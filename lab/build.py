@@ -107,6 +107,7 @@ def mmdebstrap(arguments: Sequence[str], target: Path, others: Sequence[str] = (
     suite = arguments[-1]
     sources = host.apt_sources(suite).splitlines()
     sources += [host.apt_source(other) for other in others if other != suite]
+    os.environ["PROJECT_DIR"] = str(recipes.HERE.parent)  # for the hooks
     host.build(
         [
             "mmdebstrap",

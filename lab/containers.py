@@ -170,7 +170,7 @@ _OURS = (
     ),
 )
 
-_PYTHON, _REDIS, REGISTRY = _OURS[:3]
+_PYTHON, _REDIS, REGISTRY, *_, _POSTGRES = _OURS
 
 # What the tutorial's stack file names, which Docker Hub has: for machines whose engine takes the
 # lab's registry as its mirror.
@@ -197,6 +197,7 @@ CONTAINERS = (
     *monitoring.CONTAINERS,
     postgres.BASE,
     applications.MINIFLUX,
+    *applications.under_upstream_names(_POSTGRES),
 )
 
 

@@ -1,0 +1,103 @@
+"""Three applications go from a Compose file to HTTPS, and keep their data.
+
+Each has its own project. They share one machine, so that it is installed, rebooted and restored
+only once. With `-k NAME`, the tests run for that application alone.
+"""
+
+import asyncio
+import time
+
+import pytest
+
+from tests.machines import life
+from tests.machines.cluster import cluster, open_ports, until
+from tests.machines.compose_project import APPLICATIONS, SOURCES, Project
+
+pytestmark = pytest.mark.machines
+each = pytest.mark.parametrize("name", APPLICATIONS)
+
+
+@pytest.fixture(scope="module")
+def projects(request, tmp_path_factory):
+    """The selected applications run, and each has stored something."""
+    items = (item for item in request.session.items if item.module is request.module)
+    selected = {item.callspec.params["name"] for item in items}
+    parent = tmp_path_factory.mktemp("projects")
+    made = {name: Project(name, parent) for name in APPLICATIONS if name in selected}
+    cluster().empty()
+    for project in made.values():
+        project.init()
+        assert f"URL: https://{project.domain}/" in project.run("apply")
+        project.browser().set_up()
+        project.store()
+    yield made
+    if not request.session.testsfailed:  # later tests need the processor
+        cluster().managers[0].run(f"docker stack rm {' '.join(made)}")
+
+
+@pytest.fixture(scope="module")
+def rebooted(projects):
+    machine = cluster().managers[0]
+    before = life.boot_id(machine)
+    machine.run("systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl reboot")
+    until(lambda: time.sleep(3) or life.boot_id(machine) != before, 400, "the reboot")
+    return projects
+
+
+@pytest.fixture(scope="module")
+def restored(projects):
+    first, *others = projects.values()
+    for project in projects.values():
+        project.store()
+    # One copy of the swarm's state is enough. It comes last, because the engine stops for it.
+    for project in others:
+        project.run("backup", "--stack", project.name, "--only", "volumes")
+    first.run("backup")
+    archives = ",".join(map(str, first.folder.parent.glob("*/backups/*.cluster")))
+
+    machine = cluster().managers[0]
+    for verb in ("wipe", "on"):
+        cluster().lab(verb, machine.name)
+    machine.run("test ! -e /var/lib/docker && touch /root/used")
+    first.run("restore", archives, "--yes")
+    return projects
+
+
+@each
+def test_an_unchanged_application_is_served_only_over_https(projects, name):
+    projects[name].assert_intact()
+    for file in (SOURCES / name).iterdir():
+        assert (projects[name].folder / file.name).read_text() == file.read_text()
+    ports = (443, 3000, 3306, 5432, 8080)
+    assert asyncio.run(open_ports(cluster().managers[0].address, ports, 5)) == {443}
+
+
+@pytest.mark.parametrize("name", ["miniflux"])  # only this one is built
+def test_a_release_of_unchanged_sources_restarts_nothing(projects, name):
+    tasks = cluster().stack_tasks(name)
+    projects[name].run("deploy")
+    assert cluster().stack_tasks(name) == tasks
+
+
+@each
+def test_data_survives_a_release_and_its_rollback(projects, name):
+    project = projects[name]
+    project.edit("edition-2")
+    project.run("deploy")
+    project.store()
+    project.assert_intact()
+
+    project.run("rollback")
+    project.edit("edition-1")
+    project.assert_intact()
+
+
+@each
+def test_data_survives_a_reboot(rebooted, name):
+    rebooted[name].assert_intact()
+
+
+@each
+def test_data_is_restored_on_a_wiped_machine_and_is_writable(restored, name):
+    restored[name].store()
+    restored[name].assert_intact()
