@@ -22,11 +22,14 @@ def record_oldest_segment() -> None:
 
 def drop_lost_slots() -> None:
     """A lost slot never retains WAL again, and Patroni 4.0.7 creates only the missing ones."""
-    with contextlib.suppress(ClusterError), Session(str(RUNTIME), role="any") as server:
-        dropped = server.run(
-            "SELECT slot_name, pg_terminate_backend(active_pid, 5000), "
-            "pg_drop_replication_slot(slot_name) FROM pg_replication_slots "
-            "WHERE invalidation_reason IS NOT NULL AND slot_type = 'physical' AND NOT temporary"
-        )
-        for name, *_results in dropped:
-            log(f"the replication slot {name} had lost its WAL, and is created anew")
+    statement = (
+        "SELECT slot_name, pg_terminate_backend(active_pid, 5000), "
+        "pg_drop_replication_slot(slot_name) FROM pg_replication_slots "
+        "WHERE invalidation_reason IS NOT NULL AND slot_type = 'physical' AND NOT temporary"
+    )
+    # The replica takes its slot again at once, but pauses after a second interruption.
+    for _attempt in range(4):
+        with contextlib.suppress(ClusterError), Session(str(RUNTIME), role="any") as server:
+            for name, *_results in server.run(statement):
+                log(f"the replication slot {name} had lost its WAL, and is created anew")
+            return
