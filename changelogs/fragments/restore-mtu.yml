@@ -1,3 +1,4 @@
 ---
 bugfixes:
+  - A relay that was released together with the edge no longer restarts at the next release.
   - A restore onto new machines gives their engines the MTU of the network, instead of 1500.

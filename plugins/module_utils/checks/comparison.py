@@ -312,7 +312,7 @@ def _isolated(view: _StackView, given: Api) -> isolation.Isolation:
     return isolation.isolate(
         stack,
         given,
-        isolation.with_running_image(relay.Edge(**edge), services),
+        isolation.with_running_image(relay.Edge(**edge), services, view.engine),
         current,
         view.options.move,
         lambda document: view.defer(document).document,

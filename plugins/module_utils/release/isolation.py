@@ -13,7 +13,9 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..engine.client import Engine, EngineError
 from ..model import compose, relay, routes
+from ..model.references import familiar
 from ..model.relay import RELAY, Edge, Listener, Membership
 from . import deferred, deployable, history, timing
 
@@ -60,11 +62,21 @@ def running_ports(stack: str, services: Iterable[Document]) -> dict[Listener, in
     return next((relay.ports_in(spec.get("Labels") or {}) for spec in specs), {})
 
 
-def with_running_image(edge: Edge, services: Iterable[Document]) -> Edge:
-    """Return the settings with the HAProxy that the edge runs, which has a digest."""
+def with_running_image(edge: Edge, services: Iterable[Document], engine: Engine) -> Edge:
+    """Return the settings with the digest of the HAProxy that the edge runs, or is about to."""
     specs = (one["Spec"] for one in services if one["Spec"]["Name"] == f"{routes.EDGE}_pages")
     images = (spec["TaskTemplate"]["ContainerSpec"]["Image"] for spec in specs)
-    return replace(edge, image=next(images, edge.image))
+    return replace(edge, image=next(images, "") or _with_digest(engine, edge.image))
+
+
+def _with_digest(engine: Engine, image: str) -> str:
+    """Without a response from the registry, the stack's next release adds the digest."""
+    try:
+        digest = engine.get(f"/distribution/{image}/json")["Descriptor"]["digest"]
+    except EngineError:
+        return image
+    # The edge's service will have the short name too.
+    return f"{familiar(image.partition('@')[0])}@{digest}"
 
 
 def isolate(
