@@ -281,7 +281,7 @@ words:
   force:
     kind: bool
     default: false
-    help: turns errors of host, placement and lint checks into warnings; takes over a held lock
+    help: turns errors of host, placement and lint checks into warnings; takes over a held lock; deletes databases that are in use
     playbooks:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,

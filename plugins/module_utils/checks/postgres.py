@@ -83,7 +83,7 @@ def check_drop(database: str, stacks: Api) -> list[Finding]:
         if any(secret.startswith(f"{database}_url_") for secret in facts["secrets"])
     ]
     text = f"it is in use by {', '.join(users)}"
-    remedy = "Release that stack without it first."
+    remedy = f"Release the stack {stack} without it first."
     return [error(f"database {database}", text, remedy, IN_USE)] if users else []
 
 
@@ -93,7 +93,7 @@ def check_removal(stack: str, stacks: Api) -> list[Finding]:
     if stack != POSTGRES or not users:
         return []
     text = f"it has the databases of {', '.join(users)}"
-    remedy = "Remove those stacks first."
+    remedy = 'Remove those stacks first. To keep them, see "Commands" in docs/postgres.md.'
     return [error(f"stack {POSTGRES}", text, remedy, IN_USE)]
 
 

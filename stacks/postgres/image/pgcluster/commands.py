@@ -63,15 +63,17 @@ def _status(settings: Settings, _request: Request) -> Response:
 
 
 def _list(settings: Settings, _request: Request) -> Response:
-    lines = []
+    lines, backups = [], repository.backups() if settings.repository else []
     with sql.on_primary() as primary:
         for name in sorted(databases.names(primary)):
             size = primary.value("SELECT pg_size_pretty(pg_database_size(%s))", name)
             lines.append(f"{name}: {size}")
             for release, at, _lsn in journal.restore_points(primary, name)[-10:]:
-                lines.append(f"  before release {release}: {at:%Y-%m-%dT%H:%M:%S.%fZ}")
+                is_covered = backups and at.timestamp() >= backups[0].finished
+                note = "" if is_covered else " (no backup is that old)"
+                lines.append(f"  before release {release}: {at:%Y-%m-%dT%H:%M:%S.%fZ}{note}")
     lines = lines or ["There are no databases."]
-    if settings.repository and (backups := repository.backups()):
+    if backups:
         lines.append(f"A restore can go back to {backups[0].first_target}.")
     return Response(False, lines)
 
