@@ -30,6 +30,7 @@ validation:
 nav:
   - Overview: README.md
   - Getting started:
+      - coming-from-compose.md
       - tutorial.md
       - tutorial.fr.md
       - concepts.md
@@ -51,7 +52,6 @@ nav:
       - secrets.md
       - builds.md
       - lint.md
-      - coming-from-compose.md
       - compose-dialect.md
       - compose-files.md
       - templates.md
