@@ -6,7 +6,7 @@
   vars:
     ansible_no_target_syslog: true  # the journal would get the whole program
 
-- name: Workarounds | Restart the service
+- name: Workarounds | Restart swarm-missed-stops
   ansible.builtin.systemd_service:
     name: swarm-missed-stops
     state: restarted

@@ -2,22 +2,35 @@
 # Called by name, on the one manager that survived.
 - name: Recover | Force a new cluster from this manager's state
   when: not ansible_check_mode
+  vars:
+    __swarm_force:
+      - docker
+      - swarm
+      - init
+      - --force-new-cluster
+      - --advertise-addr={{ swarm_advertise_address }}
+      - --data-path-port={{ swarm_data_path_port }}
   block:
     - name: Recover | Force a new cluster from this manager's state
       # Docker's client, as in init.yml. The cluster keeps its id, services, secrets and networks. Without --autolock: it
       # fails otherwise (moby/moby#36852), and the inventory's wish is applied later.
       ansible.builtin.command:
-        argv:
-          - docker
-          - swarm
-          - init
-          - --force-new-cluster
-          - --advertise-addr={{ swarm_advertise_address }}
-          - --data-path-port={{ swarm_data_path_port }}
+        argv: "{{ __swarm_force }}"
       timeout: 150
       changed_when: true
       register: __swarm_recovered
+      failed_when: __swarm_recovered.rc | default(0) != 0 and 'context deadline exceeded' not in __swarm_recovered.stderr
       no_log: true  # it prints a join token
+
+    # Docker gives up if the node's tasks take over 15 s to stop, and then no longer takes the node for a manager.
+    - name: Recover | Force the cluster again, in an engine without tasks
+      ansible.builtin.command:
+        argv: "{{ ['sh', '-s', '--', 'timeout', '150'] + __swarm_force }}"
+        stdin: "{{ lookup('ansible.builtin.file', 'without-swarm.sh') }}"
+      changed_when: true
+      register: __swarm_recovered
+      when: __swarm_recovered.rc | default(0) != 0
+      no_log: true
   rescue:
     - name: Recover | Report the failure
       monsterstack.swarm.say:

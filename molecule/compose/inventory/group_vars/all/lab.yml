@@ -10,5 +10,3 @@ lab_containers:
   - gitea/gitea:1.25
 # After the restore, one slow processor unpacks and starts all images at once.
 swarm_heartbeat_period: 20
-stack_timeout: 900
-stack_patience: 600
