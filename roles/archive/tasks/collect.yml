@@ -19,13 +19,9 @@
 
     # Of a locked state Docker makes no cluster of one (moby/moby#36852), so nobody could restore it.
     - name: Collect | Turn autolock off
-      ansible.builtin.include_role:
-        name: monsterstack.swarm.swarm
-        tasks_from: autolock.yml
-      vars:
-        __swarm_locks: false
-        swarm_plan: "{{ archive_cluster }}"
-      when: archive_state and archive_cluster.autolock
+      monsterstack.swarm.swarm_settings:
+        autolock: false
+      when: archive_state and archive_cluster.autolock and inventory_hostname == archive_cluster.primary
 
     - name: Collect | Copy the state of one manager
       monsterstack.swarm.node_archive:
@@ -36,19 +32,25 @@
       register: __archive_packed_state
       when: inventory_hostname == archive_plan.copied_from
   always:
-    - name: Collect | Turn autolock on again
-      ansible.builtin.include_role:
-        name: monsterstack.swarm.swarm
-        tasks_from: "{{ item }}.yml"
-        apply:
-          any_errors_fatal: false  # the run fails, but the copies do not stay where they are
-      vars:
-        __swarm_locks: true
-        swarm_plan: "{{ archive_cluster }}"
-        swarm_credentials_dir: "{{ archive_credentials_dir }}"
-      loop: [autolock, unlock_key]
+    - name: Collect | Lock the managers
       # An earlier run may have been killed in between, and left them unlocked.
-      when: archive_state and (archive_cluster.autolock or hostvars[inventory_hostname].swarm_autolock | default(false) | bool)
+      when: archive_state and (archive_cluster.autolock or swarm_autolock | default(false) | bool)
+      any_errors_fatal: false  # the run fails, but the copies do not stay where they are
+      block:
+        - name: Collect | Turn autolock on again
+          monsterstack.swarm.swarm_settings:
+            autolock: true
+          when: inventory_hostname == archive_cluster.primary
+
+        - name: Collect | Save the new unlock key
+          ansible.builtin.include_role:
+            name: monsterstack.swarm.swarm
+            tasks_from: unlock_key.yml
+            apply:
+              any_errors_fatal: false
+          vars:
+            swarm_plan: "{{ archive_cluster }}"
+            swarm_credentials_dir: "{{ archive_credentials_dir }}"
 
     # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
     - name: Collect | Encrypt the archives, and remove the copies
