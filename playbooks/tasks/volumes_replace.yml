@@ -32,7 +32,7 @@
   delegate_to: "{{ survey_plan.primary }}"
   run_once: true
 
-- name: Move the present data aside, and the new data in
+- name: Move the new data in, and any present data aside
   monsterstack.swarm._volume_restore:
     state: replaced
     volumes: "{{ __own }}"

@@ -354,7 +354,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 progress.event(f"fetching {what}")
                 stage(engine, wanted, folder)
             elif state == "replaced":
-                progress.event(f"replacing the data of {wanted['name']}")
+                progress.event(f"moving the new data into {wanted['name']}")
                 with backups.LOCK.open("w") as lock:
                     fcntl.flock(lock, fcntl.LOCK_EX)
                     replace(engine, wanted)

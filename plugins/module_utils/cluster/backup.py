@@ -254,7 +254,7 @@ def _choose_manager(
     if total == 1:
         plan.notices.append(
             f"{chosen.name} is the only manager: while its state is copied, its engine and the "
-            f"{tasks} tasks on it stop for some seconds, and nothing can be deployed."
+            f"{tasks} tasks on it stop, and may take a minute to return."
         )
     elif not (spared or force or total == 2):
         plan.errors.append(

@@ -206,9 +206,8 @@ class _Evaluation:
         ]
         if stuck:
             return self._unscheduled(error_of(stuck[0]), placeless=len(stuck) == len(unserved))
-        if any(
-            has_failed(task, self.service) for task in self.counted if slot_of(task) in unserved
-        ):
+        recent = (task for task in self.counted if changed_at(task) >= self.evidence.since)
+        if any(has_failed(task, self.service) for task in recent if slot_of(task) in unserved):
             return self._explained(Verdict.FAILED, "its tasks fail")
         if self.to_replace and not unserved:
             return self._plain(Verdict.PENDING, "is not done yet")

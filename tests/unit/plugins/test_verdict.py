@@ -1146,3 +1146,4 @@ def test_a_started_service_is_not_blamed_for_failures_before_its_stop(age, is_re
     results = watch.evaluate(seen)
     assert bool(results["web"].last_error) == is_reported
     assert bool(watch.crashed_tasks(results, seen)) == is_reported
+    assert (results["web"].verdict == "failed") == is_reported
