@@ -16,7 +16,8 @@ def test_a_loopback_port_is_published_only_if_it_already_was(make_stack):
     (stack.folder / ".vault-password").write_text("hush")
 
     def release(*ports):
-        stack.write({"web": service(image="local/web:1", build=".", ports=ports)}, {})
+        web = service(image="local/web:1", build=".", command="python3 -m http.server 80")
+        stack.write({"web": {**web, "ports": ports}}, {})
         stack.succeed()
         published = cluster().service("local_web")["EndpointSpec"]["Ports"]
         assert [port["PublishedPort"] for port in published] == [8085]
