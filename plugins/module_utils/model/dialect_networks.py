@@ -149,6 +149,15 @@ def _add_alias(draft: Draft, alias: str) -> None:
     draft.changed(f"is also reached as {alias}")
 
 
+def _may_call(check: str, environment: Mapping[str, str], name: str) -> bool:
+    """Return whether a health check may call a host. A wrong yes only adds a local name."""
+    # The program, a user and a database often have their service's name.
+    rest = re.sub(r"^CMD\S* [^\s=]+|\s-[Uud] ?\S+|\S+://[^\s'\"]+", "", check)
+    hosts = (value for key, value in environment.items() if "HOST" in key.upper() or key in rest)
+    is_word = re.search(rf"(?<![\w./-]){re.escape(name)}(?![\w.-])", rest)
+    return check.startswith("CMD") and bool(names_host(check, name) or is_word or name in hosts)
+
+
 def resolve_own_name(draft: Draft) -> None:
     """Let a container reach itself by name: Swarm resolves a name only once a task is healthy."""
     body, service = draft.body, draft.parsed()
@@ -157,7 +166,7 @@ def resolve_own_name(draft: Draft) -> None:
     networks = map(as_mapping, as_mapping(body.get("networks")).values())
     aliases = (str(alias) for network in networks for alias in items(network, "aliases"))
     names = list(dict.fromkeys([draft.name, *aliases]))
-    checked = [name for name in names if names_host(check, name)]
+    checked = [name for name in names if _may_call(check, service.environment, name)]
     # A server may listen on its own name, and RabbitMQ keeps its data under its host name.
     is_rabbitmq = image_name(service.image) == "rabbitmq"
     used = [name for name in names if is_rabbitmq or names_host(settings, name)]

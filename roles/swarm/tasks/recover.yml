@@ -22,8 +22,9 @@
       failed_when: __swarm_recovered.rc | default(0) != 0 and 'context deadline exceeded' not in __swarm_recovered.stderr
       no_log: true  # it prints a join token
 
-    # Docker gives up if the node's tasks take over 15 s to stop, and then no longer takes the node for a manager.
-    - name: Recover | Force the cluster again, in an engine without tasks
+    # Docker gives up if the node needs over 15 s to stop, as when many tasks are starting.
+    # It then no longer takes the node for a manager.
+    - name: Recover | Force the cluster again, after an engine restart
       ansible.builtin.command:
         argv: "{{ ['sh', '-s', '--', 'timeout', '150'] + __swarm_force }}"
         stdin: "{{ lookup('ansible.builtin.file', 'without-swarm.sh') }}"

@@ -239,6 +239,9 @@ def test_platform_and_cpu_quota_move_under_deploy(tmp_path):
     [
         ({"healthcheck": check("curl web:80")}, ("web",)),
         ({"healthcheck": check("ping -h web"), "hostname": "a"}, ("a", "web")),
+        ({"healthcheck": check("python -c connect(('web',80))")}, ("web",)),
+        ({"healthcheck": check("curl -f web/health")}, ("web",)),
+        ({"healthcheck": check("pg_isready"), "environment": ["PGHOST=web"]}, ("web",)),
         ({"environment": ["LISTEN=tcp://web:9092"]}, ("web",)),
         ({"healthcheck": check("web -U web pg://web:1234@db/web")}, ()),
     ],
