@@ -39,5 +39,5 @@ def test_a_compose_file_keeps_its_data_through_a_release_and_a_rollback(make_sta
     release(2)
     assert seen() == ["2", "a", "b", "hello", "1234"]
     assert release(2).changed == 0
-    stack.succeed("playbooks/rollback.yml")
+    stack.succeed("playbooks/rollback.yml", release="previous")
     assert seen() == ["1", "a", "b", "hello", "1234"]
