@@ -104,6 +104,8 @@ class Swarm:
         self.services, self.configs, self.draft = [], {}, {}
 
     def get(self, path, **_query):
+        if path.startswith("/distribution/"):
+            return {"Descriptor": {"digest": f"sha256:{'1' * 64}"}}
         configs = [{"Spec": spec} for spec in self.configs.values()]
         return {"/services": self.services, "/configs": configs}.get(path, [])
 
