@@ -11,6 +11,7 @@ from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.ui import WebDriverWait
 
 from benchmarks.services.harness import ROOT, Service, running
@@ -115,6 +116,13 @@ def greeted(chrome: Chrome, words: str) -> None:
     )
 
 
+def focused_field(chrome: Chrome) -> WebElement:
+    """Wait for `autofocus`, which a browser applies with a frame that can follow the load event."""
+    return WebDriverWait(chrome, 30).until(
+        lambda c: c.execute_script("return document.activeElement.closest('input')")
+    )
+
+
 def complaints(chrome: Chrome) -> list[str]:
     """What the browser has complained about: blocked styles, missing pictures, script errors."""
     entries = chrome.execute("getLog", {"type": "browser"})["value"]
@@ -172,7 +180,7 @@ return poor;
 def test_by_keyboard(chrome: Chrome, url: str) -> None:
     become(chrome, "desk", "light")
     chrome.get(url)
-    field = chrome.switch_to.active_element
+    field = focused_field(chrome)
     assert field.get_attribute("name") == "name", "one can type at once"
     field.send_keys("Zoë <b>" + Keys.ENTER)
     greeted(chrome, "Zoë <b>")

@@ -11,6 +11,7 @@ from app.tests.test_browser import (
     become,
     browser,
     complaints,
+    focused_field,
     screenshot,
 )
 from tests.map import standin
@@ -33,7 +34,7 @@ def page(chrome, address, tmp_path):
         chrome.execute_cdp_cmd("Network.clearBrowserCookies", {})
         chrome.get(url)
         complaints(chrome)
-        chrome.switch_to.active_element.send_keys("admin", Keys.TAB, standin.PASSWORD, Keys.ENTER)
+        focused_field(chrome).send_keys("admin", Keys.TAB, standin.PASSWORD, Keys.ENTER)
         standin.until(lambda: len(each(chrome, ".node")) == 6)
         yield process
         chrome.get("about:blank")
