@@ -1,7 +1,7 @@
 ---
 namespace: monsterstack
 name: swarm
-version: 0.2.0
+version: 1.0.0
 readme: README.md
 authors:
   - The MonsterStack project

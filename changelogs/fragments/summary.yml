@@ -1,3 +1,0 @@
----
-release_summary: >-
-  Works with Docker 29.8 and newer, and releases while a node is down.
