@@ -3,7 +3,7 @@
 - name: Release the stack
   # Where site.yml releases several, a host stands for each.
   hosts: "{{ ['several_stacks', 'swarm_primary'] | select('in', groups) | first | default('all:!all') }}"
-  serial: "{{ [1, '100%'] if 'postgres_first' in groups else ['100%'] }}"  # the other stacks need their databases
+  serial: "{{ [1, '100%'] if 'first_stack_alone' in groups else ['100%'] }}"  # the other stacks depend on it
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

@@ -14,12 +14,10 @@ from ansible.errors import AnsibleError
 from ..module_utils.checks.lint_ports import exposed_ports
 from ..module_utils.cluster.plan import make_plan
 from ..module_utils.cluster.plan_types import Wishes, inventory_hosts
-from ..module_utils.model import loopback
+from ..module_utils.model import bundled, loopback
 from ..module_utils.model.check_names import named
 from ..module_utils.model.findings import Finding, Level, error, warning
-from ..module_utils.model.postgres_proxy import POSTGRES
 from ..module_utils.model.registries import check_own_registry
-from ..module_utils.model.routes import EDGE
 from ..module_utils.release import waiting
 from ..module_utils.release.images import changed_sources
 from ..module_utils.watch import notifications
@@ -139,7 +137,8 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         self._findings += exposed_ports(loopback.find(context.draft, running))
         stale = []
         # Edited sources of the user's own images are no problem of the cluster.
-        if stack in (EDGE, POSTGRES) and context.values.get("images_mode", "build") == "build":
+        builds = context.values.get("images_mode", "build") == "build"
+        if builds and bundled.describe(stack).reports_stale_images:
             stale = changed_sources(
                 inputs["build"],
                 {name: service["image"] for name, service in running.items()},

@@ -19,12 +19,11 @@ from ..module_utils.checks import conditions
 from ..module_utils.checks.postgres import IN_USE, check_drop, check_removal
 from ..module_utils.cluster import certificates, credentials, pins
 from ..module_utils.cluster.archive import lacking
-from ..module_utils.cluster.context import postgres_groups, primary_groups, to_wake, work_groups
-from ..module_utils.model import registries
+from ..module_utils.cluster.context import first_groups, primary_groups, to_wake, work_groups
+from ..module_utils.model import bundled, registries
 from ..module_utils.model.check_names import rejections
 from ..module_utils.model.definition import FILE, inventory_variable
 from ..module_utils.model.findings import Finding, error
-from ..module_utils.model.postgres_proxy import POSTGRES
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
@@ -337,9 +336,12 @@ class ActionModule(ActionBase):
         for name in work.get("turns", ()):
             locked.setdefault(name, []).append("wants_turn")
         stacks = list(context.stacks) if run.several_stacks else []
-        if flag(values, "survey_stacks") and any(map(postgres.is_cluster, context.stacks.values())):
-            stacks.sort(key=lambda name: name != POSTGRES)
-            for name, more in postgres_groups(hosts, context.cluster, "has_work" in own).items():
+        released = context.stacks.values() if flag(values, "survey_stacks") else ()
+        if first := bundled.find_first([inputs["folder"] for inputs in released]):
+            stacks.sort(key=lambda name: name != first)
+            for name, more in first_groups(
+                first, hosts, context.cluster, "has_work" in own
+            ).items():
                 groups.setdefault(name, []).extend(more)
         done = not stacks and "needs_lock" not in (*own, *hosts.groups)
         self._result = {

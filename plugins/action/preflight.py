@@ -40,13 +40,12 @@ from ..module_utils.checks.variables import (
     stack_names,
 )
 from ..module_utils.cluster.credentials import VARIABLES
-from ..module_utils.model import compose
+from ..module_utils.model import bundled, compose
 from ..module_utils.model.check_names import named, rejections, skipped
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.hosts import InventoryHost, inventory_host
 from ..module_utils.model.ports import DATA_PORT
-from ..module_utils.model.postgres_proxy import POSTGRES
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.rules import excused
 from ..module_utils.model.stack_file import mistakes
@@ -235,8 +234,8 @@ class ActionModule(ActionBase):
         words += [*args["known_variables"], *args["words"]]
         values = {n: self._templar.template(task_vars[n]) for n in args["words"] if n in task_vars}
         known = known_variables(words, inputs, stacks)
-        # Inventories without that stack often have variables such as postgres_password.
-        owners = stacks - ({POSTGRES} - listed)
+        # Inventories often have their own variables that begin with a common name.
+        owners = {name for name in stacks if name in listed or not bundled.describe(name).marker}
         prefixes = [inventory_variable(name, "") for name in [*roles, *sorted(owners)]]
         hostvars, groups = task_vars["hostvars"], task_vars["groups"]
         return [

@@ -5,12 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from ansible.template import Templar
 
-from ..module_utils.model import databases
+from ..module_utils.model import bundled, databases
 from ..module_utils.model.definition import VARIABLE
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import POSTGRES, PROXY_IMAGE
@@ -20,7 +19,7 @@ from .stack_files import listed_stacks
 
 def is_cluster(inputs: Mapping[str, Any]) -> bool:
     """Return whether a stack is the bundled one or a copy. Users have other stacks of its name."""
-    return Path(inputs["folder"], "image/pgcluster").is_dir()
+    return bundled.describe(POSTGRES).is_in(inputs["folder"])
 
 
 def proxy_image(templar: Templar) -> str:

@@ -10,14 +10,14 @@ from typing import Any
 
 from ..engine import host
 from ..engine.client import Engine, EngineError, short_name, stack_filter
-from ..model import compose, placement, references, relay, subnets
+from ..model import bundled, compose, placement, references, relay, subnets
 from ..model.findings import Finding
-from ..model.routes import EDGE, are_read, claims
+from ..model.routes import are_read, claims
 from ..model.schedule import labels_of
 from ..release import volumes
 from . import data, lint, neighbours, swarmkit
 from .capacity import room_lines
-from .labels import MONITORING, middlewares_of
+from .labels import middlewares_of
 from .lint_facts import Image, Swarm
 
 
@@ -159,7 +159,8 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
         containerd=containerd_version(engine),
         said=params["client_warnings"],
         # A bundled stack's network has its name, and is created before any stack is released.
-        stacks=frozenset(host.summarise_services(foreign)) | (coming & {EDGE, MONITORING}),
+        stacks=frozenset(host.summarise_services(foreign))
+        | {name for name in coming if bundled.describe(name).reads_labels},
         middlewares=frozenset(middlewares_of(one["Spec"].get("Labels") or {} for one in foreign)),
     )
 

@@ -8,10 +8,10 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..model import bundled
 from ..model.compose import Compose
 from ..model.findings import Finding, Level, error
 from ..model.hosts import InventoryHost
-from ..model.postgres_proxy import POSTGRES
 from ..model.routes import DOES, EDGE, are_read, claims, owner_of
 from ..model.text import did_you_mean
 from .capacity import check_capacity
@@ -61,13 +61,12 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
 
 
 def without_edge(stacks: Sequence[str]) -> list[str]:
-    """Return the candidates for a run without `-e stack`: the edge only routes to them.
+    """Return the candidates for a run without `-e stack`.
 
-    PostgreSQL and the stacks that observe others do not count either, unless there is nothing else.
+    The bundled stacks that serve or observe others count only if there is nothing else.
     """
-    behind = [name for name in stacks if name != EDGE]
-    own = [name for name in behind if name not in ("map", "monitoring", "portainer")]
-    return [name for name in own if name != POSTGRES] or own or behind or list(stacks)
+    purposes = {name: bundled.describe(name).purpose for name in stacks}
+    return [name for name in stacks if purposes[name] == min(purposes.values())]
 
 
 def check_asked(

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ..model import stack_file
+from ..model import bundled, stack_file
 from ..model.definition import FILE, inventory_variable
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
@@ -22,26 +22,17 @@ INVENTORY_VARIABLES = (
     "backup_identity",
     "backup_key",
     "backup_recipients",
-    "edge_ca_certificate",
-    "edge_ca_key",
-    "edge_certificates",
-    "edge_dns_token",
-    "edge_names",
-    "monitoring_heartbeat",
-    "monitoring_receivers",
     "node_availability",
     "node_labels",
     "notifications",
     "notify",
     "other_variables",
-    "postgres_parameters",
-    "postgres_proxy_image",
-    "postgres_repository_login",
     "registries",
     "secret_key",
     "stacks",
     "virtual_address",
     "zone",
+    *(name for stack in bundled.STACKS for name in stack.variables),
 )
 # The suffixes of variables that override a stack's values, as in NAME_settings.
 STACK_VARIABLES = ("settings", "images", "build_args", "secrets", "env")

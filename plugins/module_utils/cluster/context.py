@@ -12,7 +12,6 @@ from ..model.addresses import HOST_INFO, node_set
 from ..model.databases import has_member
 from ..model.hosts import inventory_labels, node_addresses, node_specs, swarm_data_port, swarm_mtu
 from ..model.nodes import as_wanted
-from ..model.postgres_proxy import POSTGRES
 from ..model.routes import EDGE
 from ..model.run import RunContext, Values, flag, path_of
 from ..model.text import listed_in
@@ -235,13 +234,15 @@ def work_groups(values: Values, hosts: Hosts, work: Mapping[str, Any]) -> dict[s
     return groups
 
 
-def postgres_groups(hosts: Hosts, cluster: ClusterContext, has_work: bool) -> dict[str, list[str]]:
-    """Return {host: groups} for a site.yml that releases the stack postgres."""
+def first_groups(
+    stack: str, hosts: Hosts, cluster: ClusterContext, has_work: bool
+) -> dict[str, list[str]]:
+    """Return {host: groups} for a site.yml that prepares and releases this stack first."""
     primary = hosts.plan["primary"]
-    release = (hosts.facts(primary).get("releases") or {}).get(POSTGRES) or {}
+    release = (hosts.facts(primary).get("releases") or {}).get(stack) or {}
     is_settled = (release.get("standing") or {}).get("settled") and not has_work
-    groups = {} if is_settled else {name: ["postgres_work"] for name in cluster.present}
-    groups.setdefault(primary, []).append("postgres_first")
+    groups = {} if is_settled else {name: [f"{stack}_work"] for name in cluster.present}
+    groups.setdefault(primary, []).append("first_stack_alone")
     return groups
 
 

@@ -13,13 +13,10 @@ import time
 from dataclasses import asdict, dataclass, field
 
 from ..engine.client import Engine, EngineError, epoch
-from ..engine.frames import demultiplex
-from ..model.api import Api
 from ..model.networks import parse_services, task_ids
-from ..model.postgres_proxy import ETCD, MEMBER
+from . import postgres_quorum
 
 TASK_LABEL = "com.docker.swarm.task.id"
-IN_SERVICE = (("primary", "running"), ("synchronous", "streaming"))
 # A node that has joined a network exchanges all endpoints with a peer every 30 s.
 JOINED_SECONDS = 45
 
@@ -67,43 +64,9 @@ def respond(engine: Engine, order: Stop | None = None) -> View:
     return view
 
 
-def postgres_refusal(service: str, hostname: str, status: Api) -> str:
-    """Return why PostgreSQL needs a node's task, or "". `status` is from `pgcluster status`."""
-    voters = status.get("voters") or {}
-    left = [name for name, works in voters.items() if works and (service, name) != (ETCD, hostname)]
-    if 2 * len(left) <= len(voters):
-        return "etcd would have no quorum"
-    others = [
-        member
-        for member in status["members"]
-        if member["name"] != hostname and (member["role"], member["state"]) in IN_SERVICE
-    ]
-    if service == MEMBER and len(others) < (2 if status["strict"] else 1):
-        return "PostgreSQL could not commit without it"
-    return ""
-
-
-def _postgres_status(engine: Engine) -> Api:
-    """Return the status as this node's member sees it, or nothing."""
-    label = f"com.docker.swarm.service.name={MEMBER}"
-    for member in engine.get("/containers/json", filters={"label": [label]}):
-        command = {
-            "Cmd": ["sh", "-c", "echo {} | timeout 45 pgcluster status"],
-            "AttachStdout": True,
-        }
-        created = engine.post(f"/containers/{member['Id']}/exec", command)
-        if output := engine.raw("POST", f"/exec/{created['Id']}/start", body={}, timeout=60):
-            return dict(json.loads(demultiplex(output))["status"])
-    return {}
-
-
 def _stop(engine: Engine, order: Stop, hostname: str) -> str:
-    # A member stays healthy when it stops replicating, so only PostgreSQL knows which ones serve.
-    if order.service in (MEMBER, ETCD):
-        if not (status := _postgres_status(engine)):
-            return "PostgreSQL does not report its members"
-        if refusal := postgres_refusal(order.service, hostname, status):
-            return refusal
+    if refusal := postgres_quorum.refuse_stop(engine, order.service, hostname):
+        return refusal
     if time.time() > order.expires:
         return "its node responded too late"
     try:

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 
 from ..engine.client import epoch
 from ..model.api import Api
+from ..model.bundled import QUORUM_SERVICES
 from ..model.modes import RUNS_ONCE
 from ..model.placement import Node, read_constraints, satisfies
-from ..model.postgres_proxy import ETCD, MEMBER
 from ..model.schedule import is_run, labels_of
 from .endpoint_node import View
 from .endpoint_state import REPAIRS_KEPT, Outcome, Repair
@@ -128,8 +128,8 @@ def obstacle(task: Task, tasks: Sequence[Task], nodes: Sequence[Node], views: Vi
     places = [node for node in nodes if all(satisfies(node, one) for one in constraints)]
     if not any(node.node_id == task.node and node.available for node in places):
         return "its node takes no new task"
-    if task.name in (MEMBER, ETCD) and restarts_by_itself(task):
-        return ""  # The task's node asks PostgreSQL itself.
+    if task.name in QUORUM_SERVICES and restarts_by_itself(task):
+        return ""  # The task's node asks the service itself.
     replicas = spec["Mode"].get("Replicated", {}).get("Replicas", len(places))
     data = _data_mounts(spec)
     if not restarts_by_itself(task):

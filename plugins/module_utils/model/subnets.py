@@ -10,13 +10,14 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from .api import Api
+from .bundled import STACKS
 from .findings import Finding, warning
 
 Subnet = ipaddress.IPv4Network
 
 DOCKERS_POOL = Subnet("10.0.0.0/8")
-# Every stack may join these networks. Their order decides their subnets.
-LARGE = ("edge", "monitoring", "postgres")
+# Every stack may join these networks.
+LARGE = {one.name: one.subnet_slot for one in STACKS if one.subnet_slot is not None}
 CHECK = "network-addresses"  # listed in check_names.py
 NEARLY_FULL = 0.8
 NETWORK_REMEDY = (
@@ -91,7 +92,7 @@ class Pool:
         if last == DOCKERS_POOL or prefix - last.prefixlen < 4:
             return None
         # The last block stays free, because it can contain the edge's FORWARDER_SUBNET.
-        offset = (LARGE.index(name) + 2) << (32 - prefix)
+        offset = (LARGE[name] + 2) << (32 - prefix)
         subnet = Subnet((int(last.broadcast_address) + 1 - offset, prefix))
         return None if any(map(subnet.overlaps, taken)) else subnet
 

@@ -8,10 +8,10 @@ import fnmatch
 from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 
-from ..cluster import postgres
 from ..cluster.restores import is_path, plain_name, shown_time
 from ..model import mounts
 from ..model.api import Api
+from ..model.bundled import SELF_BACKED_VOLUMES
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.text import table_lines
 
@@ -105,7 +105,11 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
             plain_name(name),
             *(map(str, PurePosixPath(name).parents) if is_path(name) else ()),
         ]
-        if "{{" in name or name == postgres.VOLUME or not set(volume["stacks"]) - {"", "registry"}:
+        if (
+            "{{" in name
+            or name in SELF_BACKED_VOLUMES
+            or not set(volume["stacks"]) - {"", "registry"}
+        ):
             continue
         if any(fnmatch.fnmatchcase(one, pattern) for one in names for pattern in patterns):
             continue

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ..model.bundled import QUORUM_SERVICES
 from ..model.findings import Finding, error, warning
 from ..model.networks import task_ids
-from ..model.postgres_proxy import ETCD, MEMBER
 from ..release.snapshot import UNDER_WAY
 from .diagnosis_case import Case, Explained
 
@@ -129,8 +129,9 @@ def _lost_remedy(case: Case, service: str) -> str:
 
 
 def _force_update_remedy(service: str) -> str:
-    if service in (MEMBER, ETCD):
-        command = f"playbooks/restart.yml -e stack=postgres -e service={service.partition('_')[2]}"
+    if service in QUORUM_SERVICES:
+        stack, _underscore, name = service.partition("_")
+        command = f"playbooks/restart.yml -e stack={stack} -e service={name}"
         return f"Once all members are in service, this replaces them: ansible-playbook {command}"
     return f"This replaces its tasks: docker service update --force {service}"
 

@@ -11,6 +11,7 @@ __scheduled_jobs_sources:
   - cluster/job_runner.py
   - cluster/job_runs.py
   - cluster/job_state.py
+  - cluster/postgres_quorum.py
   - engine/client.py
   - engine/commands.py
   - engine/frames.py
@@ -19,6 +20,7 @@ __scheduled_jobs_sources:
   - engine/specs.py
   - model/addresses.py
   - model/api.py
+  - model/bundled.py
   - model/compose.py
   - model/dialect.py
   - model/findings.py

@@ -11,6 +11,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import 
     endpoint_node,
     endpoint_repair,
     endpoint_state,
+    postgres_quorum,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
@@ -240,4 +241,4 @@ def test_postgresql_keeps_what_a_commit_needs(service, members, voters, may_stop
         "voters": {NODES[index]: mark == "+" for index, mark in enumerate(voters)},
         "members": [{"name": NODES[index], **MEMBERS[key]} for index, key in enumerate(members)],
     }
-    assert (not endpoint_node.postgres_refusal(f"postgres_{service}", "n1", status)) is may_stop
+    assert (not postgres_quorum.explain_need(f"postgres_{service}", "n1", status)) is may_stop
