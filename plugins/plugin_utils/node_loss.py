@@ -1,45 +1,51 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reports what stops if a node dies. The map's code makes the estimate, and this adds remedies."""
+"""Reports what stops if a node dies. watch/impact.py finds the causes, and this adds remedies."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any
+from enum import Enum
+
+from ..module_utils.model import bundled
+from ..module_utils.model.api import Api
+from ..module_utils.model.relay import RELAY
+from ..module_utils.watch.impact import Cause, Impact
+
+
+class Outcome(Enum):
+    """What becomes of a service, worst first. doctor.json has the values."""
+
+    STOPS = "stops"
+    RESTARTS_EMPTY = "restarts_empty"
+    RESTARTS = "restarts"
+
 
 MORE_MANAGERS = "Keep three managers running: docs/nodes.md."
-# The keys are the causes in stacks/map/swarmwatch/impact.py.
 REMEDIES = {
-    "no other node may run it": (
+    Cause.NO_NODE: (
         "Let a second node meet its constraints. Files then need shared storage "
         "(docs/storage.md), and a database needs replicas (docs/postgres.md)."
     ),
-    "without a quorum nothing is rescheduled": MORE_MANAGERS,
-    "its restart policy is none": "Set deploy.restart_policy.condition to any.",
-    "no other node has room for its reservation": "Add a node, or lower the reservations.",
-    "its data stays on this node": "Pin its volume, or use shared storage: docs/storage.md.",
-    "down until another node has started it": "Run it on two nodes, with two or more replicas.",
+    Cause.NO_QUORUM: MORE_MANAGERS,
+    Cause.NO_RESTART: "Set deploy.restart_policy.condition to any.",
+    Cause.NO_CAPACITY: "Add a node, or lower the reservations.",
+    Cause.LOCAL_DATA: "Pin its volume, or use shared storage: docs/storage.md.",
+    Cause.ONE_NODE: "Run it on two nodes, with two or more replicas.",
 }
-SERVICE_REMEDIES = {
-    "registry": "Only new images need it. To avoid that, use registry_mode: external.",
-    **dict.fromkeys(("postgres_member", "postgres_etcd"), "Run three members: docs/postgres.md."),
-    **dict.fromkeys(
-        ("monitoring_watchdog", "monitoring_watchdog-alertmanager"),
-        "Prometheus itself reports this failure.",
-    ),
-    **dict.fromkeys(
-        (f"monitoring_{name}" for name in ("prometheus", "alertmanager", "swarm", "grafana")),
-        "With WATCHDOG: true in monitoring_env, another node reports this failure.",
-    ),
+REGISTRY_REMEDY = "Only new images need it. To avoid that, use registry_mode: external."
+_RESTARTS = {Cause.LOCAL_DATA: Outcome.RESTARTS_EMPTY, Cause.ONE_NODE: Outcome.RESTARTS}
+_VERBS = {
+    Outcome.STOPS: "stops",
+    Outcome.RESTARTS_EMPTY: "restarts without data",
+    Outcome.RESTARTS: "restarts",
 }
-EDGE_SERVICES = ("proxy", "socket", "files", "pages")
-_VERBS = {"stops": "stops", "restarts_empty": "restarts without data", "restarts": "restarts"}
 
 
 @dataclass(frozen=True)
 class Outage:
-    """A service that a node's failure interrupts. `outcome` is one of the map's."""
+    """A service that a node's failure interrupts, as doctor.json has it."""
 
     service: str
     outcome: str
@@ -56,38 +62,28 @@ class NodeLoss:
     outages: list[Outage]
 
 
-def estimate(topology: Mapping[str, Any], name_of: Callable[[str], str]) -> list[NodeLoss]:
+def estimate(topology: Api, name_of: Callable[[str], str]) -> list[NodeLoss]:
     """Return the effects for each live node, from swarm_info's `topology`."""
-    # The import is local, because ansible-test loads the plugins without the stacks.
-    from ...stacks.map.swarmwatch import impact, model
-
-    cluster = model.Cluster(
-        at=0,
-        nodes={node["ID"]: model.read_node(node) for node in topology["nodes"]},
-        services={service["ID"]: model.read_service(service) for service in topology["services"]},
-        tasks=tuple(map(model.read_task, topology["tasks"])),
-    )
-    estimator, losses = impact.Impact(cluster), []
-    for node in (node for node in cluster.nodes.values() if node.up):
+    impact, losses = Impact(topology), []
+    for node_id in impact.nodes:
+        causes = dict(impact.find_outages(node_id))
         outages = [
-            Outage(
-                effect.service,
-                effect.outcome,
-                effect.text,
-                _remedy(effect.service, effect.text),
-            )
-            for effect in estimator.effects(node)
-            if effect.outcome != "continues"
+            Outage(service, outcome.value, cause.value, _remedy(service, cause))
+            for outcome in Outcome
+            for service, cause in sorted(causes.items())
+            if _RESTARTS.get(cause, Outcome.STOPS) is outcome
         ]
-        losses.append(NodeLoss(name_of(node.id), estimator.loses_quorum(node), outages))
+        losses.append(NodeLoss(name_of(node_id), impact.loses_quorum(node_id), outages))
     return sorted(losses, key=lambda loss: loss.node)
 
 
-def _remedy(service: str, cause: str) -> str:
+def _remedy(service: str, cause: Cause) -> str:
     stack, _underscore, name = service.rpartition("_")
-    if name == "edge-relay" or (stack == "edge" and name in EDGE_SERVICES):
-        return "The sites behind the edge need them. Add managers and a virtual IP: docs/edge.md."
-    return SERVICE_REMEDIES.get(service) or REMEDIES[cause]
+    if service == "registry":
+        return REGISTRY_REMEDY
+    if name == RELAY:
+        return bundled.EDGE_REMEDY
+    return bundled.describe(stack).outage_remedies.get(name, REMEDIES[cause])
 
 
 def lines(losses: Sequence[NodeLoss]) -> list[str]:
@@ -104,7 +100,7 @@ def lines(losses: Sequence[NodeLoss]) -> list[str]:
             output.append(f"    The quorum is lost, so Swarm replaces no task. {MORE_MANAGERS}")
         services: dict[str, list[str]] = {}
         for outage in loss.outages:
-            effect = f"{_VERBS[outage.outcome]} ({outage.cause}). {outage.remedy}"
+            effect = f"{_VERBS[Outcome(outage.outcome)]} ({outage.cause}). {outage.remedy}"
             services.setdefault(effect, []).append(outage.service)
         output += [f"    {', '.join(names)}: {effect}" for effect, names in services.items()]
     if harmless:

@@ -1,6 +1,7 @@
 """What the doctor says of a node's failure, and which images nodes keep for one."""
 
 import json
+import random
 
 import pytest
 
@@ -8,6 +9,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mo
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import standby
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import topology
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import node_loss
+from stacks.map.swarmwatch import impact, model
 from tests.unit.plugins.test_preflight import info
 from tests.unit.stand_ins import OURS, Stage
 from tests.unit.test_wiring import play
@@ -88,6 +90,66 @@ def test_bundled_services_have_their_own_remedies(service, page):
     services = [{"ID": "web", "Spec": {"Name": service, "TaskTemplate": {}}}]
     reduced = topology.extract([node("m1"), node("w1")], services, [task("m1")])
     assert page in node_loss.estimate(reduced, str)[0].outages[0].remedy
+
+
+def random_topology(seed):
+    pick = random.Random(seed).choice
+    names = ["m1", "m2", "m3", "w1", "w2"][pick([0, 0, 1, 2]) :]
+    states, availabilities = ["ready", "ready", "unknown", "down"], ["active", "active", "drain"]
+    nodes = [node(name, pick(states), pick(availabilities)) for name in names]
+    nodes[0]["ManagerStatus"] = {
+        "Reachability": pick(["reachable", "unreachable"]),
+        "Addr": "192.0.2.1:2377",
+    }
+    for one in nodes:
+        one["Description"]["Resources"]["NanoCPUs"] = 3 * 10**8
+    rules = ["node.role == worker", "node.labels.a != b", "node.ip == 192.0.2.0/24", "node.x != y"]
+    storage = [{}, mounting(), mounting(type="nfs4"), mounting(o="bind", device="/mnt/shared/a")]
+    storage += [
+        {
+            "ContainerSpec": {
+                "Mounts": [{"Type": "bind", "Source": path, "ReadOnly": path == "/etc"}]
+            }
+        }
+        for path in ("/etc", "/srv", "/mnt/shared", "/run/docker.sock")
+    ]
+    services, tasks = [], []
+    for name in "dcba":
+        reserved = {"MemoryBytes": pick([0, 50, 60]), "NanoCPUs": pick([0, 10**8, 2 * 10**8])}
+        template = {
+            "Placement": {"Constraints": pick([[], [pick(rules)]])},
+            "RestartPolicy": {"Condition": pick(["any", "any", "on-failure", "none"])},
+            "Resources": {"Reservations": reserved},
+            **pick(storage),
+        }
+        mode = pick([{"Global": {}}, *({"Replicated": {"Replicas": n}} for n in (1, 2, 3))])
+        services.append(
+            {"ID": name, "Spec": {"Name": name, "Mode": mode, "TaskTemplate": template}}
+        )
+        for state in ("running", pick(["running", "starting"])):
+            tasks.append(task(pick(names), service=name) | {"Status": {"State": state}})
+    return topology.extract(nodes, services, tasks)
+
+
+def test_the_doctor_and_the_map_make_the_same_estimate():
+    causes = set()
+    for seed in range(300):
+        reduced = random_topology(seed)
+        nodes = {one["ID"]: model.read_node(one) for one in reduced["nodes"]}
+        services = {one["ID"]: model.read_service(one) for one in reduced["services"]}
+        tasks = tuple(map(model.read_task, reduced["tasks"]))
+        on_map = impact.Impact(model.Cluster(0, nodes, services, tasks))
+        losses = node_loss.estimate(reduced, str)
+        assert [loss.node for loss in losses] == [one.id for one in nodes.values() if one.up]
+        for loss in losses:
+            effects = [
+                one for one in on_map.effects(nodes[loss.node]) if one.outcome != "continues"
+            ]
+            outages = [impact.Effect(one.service, one.outcome, one.cause) for one in loss.outages]
+            assert outages == effects, seed
+            assert loss.loses_quorum == on_map.loses_quorum(nodes[loss.node]), seed
+            causes |= {node_loss.Cause(one.cause) for one in loss.outages}
+    assert causes == set(node_loss.Cause)
 
 
 def test_a_running_job_is_no_outage():

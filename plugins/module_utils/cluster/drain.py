@@ -281,7 +281,7 @@ def _kind(service: Api, node: Api, nodes: Sequence[Api], here: int, elsewhere: i
 def without_room(services: Sequence[Api], nodes: Sequence[Api], node: Api) -> list[str]:
     """Describe the services that have enough capacity with this node, but not without it."""
     wanted = [
-        _demand(service)
+        demand_of(service)
         for service in services
         if not mode_of(service).endswith("Job") and not only_here(service, node, nodes)
     ]
@@ -299,7 +299,8 @@ def without_room(services: Sequence[Api], nodes: Sequence[Api], node: Api) -> li
     return found
 
 
-def _demand(service: Api) -> Demand:
+def demand_of(service: Api) -> Demand:
+    """Return a running service's scheduling requirements."""
     template = service["Spec"]["TaskTemplate"]
     reserved = (template.get("Resources") or {}).get("Reservations") or {}
     return Demand(
