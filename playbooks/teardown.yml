@@ -41,6 +41,7 @@
     __skip_unreachable: "{{ not swarm | default(false) | bool }}"
     # One without an engine, or with a stopped one, keeps nobody from the rest: the last play names it.
     __leaves: "{{ swarm | default(false) | bool and stack_volumes_removed is not skipped }}"
+    __removed: "{{ hostvars[groups['swarm_primary'][0]].stack_removed | default({}) if groups['swarm_primary'] | default([]) else {} }}"
     __has_address: "{{ (survey_host | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
   pre_tasks:
     - name: Leave out the unreachable host
@@ -51,6 +52,9 @@
       ansible.builtin.import_role:
         name: monsterstack.swarm.stack
         tasks_from: remove_data.yml
+      module_defaults:
+        monsterstack.swarm.stack_absent:
+          images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([]) | select('in', survey_host.images | default([])) }}"
       vars:
         stack_name: "{{ __stack }}"
         stack_host_info: "{{ survey_host | default({}) }}"
@@ -58,26 +62,20 @@
         stack_gone: "{{ groups['swarm_primary'] | default([]) | map('extract', hostvars) | selectattr('stack_removed.removed', 'defined') | length == 1 }}"
         stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
 
-    - name: Clean up the stack's images
-      when: not swarm | default(false) | bool and stack_volumes_removed.left is defined
-      vars:
-        __removed: "{{ hostvars[groups['swarm_primary'][0]].stack_removed }}"
-        __unused: "{{ __removed.unused | default([]) | select('in', survey_host.images | default([])) }}"
-      block:
-        - name: Remove the images that nothing names any more
-          monsterstack.swarm.images_absent:
-            images: "{{ __unused }}"
-          when: __unused | length > 0
+    - name: Let the registry's unused images expire
+      monsterstack.swarm._registry_expire:
+        address: "{{ __run.registry }}"
+        torn_down: "{{ __removed.retired }}"
+        keep_days: "{{ registry_keep_days | default(omit) }}"
+        remove: "{{ registry_auto_prune | default(omit) }}"
+      when:
+        - not swarm | default(false) | bool and stack_volumes_removed.left is defined
+        - "'registry_data' in survey_host.volumes | default([], true)"
+        - __run.managed_registry and __removed.retired | default([]) | length > 0
 
-        - name: Let the registry's unused images expire
-          monsterstack.swarm._registry_expire:
-            address: "{{ __run.registry }}"
-            torn_down: "{{ __removed.retired }}"
-            keep_days: "{{ registry_keep_days | default(omit) }}"
-            remove: "{{ registry_auto_prune | default(omit) }}"
-          when:
-            - "'registry_data' in survey_host.volumes | default([], true)"
-            - __run.managed_registry and __removed.retired | default([]) | length > 0
+    - name: End here if the swarm stays
+      ansible.builtin.meta: end_host
+      when: not swarm | default(false) | bool
 
     # Else keepalived would go on with it, and find a later web server healthy.
     - name: Remove the virtual IP

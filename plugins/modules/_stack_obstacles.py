@@ -68,6 +68,7 @@ from ..module_utils.engine.client import (
 )
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
+from ..module_utils.model.task_presence import still_there
 from ..module_utils.release.ports import ports_of
 from ..module_utils.release.services import ServiceError, wait
 
@@ -120,7 +121,7 @@ def clear(module: AnsibleModule, engine: Engine) -> list[str]:
     def ended() -> str:
         # No API filter finds the tasks of a removed service.
         ids = [one["ID"] for one in services]
-        left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), ids)
+        left = still_there(engine.get("/tasks"), engine.get("/nodes"), ids)
         return "tasks of the removed services still run" if left else ""
 
     for item in services:

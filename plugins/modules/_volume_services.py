@@ -69,6 +69,7 @@ from ..module_utils.cluster import drain, job_runs, restores
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
+from ..module_utils.model.task_presence import still_there
 from ..module_utils.release.services import ServiceError, wait
 
 
@@ -83,7 +84,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 
     def exiting() -> str:
         names = {one["ID"]: drain.name_of(one) for one in named} | runs
-        left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), names)
+        left = still_there(engine.get("/tasks"), engine.get("/nodes"), names)
         return ", ".join(sorted({names[task["ServiceID"]] for task in left}))
 
     changes: dict[str, Callable[[dict[str, Any]], dict[str, Any]]] = {}

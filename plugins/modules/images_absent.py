@@ -54,19 +54,8 @@ left:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import host
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-
-
-def remove(engine: Engine, names: list[str]) -> str:
-    """Remove an image by all of its names; return why it stays, or an empty string."""
-    for name in names:
-        try:
-            engine.delete(f"/images/{name}")
-        except EngineError as error:
-            if error.status != 404:  # removing the last tag removes the whole image
-                return str(error)
-    return ""
+from ..module_utils.engine.client import ENGINE_OPTIONS
+from ..module_utils.engine.image_removal import remove_managed
 
 
 def main() -> None:
@@ -77,17 +66,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    gone: list[str] = []
-    left: list[str] = []
-    try:
-        engine = Engine(module.params["docker_host"])
-        there = host.managed_images(engine.get("/images/json"))
-        for image in module.params["images"]:
-            if image in there:
-                why = "" if module.check_mode else remove(engine, there[image])
-                (left if why else gone).append(why or image)
-    except EngineError as error:
-        left.append(str(error))
+    params = module.params
+    gone, left = remove_managed(params["docker_host"], params["images"], module.check_mode)
     module.exit_json(changed=bool(gone), images=gone, left=left)
 
 

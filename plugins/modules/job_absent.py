@@ -63,6 +63,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.cluster import drain
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.model.task_presence import still_there
 from ..module_utils.release.services import ServiceError, wait
 
 
@@ -80,7 +81,7 @@ def run(module: AnsibleModule, engine: Engine) -> list[str]:
 
     def complaint() -> str:
         # No API filter finds the tasks of a removed service.
-        left = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), [there["ID"]])
+        left = still_there(engine.get("/tasks"), engine.get("/nodes"), [there["ID"]])
         return "at work" if left else ""
 
     if drain.mode_of(there).endswith("Job") and wait(complaint, time.monotonic() + seconds, keep):

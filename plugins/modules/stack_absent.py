@@ -58,6 +58,19 @@ options:
     elements: str
     default: []
     version_added: 0.2.0
+  folder:
+    description:
+      - With O(scope=volumes), the folder of the stack's rendered files on this node. It is removed
+        after the volumes, also with O(keep).
+    type: path
+    version_added: 1.0.0
+  images:
+    description:
+      - With O(scope=volumes), images to remove last, as M(monsterstack.swarm.images_absent) does.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.0.0
   timeout:
     description: Seconds to wait for the containers' end, and for the networks to be free.
     type: int
@@ -119,25 +132,28 @@ left:
   elements: str
 """
 
+import os
 import platform
+import shutil
 from collections.abc import Iterable
 from functools import partial
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.drain import still_there
 from ..module_utils.cluster.registry_storage import named_images
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.host import STACK_LABEL, named_volumes, summarise_services
+from ..module_utils.engine.image_removal import remove_managed
 from ..module_utils.engine.lock import LABEL as LOCK_LABEL
 from ..module_utils.engine.lock import config_name
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.model import mounts
 from ..module_utils.model.api import Api
-from ..module_utils.model.schedule import RUN_STACK, labels_of
-from ..module_utils.release import history
+from ..module_utils.model.run_labels import RUN_STACK, labels_of
+from ..module_utils.model.task_presence import still_there
+from ..module_utils.release import stored
 
 PAUSE = 0.25  # seconds between two attempts
 # The engine responds with these HTTP statuses while an object is in use.
@@ -223,8 +239,8 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     removed = [f"service {service['Spec']['Name']}" for service in pages + services]
     for kind, objects in rest.items():
         removed += [f"{kind} {item.get('Name') or item['Spec']['Name']}" for item in objects]
-    records = history.read_records(rest["config"])
-    good = history.current_record(records) or {}
+    records = stored.read_records(rest["config"])
+    good = stored.current_record(records) or {}
     tag = good["tag_from"]["value"] if good.get("tag_from") else good.get("tag")
     # The lock is removed too, but that is no change: this run has just created it.
     removed = [name for name in removed if name != f"config {config_name(stack)}"]
@@ -260,7 +276,7 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 def unused_images(
     engine: Engine,
     stack: str,
-    records: list[history.Record],
+    records: list[stored.Record],
     other_services: Iterable[Api],
     built: list[str],
 ) -> tuple[list[str], list[str]]:
@@ -268,14 +284,12 @@ def unused_images(
     if not records and not built:
         return [], []
     configs = [one for one in engine.get("/configs") if labels_of(one).get(STACK_LABEL) != stack]
-    named = named_images(history.read_records(configs), other_services, [])
-    retired = history.retired(records[0] if records else None, records, named)
+    named = named_images(stored.read_records(configs), other_services, [])
+    retired = stored.retired(records[0] if records else None, records, named)
     # A release in progress has built images that nothing names yet.
     if any(LOCK_LABEL in labels_of(config) for config in configs):
         return retired, retired
-    staying = {"", *(image.partition("@")[2] for image in named)}
-    left = [image for image in built if image.partition("@")[2] not in staying]
-    return retired, sorted({*retired, *left})
+    return retired, sorted({*retired, *stored.unused(built, named)})
 
 
 def volume_nodes(engine: Engine, services: list[dict[str, Any]]) -> list[str]:
@@ -346,6 +360,32 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     }
 
 
+def remove_folder(module: AnsibleModule, path: str) -> bool:
+    """Remove a folder, or only the link in its place, and return whether there was one."""
+    if not os.path.lexists(path):
+        return False
+    if not module.check_mode:
+        try:
+            if os.path.isdir(path) and not os.path.islink(path):
+                shutil.rmtree(path)
+            else:
+                os.unlink(path)
+        except OSError as error:
+            module.fail_json(msg=f"the rendered stack files in {path} cannot be removed: {error}")
+    return True
+
+
+def clean_node(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
+    """Remove the stack's volumes, rendered files and images. A failure keeps the later ones."""
+    params, result = module.params, remove_volumes(module, engine)
+    if params["folder"]:
+        result["changed"] |= remove_folder(module, params["folder"])
+    if params["images"]:
+        gone, _errors = remove_managed(params["docker_host"], params["images"], module.check_mode)
+        result["changed"] |= bool(gone)
+    return result
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -356,12 +396,14 @@ def main() -> None:
             "keep": {"type": "bool", "default": False},
             "keep_secrets": {"type": "bool", "default": False},
             "built": {"type": "list", "elements": "str", "default": []},
+            "folder": {"type": "path"},
+            "images": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 120},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
     )
-    work = remove_stack if module.params["scope"] == "swarm" else remove_volumes
+    work = remove_stack if module.params["scope"] == "swarm" else clean_node
     try:
         module.exit_json(**work(module, Engine(module.params["docker_host"])))
     except AbsentError as refusal:

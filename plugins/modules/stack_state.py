@@ -73,6 +73,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, st
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
 from ..module_utils.model import stopped
+from ..module_utils.model.task_presence import still_there
 from ..module_utils.release.services import ServiceError, choose, wait
 from ..module_utils.release.snapshot import Snapshot
 
@@ -115,7 +116,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
 
         def complaint() -> str:
             # No filter finds the tasks of a removed service.
-            there = drain.still_there(engine.get("/tasks"), engine.get("/nodes"), ending)
+            there = still_there(engine.get("/tasks"), engine.get("/nodes"), ending)
             left = {ending[task["ServiceID"]] for task in there}
             return f"{', '.join(sorted(left))}: still ending" if left else ""
 

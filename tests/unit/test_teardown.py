@@ -271,3 +271,74 @@ def test_a_teardown_gives_up_only_images_that_no_other_stack_needs(locked):
     others = [{"Spec": {"TaskTemplate": {"ContainerSpec": {"Image": running}}}}]
     found = stack_absent.unused_images(engine, "mine", [records["mine"]], others, built)
     assert found == ([own], [own, stray] if locked == "mine" else [own])
+
+
+OWN, OTHER, TAGGED = (f"web@sha256:{digit * 64}" for digit in "123")
+
+
+@pytest.fixture
+def node(mock_engine, tmp_path):
+    """A node with a volume, three images, and the rendered files of two stacks."""
+    images = [{"RepoDigests": [one]} for one in (OWN, OTHER)]
+    images.append({"RepoDigests": [TAGGED], "RepoTags": ["web:by-hand"]})
+    volumes = {"Volumes": [{"Name": "mine_data"}]}
+    mock_engine.routes = {"GET /volumes": volumes, "GET /images/json": images}
+    for stack in ("mine", "shop"):
+        (tmp_path / "files" / stack / "configs").mkdir(parents=True)
+    return SimpleNamespace(
+        socket=f"unix://{tmp_path}/s",
+        files=tmp_path / "files",
+        deleted=lambda: [call.route.split()[1] for call in mock_engine.asked("DELETE")],
+    )
+
+
+def clean(node, check=False, **options):
+    def fail_json(msg):
+        raise stack_absent.AbsentError(msg)
+
+    params = {"stack": "mine", "gone": True, "keep": False, "timeout": 0, "images": [OWN]}
+    params |= {"folder": str(node.files / "mine"), "docker_host": node.socket, **options}
+    module = SimpleNamespace(check_mode=check, params=params, fail_json=fail_json)
+    return stack_absent.clean_node(module, stack_absent.Engine(node.socket))
+
+
+@pytest.mark.parametrize("only", [{"images": []}, {"folder": None}], ids=["files", "images"])
+def test_a_dry_run_predicts_the_change_and_removes_nothing(node, only):
+    assert clean(node, check=True, keep=True, **only)["changed"]
+    assert (node.deleted(), (node.files / "mine").exists()) == ([], True)
+
+
+@pytest.mark.parametrize("gone", [True, False], ids=["a volume is in use", "the stack is there"])
+def test_files_and_images_stay_after_a_failure(node, mock_engine, gone):
+    mock_engine.routes["DELETE /volumes/mine_data"] = (409, {"message": "in use"})
+    with pytest.raises(stack_absent.AbsentError):
+        clean(node, gone=gone)
+    assert (node.files / "mine").exists()
+    assert f"/images/{OWN}" not in node.deleted()
+
+
+def test_a_link_in_place_of_the_folder_goes_without_its_target(node):
+    (node.files / "link").symlink_to("shop")
+    options = {"folder": str(node.files / "link"), "keep": True, "images": []}
+    assert [clean(node, **options)["changed"] for _run in range(2)] == [True, False]
+    assert (node.files / "shop/configs").exists()
+
+
+def test_each_node_is_cleaned_in_one_call_with_or_without_an_engine(node, tmp_path):
+    plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
+    (play,) = [one for one in plays if one["name"] == "Remove its volumes"]
+    play["module_defaults"] = {f"group/{OURS}.engine": {"docker_host": node.socket}}
+    removed = {"removed": [], "unused": [OWN, TAGGED]}
+    primary = {"add_host": {"name": "m1", "groups": "swarm_primary", "stack_removed": removed}}
+    (tmp_path / "stopped/mine").mkdir(parents=True)
+    hosts = {
+        "m1": {"stack_dir": str(node.files), "survey_host": {"images": [OWN, OTHER, TAGGED]}},
+        "w1": {"stack_dir": f"{tmp_path}/stopped", "survey_host": {"engine": {"state": "stopped"}}},
+    }
+    plays = [{"hosts": "localhost", "tasks": [primary]}, play]
+    done = Stage(tmp_path / "stage", {}).play(plays, "-e", "stack=mine volumes=true", hosts=hosts)
+    assert done.code == 0, done.output
+    assert node.deleted() == ["/volumes/mine_data", f"/images/{OWN}"]
+    assert [one.name for one in node.files.iterdir()] == ["shop"]
+    assert not (tmp_path / "stopped/mine").exists()
+    assert re.findall(r"^[mw]1 +: ok=(\d+)", done.output, re.MULTILINE) == ["1", "1"]

@@ -15,13 +15,12 @@ from typing import Any
 import docker
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, image_removal
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines, records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     _standby_images,
     image_info,
-    images_absent,
     registry_login_info,
 )
 from tests.unit import real_registry
@@ -222,9 +221,9 @@ def test_images_that_no_release_names_leave_the_node(place: real_registry.Place)
         assert images[0] in there
         assert images[1] not in there
         holds = client.containers.create(images[0], "/none")
-        assert "conflict" in images_absent.remove(engine, there[images[0]])
+        assert "conflict" in image_removal.remove(engine, there[images[0]])
         holds.remove()
-        assert images_absent.remove(engine, there[images[0]]) == ""
+        assert image_removal.remove(engine, there[images[0]]) == ""
         left = host.managed_images(engine.get("/images/json"))
         assert set(there) - set(left) == {images[0]}
     finally:

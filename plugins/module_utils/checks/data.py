@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model import mounts
+from ..model import compose_mounts, mounts
 from ..model.compose import Compose, Service
 from ..model.findings import Finding
 from ..model.mounts import Mount
@@ -56,7 +56,7 @@ class Release:
         return [one for name, one in self.compose.services.items() if name in self.touched]
 
     def mounts_of(self, service: Service) -> list[Mount]:
-        return mounts.of_service(self.stack, self.compose, service)
+        return compose_mounts.of_service(self.stack, self.compose, service)
 
     def is_reshaped(self, service: Service) -> bool:
         """Return whether a service's mounts or its eligible nodes change."""

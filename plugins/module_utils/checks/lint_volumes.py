@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ..model import mounts
+from ..model import compose_mounts, mounts
 from ..model.compose import Compose, Service, Volume
 from ..model.dialect import ADVICE
 from ..model.findings import Finding
@@ -41,7 +41,7 @@ def _can_move(service: Service, swarm: Swarm) -> bool:
 
 
 def _is_remote(volume: Volume, compose: Compose) -> bool:
-    return mounts.of_volume("", compose, volume).is_remote
+    return compose_mounts.of_volume("", compose, volume).is_remote
 
 
 def holds_database(service: Service, volume: Volume) -> bool:
@@ -59,7 +59,7 @@ def check_databases(service: Service, compose: Compose, swarm: Swarm) -> Iterato
     if volume is None:
         return
     remote = _is_remote(volume, compose)
-    if remote and mounts.of_volume("", compose, volume).driver == "local":
+    if remote and compose_mounts.of_volume("", compose, volume).driver == "local":
         text = f"keeps a database on a network file system, in {volume.source}"
         remedy = (
             "Use a local volume and backups: after a network failure Swarm starts a second server "
@@ -129,7 +129,7 @@ def check_volumes(service: Service, compose: Compose, swarm: Swarm) -> Iterator[
         for volume in service.volumes
         if volume.kind == "volume" and volume.source and not _is_remote(volume, compose)
         if volume.source not in swarm.caches
-        if mounts.of_volume("", compose, volume).options.get("type") != "tmpfs"
+        if compose_mounts.of_volume("", compose, volume).options.get("type") != "tmpfs"
     ]
     if not local or service.mode.startswith("global") or not _can_move(service, swarm):
         return

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ..model import mounts
+from ..model import compose_mounts
 from ..model.compose import Compose, Service, Volume
 from ..model.findings import Finding, warning
 
@@ -53,7 +53,7 @@ def _is_exclusive(service: Service, compose: Compose, volume: Volume) -> bool:
     allowed = {one.strip() for one in str(service.labels.get(LABEL, "")).split(",")}
     if {"true", "True", volume.source, volume.target} & allowed:
         return False
-    mount = mounts.of_volume("", compose, volume)
+    mount = compose_mounts.of_volume("", compose, volume)
     return mount.is_data and not (mount.is_remote or mount.read_only or "ro" in mount.flags)
 
 

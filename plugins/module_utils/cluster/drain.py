@@ -30,8 +30,9 @@ from ..model.placement import (
     satisfies,
 )
 from ..model.schedule import is_run
+from ..model.task_presence import is_there
 from ..release.convergence import evaluate_strength
-from ..release.snapshot import GONE, Snapshot
+from ..release.snapshot import Snapshot
 
 SPREAD = "node.labels."
 
@@ -103,22 +104,6 @@ def starts_first(service: Api) -> bool:
 def name_of(service: Api) -> str:
     """A service's full name."""
     return str(service["Spec"]["Name"])
-
-
-def is_there(task: Api) -> bool:
-    """Whether a task has, or may still get, a container."""
-    return task["Status"]["State"] not in GONE
-
-
-def still_there(tasks: Sequence[Api], nodes: Sequence[Api], services: Collection[str]) -> list[Api]:
-    """Return the tasks of these services (IDs) that have a container on a ready node. Waiting for
-    the tasks of a lost node would never end."""
-    ready = {one["ID"] for one in nodes if one["Status"]["State"] == "ready"}
-    return [
-        task
-        for task in tasks
-        if task.get("ServiceID") in services and task.get("NodeID") in ready and is_there(task)
-    ]
 
 
 def stays_on(task: Api, node_id: str) -> bool:

@@ -13,7 +13,7 @@ from typing import Any
 
 from ..engine.folders import SPARE_BYTES
 from ..engine.import_source import Contents, overlap
-from ..model import compose, mounts
+from ..model import compose, compose_mounts, mounts
 from ..model.api import Api
 from ..model.text import did_you_mean
 from ..release import volumes
@@ -77,7 +77,9 @@ def locate(
     Raises RejectedError and ComposeError.
     """
     parsed = compose.parse(volumes.pinned(stack, document, cluster))
-    used = {name: mounts.of_service(stack, parsed, one) for name, one in parsed.services.items()}
+    used = {
+        name: compose_mounts.of_service(stack, parsed, one) for name, one in parsed.services.items()
+    }
     # A release adds the volumes for an image's VOLUME, so the file does not have them all.
     for name, running in cluster.running.items():
         used[name] = [*running.mounts, *used.get(name, ())]

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model import compose, mounts
+from ..model import compose, compose_mounts, mounts
 from ..model.mounts import Mount
 from ..model.placement import Node, mebibytes, read_constraints, satisfies
 from ..release import volumes
@@ -267,7 +267,7 @@ def _pin_to_target(
                     "rejected while the stack file has it."
                 )
         if not cluster.is_tied(text for text in rules if not mounts.pinned_volume(text)):
-            mounted = mounts.of_service(request.stack, parsed, parsed.services[name])
+            mounted = compose_mounts.of_service(request.stack, parsed, parsed.services[name])
             own = sorted({mount.name for mount in mounted} & names)
             rules += [rule for rule in map(mounts.pin_constraint, own) if rule not in rules]
             move.labels |= {mounts.PIN + volume: target.node_id for volume in own}

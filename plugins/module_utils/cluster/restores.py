@@ -17,6 +17,7 @@ from typing import Any
 from ..model import mounts, stopped
 from ..model.api import Api
 from ..model.schedule import is_run
+from ..model.task_presence import is_there
 from . import drain
 
 # The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
@@ -70,7 +71,7 @@ def nodes_of(service: Api, tasks: Iterable[Api]) -> list[str]:
         task["NodeID"]
         for task in tasks
         if task.get("ServiceID") == service["ID"] and task.get("NodeID")
-        if task["DesiredState"] == "running" and drain.is_there(task)
+        if task["DesiredState"] == "running" and is_there(task)
     }
     return sorted(now) or _label(service["Spec"], PAUSED)
 

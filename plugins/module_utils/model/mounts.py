@@ -10,7 +10,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .compose import Compose, Service, Volume
 from .text import sha256
 
 # This prefix and a volume's name form the label of the node that has the volume's data.
@@ -131,28 +130,6 @@ def volume_name(stack: str, key: str, body: Mapping[str, Any]) -> str:
     external = body.get("external")
     inner = external.get("name") if isinstance(external, Mapping) else None
     return str(inner or body.get("name") or (key if external else f"{stack}_{key}"))
-
-
-def of_volume(stack: str, compose: Compose, volume: Volume) -> Mount:
-    """Return the Mount for one entry of a service's `volumes`."""
-    if volume.kind != "volume":
-        return Mount(volume.kind, volume.source, volume.target, volume.read_only)
-    body = compose.volumes.get(volume.source) or {}
-    return Mount(
-        "volume",
-        volume_name(stack, volume.source, body),
-        volume.target,
-        volume.read_only,
-        str(body.get("driver") or "local"),
-        {str(key): str(value) for key, value in (body.get("driver_opts") or {}).items()},
-        bool(body.get("external")),
-    )
-
-
-def of_service(stack: str, compose: Compose, service: Service) -> list[Mount]:
-    """The named volumes and bind mounts of a service in a stack file."""
-    named = (one for one in service.volumes if one.source and one.kind in ("volume", "bind"))
-    return [of_volume(stack, compose, one) for one in named]
 
 
 def of_spec(spec: Mapping[str, Any]) -> list[Mount]:

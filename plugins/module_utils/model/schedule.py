@@ -13,12 +13,11 @@ from typing import Any, NamedTuple
 from . import compose
 from .api import Api
 from .references import image_name
+from .run_labels import RUN_NUMBER as RUN_NUMBER
+from .run_labels import RUN_OF as RUN_OF
+from .run_labels import labels_of as labels_of
 
 LABEL = "monsterstack.swarm.schedule"  # on a scheduled service: its Schedule as JSON
-# The service of a run has no stack label, so that no release sees it. It has these instead.
-RUN_OF = "monsterstack.swarm.job.service"
-RUN_STACK = "monsterstack.swarm.job.stack"
-RUN_NUMBER = "monsterstack.swarm.job.run"
 CRONJOB = "swarm.cronjob."  # the prefix of swarm-cronjob's labels
 
 SHORTHANDS = {
@@ -81,11 +80,6 @@ class Schedule:
 
     def __str__(self) -> str:
         return f"{self.when} ({self.timezone})"
-
-
-def labels_of(item: Api) -> Mapping[str, str]:
-    """Return the labels of an entry of /services or /configs."""
-    return item["Spec"].get("Labels") or {}
 
 
 def is_run(service: Api) -> bool:

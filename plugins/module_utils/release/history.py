@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import base64
 import copy
 import hashlib
 import json
@@ -19,16 +18,15 @@ from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..model.rules import IGNORED, MOVES
 from ..model.schedule import is_cronjob
+from .stored import RELEASE_LABEL as RELEASE_LABEL
+from .stored import Record as Record
+from .stored import current_record as current_record
+from .stored import read_records as read_records
 
-Record = dict[str, Any]
-
-RELEASE_LABEL = "monsterstack.swarm.release"
 # `docker stack deploy` writes the image's name here again.
 IMAGE_LABEL = "com.docker.stack.image"
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = ("number", "when", "who", "compose", "behind", "undo", "retired", "given_sha256")
-# A record keeps this many retired images, for nodes that still have them.
-RETIRED_KEPT = 200
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
 
 
@@ -213,15 +211,6 @@ def kept_scale(
     return kept
 
 
-def read_records(configs: Iterable[Api]) -> list[Record]:
-    """The recorded releases, newest first, from the stack's Swarm configs."""
-    records: list[Record] = []
-    for config in configs:
-        if RELEASE_LABEL in (config["Spec"].get("Labels") or {}):
-            records.append(json.loads(base64.b64decode(config["Spec"]["Data"])))
-    return sorted(records, key=lambda record: -record["number"])
-
-
 def recorded_configs(records: Iterable[Record]) -> set[str]:
     """Names in Swarm of the configs that any of these releases uses."""
     bodies = [
@@ -230,11 +219,6 @@ def recorded_configs(records: Iterable[Record]) -> set[str]:
         for body in ((record.get("compose") or {}).get("configs") or {}).values()
     ]
     return {str(body["name"]) for body in bodies if body and body.get("name")}
-
-
-def current_record(records: Sequence[Record]) -> Record | None:
-    """The newest release that converged."""
-    return next((record for record in records if record["verdict"] == "converged"), None)
 
 
 def behind(records: Sequence[Record]) -> dict[int, int | None]:
@@ -476,24 +460,3 @@ def to_prune(records: Sequence[Record], keep: int) -> list[int]:
     make a rollback impossible."""
     spared = [current_record(records), previous_record(records), undo_record(records)]
     return [record["number"] for record in records[keep:] if record not in spared]
-
-
-def retired(before: Record | None, forgotten: Iterable[Record], named: Iterable[str]) -> list[str]:
-    """Return this stack's former images that are now unused, as `name@digest`, newest first.
-
-    `before` is the last record; its retired images are kept for nodes that were offline.
-    `forgotten` are the records being deleted. `named` are the images of all remaining records and
-    services, of any stack.
-    """
-    old = [image for record in forgotten for image in record["images"].values()]
-    found = [*map(_listed, old), *((before or {}).get("retired") or [])]
-    # A node removes an image with all its names, so a digest stays if any name of it is in use.
-    staying = {"", *(parse_reference(image).digest for image in named)}
-    unused = [image for image in dict.fromkeys(found) if image.partition("@")[2] not in staying]
-    return unused[:RETIRED_KEPT]
-
-
-def _listed(image: str) -> str:
-    """`name@digest` as the engine lists an image; empty for one without a digest."""
-    reference = parse_reference(image)
-    return f"{familiar(reference.name)}@{reference.digest}" if reference.digest else ""

@@ -13,6 +13,7 @@ from typing import Any
 from ..engine.client import Engine, EngineError, stack_filter
 from ..model import objects
 from . import history
+from .stored import retired
 
 
 def look_at_releases(
@@ -84,7 +85,7 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
     old = [config_name(stack, number) for number in numbers]
     forgotten = [record for record in records if record["number"] in numbers]
     if forgotten or (last or {}).get("retired"):
-        new["retired"] = history.retired(last, forgotten, named_images(engine, new, old))
+        new["retired"] = retired(last, forgotten, named_images(engine, new, old))
     if not dry:
         store(engine, new)
         for name in old:

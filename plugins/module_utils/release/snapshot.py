@@ -13,10 +13,10 @@ from ..engine.client import Engine, epoch, short_name
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.nodes import node_name
+from ..model.task_presence import GONE as GONE
 
 # Task states. "shutdown", "remove" and "orphaned" are the orchestrator's doing, so not failures.
 FAILED = ("failed", "rejected")
-GONE = ("complete", "shutdown", "failed", "rejected", "remove", "orphaned")
 ALIVE = ("assigned", "accepted", "preparing", "ready", "starting", "running")
 # The states of an update that has not ended.
 UNDER_WAY = ("updating", "rollback_started")

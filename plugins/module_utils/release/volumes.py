@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..engine.client import short_name
-from ..model import compose, mounts, stopped
+from ..model import compose, compose_mounts, mounts, stopped
 from ..model.api import Api
 from ..model.mounts import Mount
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
@@ -127,7 +127,7 @@ def prepared(
         free = {
             mount.name
             for volume in service.volumes
-            for mount in [mounts.of_volume(stack, parsed, volume)]
+            for mount in [compose_mounts.of_volume(stack, parsed, volume)]
             if volume.source and mount.is_data and not mount.is_remote
             if volume.kind in kinds or volume.source in caches
         }
@@ -177,7 +177,7 @@ def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dic
     }
     users: dict[str, dict[str, Mount]] = {}
     for name, service in parsed.services.items():
-        for mount in mounts.of_service(stack, parsed, service):
+        for mount in compose_mounts.of_service(stack, parsed, service):
             if mount.is_plain and mount.name not in mounts.movable(service.labels):
                 users.setdefault(mount.name, {}).setdefault(name, mount)
     pins: dict[str, list[str]] = {name: [] for name in parsed.services}

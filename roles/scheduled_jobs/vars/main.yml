@@ -31,6 +31,7 @@ __scheduled_jobs_sources:
   - model/postgres_proxy.py
   - model/references.py
   - model/rules.py
+  - model/run_labels.py
   - model/schedule.py
   - model/stack_yaml.py
   - model/start_order.py
@@ -39,6 +40,7 @@ __scheduled_jobs_sources:
   - model/text.py
   - release/codec.py
   - release/history.py
+  - release/stored.py
 __scheduled_jobs_origins: "{{ [role_path ~ '/../../plugins/module_utils/'] | product(__scheduled_jobs_sources) | map('join') | list
   + [role_path ~ '/files/'] | product(__scheduled_jobs_units) | map('join') | list }}"
 __scheduled_jobs_unit_files: "{{ ['/etc/systemd/system/'] | product(__scheduled_jobs_units) | map('join') | list }}"

@@ -8,7 +8,11 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain, move
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import folders
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    compose,
+    compose_mounts,
+    mounts,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
@@ -55,7 +59,7 @@ def cluster(document=None, ran=None, labels=None):
     parsed = compose.parse(document) if document else None
     running = {
         name: volumes.Running(
-            mounts.of_service("s", parsed, service),
+            compose_mounts.of_service("s", parsed, service),
             service.constraints,
             service.replicas if service.mode == "replicated" else None,
             (ran or {}).get(name, ["w1"]),

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     compose,
+    compose_mounts,
     mounts,
     objects,
     relative_mounts,
@@ -170,7 +171,7 @@ def test_data_is_pinned_and_guarded(shop):
     parsed = compose.parse(first)
     web = parsed.services["web"]
     assert web.constraints == (mounts.pin_constraint("shop_dir-kept"),)
-    running = volumes.Running(mounts.of_service("shop", parsed, web), ran=["w1"])
+    running = volumes.Running(compose_mounts.of_service("shop", parsed, web), ran=["w1"])
     (shop / "kept/new").write_text("The folder would now be carried.")
     second = compose.parse(deployed(read(shop, "./kept:/srv")))
     release = data.Release("shop", second, {"web"}, volumes.Cluster(nodes, {"web": running}))

@@ -18,6 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes
     entries_of,
     lines,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import retired
 
 A, B = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 
@@ -323,7 +324,7 @@ def test_images_that_nothing_names(
     before: list[str], old: list[str], named: list[str], left: list[str]
 ) -> None:
     forgotten = [record(images={"web": image}) for image in old]
-    assert release.retired(record(retired=before), forgotten, named) == left
+    assert retired(record(retired=before), forgotten, named) == left
 
 
 def test_a_public_record_has_no_compose_file() -> None:

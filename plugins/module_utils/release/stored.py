@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read stored release records and find their unused images, without parsing a stack file."""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from ..model.api import Api
+from ..model.references import familiar, parse_reference
+
+Record = dict[str, Any]
+
+RELEASE_LABEL = "monsterstack.swarm.release"
+# A record keeps this many retired images, for nodes that still have them.
+RETIRED_KEPT = 200
+
+
+def read_records(configs: Iterable[Api]) -> list[Record]:
+    """The recorded releases, newest first, from the stack's Swarm configs."""
+    records: list[Record] = []
+    for config in configs:
+        if RELEASE_LABEL in (config["Spec"].get("Labels") or {}):
+            records.append(json.loads(base64.b64decode(config["Spec"]["Data"])))
+    return sorted(records, key=lambda record: -record["number"])
+
+
+def current_record(records: Sequence[Record]) -> Record | None:
+    """The newest release that converged."""
+    return next((record for record in records if record["verdict"] == "converged"), None)
+
+
+def retired(before: Record | None, forgotten: Iterable[Record], named: Iterable[str]) -> list[str]:
+    """Return this stack's former images that are now unused, as `name@digest`, newest first.
+
+    `before` is the last record; its retired images are kept for nodes that were offline.
+    `forgotten` are the records being deleted. `named` are the images of all remaining records and
+    services, of any stack.
+    """
+    old = [image for record in forgotten for image in record["images"].values()]
+    found = [*map(_listed, old), *((before or {}).get("retired") or [])]
+    return unused(found, named)[:RETIRED_KEPT]
+
+
+def unused(images: Iterable[str], named: Iterable[str]) -> list[str]:
+    """Return those of `images` (`name@digest`) whose digest none of `named` has."""
+    # A node removes an image with all its names, so a digest stays if any name of it is in use.
+    staying = {"", *(parse_reference(image).digest for image in named)}
+    return [image for image in dict.fromkeys(images) if image.partition("@")[2] not in staying]
+
+
+def _listed(image: str) -> str:
+    """`name@digest` as the engine lists an image; empty for one without a digest."""
+    reference = parse_reference(image)
+    return f"{familiar(reference.name)}@{reference.digest}" if reference.digest else ""
