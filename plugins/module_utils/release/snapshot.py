@@ -50,7 +50,8 @@ class Snapshot:
             tasks=engine.get("/tasks", filters=filters),
             current=frozenset(task["ID"] for task in current),
             nodes=engine.get("/nodes"),
-            now=time.time(),
+            # A RecordedEngine is read on the controller, whose clock may differ.
+            now=getattr(engine, "recorded_at", None) or time.time(),
         )
 
     @cached_property
