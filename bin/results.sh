@@ -14,6 +14,12 @@ begin_results() {
   [[ -s $RESULTS ]] || printf 'sources\trun\tstep\tresult\tseconds\n' >"$RESULTS"
 }
 
+# select_all_tests: makes the suites run every case, and when resuming only those that have not passed.
+select_all_tests() {
+  export SEED=all PASSED_TESTS=$ARTIFACTS/passed-$SOURCES.txt
+  [[ -n ${RESUME:-} ]] || rm -f "$PASSED_TESTS"
+}
+
 # record NAME STATUS SECONDS
 record() {
   local -A words=([0]=passed [77]=skipped)

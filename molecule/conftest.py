@@ -7,11 +7,14 @@ import os
 import random
 import re
 import sys
+import zlib
+from pathlib import Path
 
 import pytest
 
 from tests.machines import containment, evidence, health, sampling
 from tests.machines.cluster import ARTIFACTS, cluster
+from tests.machines.resuming import PassedTests, suite_of
 from tests.machines.storage import Stack
 from tests.machines.tiny import Tiny
 
@@ -19,20 +22,22 @@ BEFORE = 120  # seconds of the journals before the failed step began
 RECOVERY = 120  # seconds in which a cluster must be healthy again after a test
 # The suites whose tests begin and end with a healthy cluster, unless marked `no_swarm`.
 CHECKED = ("cluster", "default", "diagnostics", "edge", "release")
-SEED = os.environ.get("SEED") or str(random.randrange(10_000))
+SEED = pytest.StashKey[int]()
 # Who left the cluster unhealthy; None while it is known to be healthy.
 CULPRIT = pytest.StashKey[str | None]()
 # The next run on the same lab may begin while the last one's networks are still being removed.
 NUMBERS = itertools.count(random.randrange(600))
 
 
-def pytest_configure():
+def pytest_configure(config):
     sys.addaudithook(containment.audit)
+    if file := os.environ.get("PASSED_TESTS"):
+        config.pluginmanager.register(PassedTests(Path(file)))
 
 
 @pytest.fixture
-def seed():
-    return SEED
+def seed(pytestconfig):
+    return str(pytestconfig.stash[SEED])
 
 
 @pytest.fixture
@@ -79,9 +84,7 @@ def undo(request):
 
 
 def is_checked(item):
-    return item.path.resolve().parents[1].name in CHECKED and not item.get_closest_marker(
-        "no_swarm"
-    )
+    return suite_of(item) in CHECKED and not item.get_closest_marker("no_swarm")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -118,23 +121,32 @@ def pytest_collection_modifyitems(config, items):
         for item in items:
             if not any(scenario in marker.args for marker in item.iter_markers("scenario")):
                 out.add(item.nodeid)
-    if not config.option.keyword and not any("::" in word for word in config.args):
+    is_named = config.option.keyword or any("::" in word for word in config.args)
+    # A part or a single file has its own counter, so that its suite skips no sample.
+    files = "\n".join(sorted({str(item.path.resolve()) for item in items}))
+    selection = f"{scenario or 'suite'}-{zlib.crc32(files.encode())}"
+    advance = not (is_named or config.option.collectonly)
+    config.stash[SEED] = sampling.take_seed(config, selection, advance)
+    if not is_named and os.environ.get("SEED") != sampling.ALL:
         cases = [
             (item.nodeid, (*marker.args, item.originalname)[1], marker.args[0])
             for item in items
             if item.nodeid not in out and (marker := item.get_closest_marker("sampled"))
         ]
-        out |= sampling.left_out(cases, SEED)
+        out |= sampling.left_out(cases, config.stash[SEED])
     config.hook.pytest_deselected(items=[item for item in items if item.nodeid in out])
     items[:] = [item for item in items if item.nodeid not in out]
 
 
-def pytest_report_header():
-    return f"SEED={SEED} repeats this run's sample of tests, SEED={sampling.ALL} runs them all"
+def pytest_report_collectionfinish(config):
+    if SEED not in config.stash or os.environ.get("SEED") == sampling.ALL:
+        return []
+    return [f"SEED={config.stash[SEED]} repeats this run's sample of tests, SEED=all runs them all"]
 
 
-def pytest_terminal_summary(terminalreporter):
-    terminalreporter.write_line(pytest_report_header())
+def pytest_terminal_summary(terminalreporter, config):
+    for line in pytest_report_collectionfinish(config):
+        terminalreporter.write_line(line)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -1,21 +1,115 @@
 """The machinery of the suites on machines: their samples, and the check between their tests."""
 
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
 import pytest
 
 from tests.machines import health, sampling
+from tests.unit.playing import PROJECT
 
-CASES = [(f"{group}{number}", group, 2) for group in "ab" for number in range(6)]
+CASES = [(f"{group}{number}", group, 2) for group in "ab" for number in range(7)]
+# This is `bin/test all`, with steps that print what they would run on machines.
+ALL = """
+source bin/test
+for name in ensure_{venv,packages,lab_packages} start_kernel count_results python ansible \\
+  step_{kernel,image,galaxy} $(printf 'step_%s\\n' "${STEPS[@]}" | sed -n 's/|fast|.*//p'); do
+  eval "$name() { :; }"
+done
+molecule() { echo "suite molecule/${3:-default}/tests $(printenv SEED)"; }
+run_pytest() { echo "folder ${*: -1}"; }
+streamed() { true; }
+main all
+"""
+SUITE = """
+import os, pytest
+pytestmark = pytest.mark.sampled(1, "group")
+def fault(): assert "FAULT" not in os.environ
+def test_good(): pass
+def test_bad(): fault()
+def test_untidy(request): request.addfinalizer(fault)
+"""
+
+
+def run(*command, cwd=PROJECT, **variables):
+    """Run a command without the SEED and PASSED_TESTS that bin/test may have set."""
+    variables |= {
+        "HOME": str(Path.home()),
+        "PATH": os.environ["PATH"],
+        "PYTHONPATH": f"{PROJECT}:{PROJECT / 'collections'}",
+        "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
+    }
+    return subprocess.run(
+        command, cwd=cwd, env=variables, capture_output=True, text=True, check=False
+    )
+
+
+def test_all_collects_every_machine_test(tmp_path):
+    plan = run("bash", "-c", ALL, ARTIFACTS=tmp_path)
+    assert plan.returncode == 0, plan.stdout + plan.stderr
+    seeds = dict(re.findall(r"(?m)^suite (\S+) (.*)", plan.stdout))
+    (seed,) = set(seeds.values())
+    options = ("--collect-only", "-q", "--assert=plain", "-p", "no:cacheprovider")
+    listed = run(sys.executable, "-m", "pytest", *options, *seeds, SEED=seed)
+    assert listed.returncode == 0, listed.stdout
+    assert "deselected" not in listed.stdout
+    files = [file for file in PROJECT.glob("molecule/*/tests/*.py") if file == file.resolve()]
+    assert set(re.findall(r"(?m)^(\S+?)::(?:\w+::)?(test_\w+)", listed.stdout)) == {
+        (str(file.relative_to(PROJECT)), name)
+        for file in files
+        for name in re.findall(r"def (test_\w+)", file.read_text())
+    }
+
+    search = ("git", "-c", "safe.directory=*", "grep", "-l", "mark[.]machines")
+    others = run(*search, "--", "*.py", ":!molecule").stdout.split()
+    folders = re.findall(r"(?m)^folder (.*)", plan.stdout)
+    assert {str(Path(file).parent) for file in others} == set(folders)
 
 
 def test_a_seed_repeats_its_sample_whatever_else_is_collected():
-    out = sampling.left_out(CASES, "7")
-    assert sorted(name[0] for name in out) == list("aaaabbbb")
-    assert sampling.left_out(reversed(CASES[:6]), "7") == {name for name in out if name[0] == "a"}
+    out = sampling.left_out(CASES, 7)
+    assert sorted(name[0] for name in out) == list("aaaaabbbbb")
+    assert sampling.left_out(reversed(CASES[:7]), 7) == {name for name in out if name[0] == "a"}
 
 
-def test_every_case_has_its_turn():
-    assert not set.intersection(*(sampling.left_out(CASES, str(seed)) for seed in range(40)))
-    assert not sampling.left_out(CASES, "all")
+@pytest.mark.parametrize("first", [0, 3, 9999])
+def test_consecutive_seeds_cover_every_case(first):
+    assert not set.intersection(*(sampling.left_out(CASES, first + step) for step in range(4)))
+
+
+@pytest.fixture
+def run_suite(tmp_path):
+    """Return a function that runs SUITE under a name, and gives its exit code and its tests."""
+    shutil.copy(PROJECT / "molecule/conftest.py", tmp_path)
+
+    def run_as(name, **variables):
+        (tmp_path / name / "tests").mkdir(parents=True, exist_ok=True)
+        (tmp_path / name / "tests/test_suite.py").write_text(SUITE)
+        done = run(sys.executable, "-m", "pytest", "-v", name, cwd=tmp_path, **variables)
+        return done.returncode, sorted(set(re.findall(r"::test_(\w+)", done.stdout)))
+
+    return run_as
+
+
+@pytest.mark.waits
+def test_runs_rotate_and_a_given_seed_does_not_disturb_them(run_suite):
+    first = run_suite("rented")
+    assert run_suite("rented", SEED="4") == (0, ["good"])
+    runs = [first, run_suite("rented"), run_suite("rented")]
+    assert sorted(runs) == [(0, ["bad"]), (0, ["good"]), (0, ["untidy"])]
+
+
+@pytest.mark.waits
+def test_only_an_independent_suite_resumes_after_its_passed_tests(run_suite):
+    resuming, every = {"SEED": "all", "PASSED_TESTS": "passed.txt"}, ["bad", "good", "untidy"]
+    assert run_suite("rented", FAULT="1", **resuming) == (1, every)
+    assert run_suite("rented", **resuming) == (0, ["bad", "untidy"])
+    assert run_suite("rented", **resuming) == (0, [])
+    assert run_suite("pipeline", **resuming) == run_suite("pipeline", **resuming) == (0, every)
 
 
 def row(name, manager="", status="Ready", availability="Active"):

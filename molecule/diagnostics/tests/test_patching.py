@@ -69,7 +69,7 @@ def test_pending_work_is_shown_and_only_its_node_is_patched(undo, tmp_path):
     assert succeed(*patch).changed == 0
 
 
-@pytest.mark.sampled(0)  # it installs unattended-upgrades from the distribution's mirror
+@pytest.mark.sampled(1, "faults")
 def test_nightly_updates_install_all_but_the_engine(undo):
     site, before = ("site.yml", "--tags", "docker_engine"), engine_starts()
     undo(succeed, *site)

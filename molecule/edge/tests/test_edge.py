@@ -31,7 +31,6 @@ from tests.machines.walls import controller, variables
 pytestmark = pytest.mark.machines
 slow = pytest.mark.sampled(1, "slow")
 
-ADDRESS = shared_address()
 # This server responds with 502 and the number of its calls, without a Content-Length.
 FAILING = """
 import http.server, itertools
@@ -65,7 +64,7 @@ def test_a_second_run_changes_nothing_even_from_an_empty_controller(tmp_path):
 
 
 def test_the_page_by_https_through_the_address_and_each_node():
-    for address in (ADDRESS, *(node.address for node in cluster().managers)):
+    for address in (shared_address(), *(node.address for node in cluster().managers)):
         answer = ask(address)
         assert (answer.status, answer.read()) == (200, b"hello")
         assert answer.headers["X-Content-Type-Options"] == "nosniff"
@@ -91,7 +90,7 @@ def test_an_applications_502_arrives_with_its_headers_after_one_call(undo):
 
 
 def test_http_leads_to_https() -> None:
-    connection = http.client.HTTPConnection(ADDRESS, timeout=10)
+    connection = http.client.HTTPConnection(shared_address(), timeout=10)
     connection.request("GET", "/x?y=1", headers={"Host": HOST})
     answer = connection.getresponse()
     assert (answer.status, answer.headers["Location"]) == (301, f"https://{HOST}/x?y=1")
@@ -163,7 +162,7 @@ def test_the_published_port_is_closed_and_opened(undo, tmp_path):
     note("edge", "port closed, a canary, port opened", **seen.figures())
     assert (seen.report["failures"], run.lost) == ([], 0)
     report = json.loads((tmp_path / "report.json").read_text())
-    assert set(report["by_node"]) == {f"https://{ADDRESS}"}
+    assert set(report["by_node"]) == {f"https://{shared_address()}"}
     assert {entry["version"] for entry in report["versions"]} > {tag}
 
 
@@ -182,7 +181,7 @@ def test_the_proxies_are_replaced_without_loss():
 def started(helper: Node, life: int) -> tuple[Authority, str]:
     """A certification authority on a machine, and the root of what it signs."""
     folder = "/run/authority"
-    ca = authority(folder, helper.address, ADDRESS, life)
+    ca = authority(folder, helper.address, shared_address(), life)
     helper.run("command -v pebble || { apt-get -qq update && apt-get -qq install -y pebble; }")
     for name, text in ca.files.items():
         helper.run(f"mkdir -p {folder} && cat >{folder}/{name} <<'END'\n{text}\nEND")
@@ -197,7 +196,7 @@ def started(helper: Node, life: int) -> tuple[Authority, str]:
 
 def until_when() -> str | None:
     """The end of the certificate that visitors are shown."""
-    return edge.shown(ADDRESS, HOST)["not_after"]
+    return edge.shown(shared_address(), HOST)["not_after"]
 
 
 def test_acme_is_switched_on_and_renews_without_loss(undo):

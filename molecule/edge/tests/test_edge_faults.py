@@ -20,7 +20,6 @@ from tests.machines.visitors import (
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("edge-faults")]
 rare = pytest.mark.sampled(1, "faults")
 
-ADDRESS = shared_address()
 DETECTED = 15  # seconds after which the other nodes send nothing to a dead one
 # Segments of connections that nobody knows: an acknowledgement, the same one later, and a request.
 STRAY = """
@@ -82,7 +81,7 @@ def test_responses_in_flight_arrive_when_the_address_moves():
 def test_a_connection_that_cannot_go_on_is_reset() -> None:
     """Only bare acknowledgements are spared, and only for a second."""
     node = cluster().workers[0]
-    said = node.run(f"python3 - {node.address} {ADDRESS} <<'END'\n{STRAY}END")
+    said = node.run(f"python3 - {node.address} {shared_address()} <<'END'\n{STRAY}END")
     assert said.split() == ["silence", "reset", "reset"]
 
 

@@ -97,7 +97,7 @@ def test_the_timeout_reaches_new_networks_and_decides_on_idle_connections(make_s
     assert (cluster().stack_tasks(stack.name), node.run("cat /run/docker.pid")) == (tasks, started)
 
 
-@pytest.mark.sampled(0)
+@pytest.mark.sampled(1, "operations")
 def test_zero_removes_the_service_and_restores_the_kernels_timeout(undo):
     node = cluster().node("w2")
     off = {
@@ -113,9 +113,7 @@ def test_zero_removes_the_service_and_restores_the_kernels_timeout(undo):
 
 
 @pytest.mark.sampled(0)
-def test_connections_last_for_an_hour(make_stack, request):
-    if "for_an_hour" not in " ".join([request.config.option.keyword, *request.config.args]):
-        pytest.skip("takes an hour, so it runs only by name: -k for_an_hour")
+def test_connections_last_for_an_hour(make_stack):
     stack = make_stack("hour")
     deploy(stack)
     began = time.monotonic()
@@ -123,7 +121,7 @@ def test_connections_last_for_an_hour(make_stack, request):
     assert time.monotonic() - began > 3660
 
 
-@pytest.mark.sampled(0)
+@pytest.mark.sampled(1, "operations")
 def test_the_timeout_survives_a_reboot():
     node, boot_id = cluster().node("w2"), "cat /proc/sys/kernel/random/boot_id"
     before = node.run(boot_id)

@@ -220,7 +220,7 @@ def away():
     ip("netns", "delete", netns)
 
 
-@pytest.mark.sampled(0)  # it waits for two whole leases
+@sampled
 def test_a_partitioned_controller_loses_its_lock_and_goes_no_further(away, hold):
     cut = hold("d4", "held=blog", netns=away).holding()
     other = hold("e5", "held=blog", "lock_wait=600")

@@ -101,7 +101,7 @@ def test_the_edge_and_a_database_wait_for_the_named_updates(tmp_path):
     assert open_url(url, headers=host, validate_certs=False, use_proxy=False).status == 200
 
 
-@pytest.mark.sampled(1)
+@pytest.mark.sampled(1, "versions")
 @pytest.mark.parametrize("version", [SECOND, LAST])
 def test_a_version_is_taken_over_with_its_edge_and_its_data(tmp_path, version):
     old = released(version, tmp_path / "old")
@@ -131,7 +131,7 @@ def test_a_version_is_taken_over_with_its_edge_and_its_data(tmp_path, version):
     until(lambda: redis("GET takeover") == "archived", 60, "the archive's data")
 
 
-@pytest.mark.sampled(0)  # another whole bring-up
+@pytest.mark.sampled(1, "versions")
 @pytest.mark.fault("C13")
 def test_the_first_version_is_taken_over(tmp_path):
     old = released(FIRST, tmp_path / "old")
