@@ -6,6 +6,7 @@ all:
       postgres: "{{ inventory_hostname == 'w1' }}"
     postgres_env:
       DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"
+      REPOSITORY: /srv/postgres-backups
       MEMORY: 512M
     postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
     notes_env:

@@ -9,7 +9,7 @@ import pytest
 from ansible.module_utils.urls import open_url
 
 from tests.machines import health, postgres
-from tests.machines.cluster import cluster, until
+from tests.machines.cluster import cluster, extra, until
 from tests.machines.released import released
 from tests.machines.rollouts import versions
 
@@ -19,6 +19,8 @@ FIRST, SECOND, LAST = "1c642f1", "7e9843d", "131b621c"
 WITH_POSTGRES = "1f23ccce"
 SUITE = Path(__file__).resolve().parents[1]
 COMPOSE = "/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml"
+POSTGRES = "playbooks/postgres.yml"
+JOB_STATE = "monsterstack.swarm.job.state"
 STACK = ("-e", "stack=monsterstack")
 
 
@@ -36,7 +38,7 @@ def names(kind, pattern):
 def running():
     """What a takeover must leave alone: each node's containers and engine, the stack's secrets."""
     look = (
-        "docker ps --no-trunc --format '{{.Names}}' | sort;"
+        "docker ps --no-trunc --format '{{.Names}}' | grep -v ^notes_tick-job- | sort;"
         " systemctl show --property ActiveEnterTimestampMonotonic docker containerd"
     )
     found = {node.name: node.run(look).split() for node in cluster().nodes}
@@ -80,25 +82,62 @@ def sql(statement):
     return postgres.inside(cluster().workers[0], "notes_web", script)
 
 
-def test_the_edge_and_a_database_wait_for_the_named_updates(tmp_path):
+def job_runs():
+    """Return the scheduled job's last runs, newest first."""
+    configs = f"$(docker config ls -qf label={JOB_STATE})"
+    (config,) = cluster().managers[0].docker(f"config inspect {configs}")
+    return json.loads(config["Spec"]["Labels"][JOB_STATE])["runs"]
+
+
+def wait_for_a_job_run():
+    """Return a run that starts from now on, and succeeds."""
+    since = int(cluster().managers[0].run("date +%s"))
+
+    def new():
+        return [
+            run for run in job_runs() if run["started"] > since and run["result"] == "succeeded"
+        ]
+
+    until(lambda: time.sleep(3) or new(), 240, "a run of the scheduled job")
+    return new()[0]
+
+
+def test_the_edge_a_database_and_a_schedule_are_taken_over_restored_and_updated(tmp_path):
+    def assert_restores():
+        succeed(
+            POSTGRES, *words, *extra("do=restore", "on_database=notes_main", f"to_time={moment}")
+        )
+        assert sql("SELECT note FROM notes") == "archived"
+
     stacks = {"stacks": ["postgres", "edge", "notes"], "stacks_dir": str(SUITE / "stacks")}
     words = ("-i", str(SUITE / "database/inventory.yml"), "-e", json.dumps(stacks))
     old = released(WITH_POSTGRES, tmp_path / "old")
     cluster().lab("mirror", "debian-patroni:17")
     cluster().empty()
+    cluster().workers[0].run("install -d -o 999 -g 999 /srv/postgres-backups")
     old("ansible-playbook", "site.yml", *words)
-    sql("INSERT INTO notes VALUES ('kept')")
+    old("ansible-playbook", POSTGRES, *words, "-e", "do=backup")
+    first_run = wait_for_a_job_run()
+    sql("INSERT INTO notes VALUES ('archived')")  # a restore needs the WAL for this row
+    moment = sql("SELECT now()").replace(" ", "T")
+    sql("UPDATE notes SET note = 'later'")
 
     updates = {"-e stack=edge", "-e stack=notes", "-e stack=postgres -e tag=NEW_TAG"}
     assert named_updates(take_over(*words, stack="notes", tasks=2)) == updates
+    assert sql("SELECT note FROM notes") == "later"
+    assert wait_for_a_job_run()["number"] > first_run["number"]
     assert named_updates(succeed("playbooks/doctor.yml", *words)) == updates
+    assert_restores()  # with the earlier image
 
+    sql("UPDATE notes SET note = 'kept'")
     for update in sorted(updates):
         succeed("rolling_update.yml", *words, *update.split())
+    assert wait_for_a_job_run()["release"] > first_run["release"]
     assert named_updates(succeed("playbooks/doctor.yml", *words)) == set()
     assert sql("SELECT note FROM notes") == "kept"
     url, host = f"https://{cluster().managers[0].address}/", {"Host": "notes.example.org"}
     assert open_url(url, headers=host, validate_certs=False, use_proxy=False).status == 200
+    assert_restores()  # the new image reads the earlier one's backup
 
 
 @pytest.mark.sampled(1, "versions")

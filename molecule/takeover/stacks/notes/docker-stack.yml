@@ -10,6 +10,11 @@ services:
       placement: &worker {constraints: [node.role == worker]}
       update_config: {order: start-first, failure_action: rollback}
 
+  tick:
+    image: ${IMAGE}
+    command: ["true"]
+    deploy: {placement: *worker}
+
   migrate:
     image: ${IMAGE}
     command: [sh, -c, 'psql "$$(cat /run/secrets/main_url)" -c "CREATE TABLE IF NOT EXISTS notes (note text)"']
