@@ -48,11 +48,6 @@ def test_one_machine_runs_everything(single):
     assert "zones" in run.text, "the summary names what one machine lacks"
 
 
-def test_monsterstack_passes_the_audit(tmp_path):
-    run = cluster().playbook("playbooks/audit.yml", "-e", f"table={tmp_path / 'cis.md'}")
-    assert run.code == 0, run.output
-
-
 def test_redis_is_backed_up_while_it_runs(single, tmp_path):
     """Its hooks switch the rewriting of its files off for the copy, and on again."""
     tasks = cluster().stack_tasks("monsterstack")

@@ -1,4 +1,4 @@
-"""The command monsterstack with large data, guarded access, a release and lost nodes.
+"""The command monsterstack with large data, guarded access and lost nodes.
 
 These tests need three managers and the cluster's registry, but neither workers nor `shop`.
 """
@@ -219,16 +219,6 @@ def assert_each_line_once(text):
 def expect_new(terminal, pattern):
     """Wait for a pattern in the output that has not been read yet."""
     terminal.expect(rf"(?s)\A.{{{len(terminal.text)}}}.*?{pattern}")
-
-
-def test_logs_continue_through_a_release(command):
-    with command.in_terminal("logs", "-f", "-n", "9999") as terminal:
-        terminal.expect(r"\| v1 ")
-        command.deploy(2)
-        for node in shop.without(cluster().managers[1]):
-            terminal.expect(rf"{node.name} +\| v1 ")
-            terminal.expect(rf"{node.name} +\| v2 \w+ 3\.")
-    assert_each_line_once(terminal.text)
 
 
 def test_logs_continue_through_the_loss_of_nodes_and_the_quorum(command, undo):

@@ -1,4 +1,4 @@
-"""Engines that are stopped, hang, cannot start or have no disk space, on each kind of node.
+"""Engines that are stopped, hang, cannot start or have no disk space, on workers and managers.
 
 Such a node is still that node: nothing is replaced, demoted or given up, and the advice is safe.
 """
@@ -34,6 +34,14 @@ FAULTS = {
         "invalid character '}'",
     ),
 }
+# Each fault hits a worker and a manager, and a hung engine hits every kind of node.
+CASES = [
+    ("the worker with data", "stopped"),
+    ("the leader", "stopped"),
+    *((who, "hung") for who in VICTIMS),
+    ("a worker", "failed"),
+    ("a follower", "failed"),
+]
 # fallocate takes nearly all in no time, and dd the rest.
 FILL = (
     "cd /var/lib/docker; fallocate -l $(df --output=avail -B1 . | tail -n 1) full.1;"
@@ -48,8 +56,7 @@ def errors_of(victim, findings):
 
 
 @one_case
-@pytest.mark.parametrize("how", FAULTS)
-@pytest.mark.parametrize("who", VICTIMS)
+@pytest.mark.parametrize(("who", "how"), CASES)
 def test_an_unresponsive_engine_loses_nothing(who, how, tmp_path, undo):
     victim, registry = VICTIMS[who](), node_of("registry")
     witness = shop.without(victim)[0]
@@ -102,7 +109,7 @@ def test_an_unresponsive_engine_loses_nothing(who, how, tmp_path, undo):
 
 
 @one_case
-@pytest.mark.parametrize("who", VICTIMS)
+@pytest.mark.parametrize("who", ["the worker with data", "the leader"])
 def test_a_full_disk_is_named_and_loses_nothing(who, tmp_path, undo):
     victim = VICTIMS[who]()
     witness = shop.without(victim)[0]

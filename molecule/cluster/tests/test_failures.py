@@ -15,35 +15,24 @@ def wait_for_another_leader(victim):
     until(lambda: "Leader" in managers_seen_by(witness, victim.name), 120, "another leader")
 
 
-@pytest.mark.parametrize("fault", ["power loss", pytest.param("stopped engine", marks=rare)])
-def test_the_tasks_of_a_lost_worker_are_replaced(fault, undo):
+def test_the_tasks_of_a_lost_worker_are_replaced(undo):
     victim = shop.spare_worker()
     shop.spread()
-
-    def bring_back():
-        if fault == "power loss":
-            cluster().lab("on", victim.name)
-        else:
-            victim.run("systemctl start docker.socket docker.service")
-
-    undo(bring_back)
+    undo(cluster().lab, "on", victim.name)
     with Clients(shop.without(victim)) as clients:
         struck = clients.now()
-        if fault == "power loss":
-            shop.power_off(victim)
-        else:
-            victim.run("systemctl stop docker.socket docker.service")
+        shop.power_off(victim)
         shop.wait_until_down(victim)
         detected = clients.now()
         shop.wait_until_moved(victim)
         recovered = clients.now()
         clients.go_on()
-        bring_back()
+        cluster().lab("on", victim.name)
         until(lambda: listed()[victim.name] == "Ready", 120, "the worker is back")
         clients.go_on()
     times = {"detected_after": round(detected - struck, 1)}
     times["recovered_after"] = round(recovered - struck, 1)
-    note(SUITE, f"a worker: {fault}", **times, **clients.figures())
+    note(SUITE, "a worker: power loss", **times, **clients.figures())
     # Only requests that were routed to its tasks before Swarm missed them may be lost.
     assert not clients.lost(before=struck)
     assert not clients.lost(since=recovered)

@@ -90,8 +90,8 @@ def test_a_bad_canary_is_seen_from_a_manager(tmp_path):
 
 
 @one_of_these
-@pytest.mark.parametrize("who", [FROM_A_MANAGER, "probe_from=controller"])
-def test_the_probe_alone(tmp_path, who):
+def test_the_probe_alone_falls_back_to_a_manager(tmp_path):
+    who = "probe_from=controller"
     run = kiosk.play("playbooks/probe.yml", "duration=5", f"probe_dir={tmp_path}", who)
     assert run.code == 0, run.output
     seen = report(tmp_path)

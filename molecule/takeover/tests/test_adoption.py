@@ -9,11 +9,7 @@ import pytest
 from tests.machines.cluster import PROJECT, cluster, until
 from tests.machines.storage import Stack, image
 
-pytestmark = [
-    pytest.mark.machines,
-    pytest.mark.scenario("adoption"),
-    pytest.mark.sampled(1, "adopt"),
-]
+pytestmark = [pytest.mark.machines, pytest.mark.scenario("adoption")]
 
 PORT = 8090
 SERVICES = ("legacy_web", "legacy_agent")
@@ -85,7 +81,7 @@ def adopt(legacy):
     assert settings() == [by_hand()] * len(cluster().nodes)
 
 
-def test_an_adopted_stack_is_released_like_any_other(legacy):
+def test_an_adopted_stack_is_released_and_removed_and_its_engines_take_our_settings(legacy):
     adopt(legacy)
     (legacy.folder / "page.html").write_text("<title>legacy</title> released\n")
     legacy.succeed()
@@ -96,9 +92,6 @@ def test_an_adopted_stack_is_released_like_any_other(legacy):
     legacy.succeed("playbooks/rollback.yml", release=1)
     until(lambda: pages() == {b"<title>legacy</title> deployed by hand\n"}, 30, "the old page")
 
-
-def test_adopted_engines_get_their_settings_on_request_and_teardown_leaves_nothing(legacy):
-    adopt(legacy)
     legacy.succeed("playbooks/teardown.yml", confirm="legacy", volumes=True)
     names = "--format '{{.Name}}'"
     left = cluster().managers[0].run(f"docker config ls {names}; docker secret ls {names}")
