@@ -6,19 +6,19 @@ from __future__ import annotations
 
 import ipaddress
 import json
-import math
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import stack_yaml, start_order
+from .compose_values import ComposeError as ComposeError
+from .compose_values import finite_number
+from .compose_values import seconds as seconds
 from .dialect import Notes, notes_of
 from .references import image_name
 from .rules import IGNORED
 
-DURATION = re.compile(r"(\d+(?:\.\d+)?)(h|ms|us|µs|ns|m|s)")
-SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
 PORTS = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?")
 # docker/go-units, parseSize.
 SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])(?:i?b)?|b)?", re.IGNORECASE)
@@ -36,10 +36,6 @@ SERVERS = ("mariadb", "memcached", "mongo", "mysql", "nginx", "postgres", "rabbi
 MOST_REPLICAS = 9999  # per service; scale.yml has the same limit
 # This top-level key of a release's file lists the ports that loopback.py took out, by service.
 WITHHELD = "x-monsterstack-loopback"
-
-
-class ComposeError(ValueError):
-    """A compose file is invalid; the message names the place and the problem."""
 
 
 @dataclass(frozen=True)
@@ -254,42 +250,19 @@ def _section(document: Mapping[str, Any], name: str) -> dict[str, Mapping[str, A
     return {one: _mapping(body, f"{name}, {one}") for one, body in bodies.items()}
 
 
-def seconds(value: Any, where: str = "duration") -> float:
-    """Convert '1m30s' to 90.0; a bare number counts as seconds. Raises ComposeError."""
-    if isinstance(value, (int, float)):
-        return _number(value, where)
-    text = str(value).strip()
-    parts = DURATION.findall(text)
-    if not parts or "".join(number + unit for number, unit in parts) != text:
-        raise ComposeError(f"{where}: {value!r} is not a duration; write it like 90s or 1m30s.")
-    return sum(_number(number, where) * SECONDS[unit] for number, unit in parts)
-
-
 def size(value: Any, where: str = "memory") -> int:
     """Convert '256M' to bytes, in Docker's units of 1024. Raises ComposeError."""
     if isinstance(value, (int, float)):
-        return int(_number(value, where))
+        return int(finite_number(value, where))
     match = SIZE.fullmatch(str(value).strip())
     if not match:
         raise ComposeError(f"{where}: {value!r} is not a size; write it like 256M or 1G.")
     number, unit = match.groups()
-    return int(_number(number, where) * 1024 ** (" kmgtp".index(unit.lower()) if unit else 0))
-
-
-def _number(value: Any, where: str) -> float:
-    """Return a finite, non-negative number. Raises ComposeError."""
-    try:
-        number = float(value)
-    except (TypeError, ValueError, OverflowError):
-        raise ComposeError(f"{where}: {value!r} is not a number.") from None
-    # The number must fit the engine's 64 bits.
-    if not (math.isfinite(number) and 0 <= number < 2**63):
-        raise ComposeError(f"{where}: {value!r} is not a number of 0 or more that can be counted.")
-    return number
+    return int(finite_number(number, where) * 1024 ** (" kmgtp".index(unit.lower()) if unit else 0))
 
 
 def _integer(value: Any, where: str) -> int:
-    number = _number(value, where)
+    number = finite_number(value, where)
     if not number.is_integer():
         raise ComposeError(f"{where}: {value!r} is not a whole number.")
     return int(number)
@@ -322,9 +295,9 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
         image=str(body.get("image") or ""),
         mode=mode,
         replicas=1 if replicas is None else _replicas(replicas, f"{where}, replicas"),
-        cpus=_number(reserved.get("cpus") or 0, f"{where}, reserved cpus"),
+        cpus=finite_number(reserved.get("cpus") or 0, f"{where}, reserved cpus"),
         memory=size(reserved.get("memory") or 0, f"{where}, reserved memory"),
-        cpu_limit=_number(limits.get("cpus") or 0, f"{where}, cpus limit"),
+        cpu_limit=finite_number(limits.get("cpus") or 0, f"{where}, cpus limit"),
         memory_limit=size(limits.get("memory") or 0, f"{where}, memory limit"),
         constraints=tuple(
             str(text) for text in _items(placement.get("constraints"), f"{where}, constraints")
@@ -496,7 +469,7 @@ def _healthcheck(body: Any, where: str) -> Healthcheck | None:
         test=words,
         interval=seconds(body.get("interval", 30), f"{where}, healthcheck interval") or 30.0,
         timeout=seconds(body.get("timeout", 30), f"{where}, healthcheck timeout") or 30.0,
-        retries=int(_number(body.get("retries") or 3, f"{where}, healthcheck retries")),
+        retries=int(finite_number(body.get("retries") or 3, f"{where}, healthcheck retries")),
         start_period=seconds(body.get("start_period", 0), f"{where}, healthcheck start_period"),
         disabled=bool(body.get("disable")) or words[:1] == ("NONE",),
     )
@@ -507,11 +480,11 @@ def rollout(body: Any, where: str = "update_config") -> Rollout:
     body = _mapping(body, where)
     # 0 means "all at once" in a file, but "not set" for the monitor (swarmkit then takes 5 s).
     return Rollout(
-        parallelism=int(_number(body.get("parallelism", 1), f"{where}, parallelism")),
+        parallelism=int(finite_number(body.get("parallelism", 1), f"{where}, parallelism")),
         delay=seconds(body.get("delay", 0), f"{where}, delay"),
         failure_action=str(body.get("failure_action") or "pause"),
         monitor=seconds(body.get("monitor", 0), f"{where}, monitor") or 5.0,
-        max_failure_ratio=_number(
+        max_failure_ratio=finite_number(
             body.get("max_failure_ratio") or 0, f"{where}, max_failure_ratio"
         ),
         order=str(body.get("order") or "stop-first"),
@@ -524,7 +497,7 @@ def _restart(body: Any, where: str) -> Restart:
     return Restart(
         condition=str(body.get("condition") or "any"),
         delay=seconds(body.get("delay", 5), f"{where}, delay"),
-        max_attempts=int(_number(attempts, f"{where}, max_attempts")) if attempts else None,
+        max_attempts=int(finite_number(attempts, f"{where}, max_attempts")) if attempts else None,
         window=seconds(body.get("window", 0), f"{where}, window"),
     )
 

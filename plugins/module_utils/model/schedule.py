@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, fields
 from typing import Any, NamedTuple
 
-from . import compose
+from . import compose_values
 from .api import Api
 from .references import image_name
 from .run_labels import RUN_NUMBER as RUN_NUMBER
@@ -102,8 +102,8 @@ def has_swarm_cronjob(services: Iterable[Api], images: Iterable[str] = ()) -> bo
 def duration(value: Any, name: str) -> int:
     """Return the seconds of a duration such as 1h30m. Raises ScheduleError."""
     try:
-        seconds = int(value) if str(value).isdecimal() else int(compose.seconds(str(value)))
-    except compose.ComposeError:
+        seconds = int(value) if str(value).isdecimal() else int(compose_values.seconds(str(value)))
+    except compose_values.ComposeError:
         seconds = 0
     if not 0 < seconds < 10**9:
         raise ScheduleError(f"the {name} {value!r} is not a duration. Write it like 10m or 1h30m.")

@@ -18,13 +18,12 @@ from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..model.rules import IGNORED, MOVES
 from ..model.schedule import is_cronjob
+from .stored import IMAGE_LABEL as IMAGE_LABEL
 from .stored import RELEASE_LABEL as RELEASE_LABEL
 from .stored import Record as Record
 from .stored import current_record as current_record
 from .stored import read_records as read_records
 
-# `docker stack deploy` writes the image's name here again.
-IMAGE_LABEL = "com.docker.stack.image"
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = ("number", "when", "who", "compose", "behind", "undo", "retired", "given_sha256")
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")

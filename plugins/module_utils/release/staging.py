@@ -11,7 +11,7 @@ from typing import Any
 from ..engine.client import Engine, EngineError, stack_filter
 from ..engine.specs import update
 from ..model import objects, stopped, subnets
-from . import history
+from .stored import IMAGE_LABEL
 
 
 def create_objects(
@@ -73,7 +73,7 @@ def relabel(engine: Engine, stack: str, wanted: Iterable[str], dry: bool) -> boo
 
     def relabelled(spec: dict[str, Any]) -> dict[str, Any]:
         image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image", "")
-        return {**spec, "Labels": {**(spec.get("Labels") or {}), history.IMAGE_LABEL: image}}
+        return {**spec, "Labels": {**(spec.get("Labels") or {}), IMAGE_LABEL: image}}
 
     names = {f"{stack}_{name}" for name in wanted}
     services = engine.get("/services", filters=stack_filter(stack))

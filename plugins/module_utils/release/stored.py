@@ -15,6 +15,8 @@ from ..model.references import familiar, parse_reference
 Record = dict[str, Any]
 
 RELEASE_LABEL = "monsterstack.swarm.release"
+# `docker stack deploy` writes the image's name here again.
+IMAGE_LABEL = "com.docker.stack.image"
 # A record keeps this many retired images, for nodes that still have them.
 RETIRED_KEPT = 200
 

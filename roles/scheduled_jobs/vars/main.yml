@@ -22,6 +22,7 @@ __scheduled_jobs_sources:
   - model/api.py
   - model/bundled.py
   - model/compose.py
+  - model/compose_values.py
   - model/dialect.py
   - model/findings.py
   - model/held.py
