@@ -22,10 +22,11 @@ from tests.volume_backup.node import PROGRAM, Node
 
 # Runs a script, then prints the peak memory of Python itself in KiB, without its children.
 OWN_PEAK = """
-import atexit, re, runpy, sys
+import atexit, os, re, runpy, sys
 status = lambda: open("/proc/self/status").read()
 atexit.register(lambda: print(re.search(r"VmHWM:\\s*(\\d+)", status())[1]))
 sys.argv = sys.argv[1:]
+sys.path.insert(0, os.path.dirname(sys.argv[0]))
 runpy.run_path(sys.argv[0], run_name="__main__")
 """
 

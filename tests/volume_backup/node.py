@@ -18,7 +18,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
-PROGRAM = Path(__file__).resolve().parents[2] / "roles/volume_backup/files/swarm_backup.py"
+PROGRAM = Path(__file__).resolve().parents[2] / "roles/volume_backup/files/launcher.py"
 STACK = "com.docker.stack.namespace"
 CONFIG = {
     "password": "the password of the tests",

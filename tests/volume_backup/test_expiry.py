@@ -5,20 +5,21 @@ import platform
 
 import pytest
 
+from roles.volume_backup.files.swarm_backup.prune import Swarm, removed
+from roles.volume_backup.files.swarm_backup.repository import Absence, Snapshot
 from tests.volume_backup.node import STACK, Node
-from tests.volume_backup.test_program import program
 
 
 def snapshot(volume="shop_data", node="w1", at=100, host=None):
-    return program.Snapshot("id", at, volume, "shop", host or node, node, "/own", at)
+    return Snapshot("id", at, volume, "shop", host or node, node, "/own", at)
 
 
 def swarm(nodes=("w1", "w2"), stacks=(), mounts=()):
-    return program.Swarm(frozenset(nodes), frozenset(stacks), frozenset(mounts))
+    return Swarm(frozenset(nodes), frozenset(stacks), frozenset(mounts))
 
 
 def absent(node="w1", at=200):
-    return {node: program.Absence(node, at, frozenset({"shop_data"}))}
+    return {node: Absence(node, at, frozenset({"shop_data"}))}
 
 
 SHOP = {"stacks": ["shop"], "mounts": ["shop_data"]}
@@ -46,7 +47,7 @@ CASES = {
 
 @pytest.mark.parametrize(("others", "reports", "cluster", "gone"), CASES.values(), ids=CASES)
 def test_which_copies_are_gone(others, reports, cluster, gone):
-    assert program.removed([snapshot(), *others], reports, cluster) == [snapshot()] * gone
+    assert removed([snapshot(), *others], reports, cluster) == [snapshot()] * gone
 
 
 def test_a_removed_preview_expires_after_its_time():

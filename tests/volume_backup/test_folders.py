@@ -7,8 +7,12 @@ from pathlib import Path
 
 import pytest
 
+from roles.volume_backup.files.swarm_backup.backup import superseded
+from roles.volume_backup.files.swarm_backup.prune import Swarm, removed
+from roles.volume_backup.files.swarm_backup.repository import Snapshot
+from roles.volume_backup.files.swarm_backup.volumes import find_folders
 from tests.volume_backup.node import STACK, Node
-from tests.volume_backup.test_program import NFS, program
+from tests.volume_backup.test_program import NFS
 
 ANONYMOUS = "a" * 64
 
@@ -104,9 +108,9 @@ def test_included_paths_are_backed_up_also_while_their_stack_is_stopped(node, tm
 
 
 def test_a_folder_of_another_stack_on_another_node_replaces_no_snapshot():
-    lost = program.Snapshot("a", 1, "/srv/data", "shop", "w1", "w1", "/srv/data", 1)
-    other = program.Snapshot("b", 2, "/srv/data", "blog", "w2", "w2", "/srv/data", 2)
-    swarm = program.Swarm(frozenset({"w2"}), frozenset({"shop", "blog"}), frozenset({"/srv/data"}))
-    assert program.removed([lost, other], {}, swarm) == []
-    (here,) = program.find_folders([], ["/srv/data"], {}, {}, 3)
-    assert not program.superseded(here, [other], "w1")
+    lost = Snapshot("a", 1, "/srv/data", "shop", "w1", "w1", "/srv/data", 1)
+    other = Snapshot("b", 2, "/srv/data", "blog", "w2", "w2", "/srv/data", 2)
+    swarm = Swarm(frozenset({"w2"}), frozenset({"shop", "blog"}), frozenset({"/srv/data"}))
+    assert removed([lost, other], {}, swarm) == []
+    (here,) = find_folders([], ["/srv/data"], {}, {}, 3)
+    assert not superseded(here, [other], "w1")

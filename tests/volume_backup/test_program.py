@@ -1,22 +1,19 @@
 """The program on the nodes, with the real restic and a real S3 server."""
 
-import importlib.util
 import os
 import shutil
 import signal
 import subprocess
-import sys
 import time
 from pathlib import Path
 
 import pytest
 
+from roles.volume_backup.files.swarm_backup.backup import superseded
+from roles.volume_backup.files.swarm_backup.repository import Snapshot, only_vanished, ssh_target
+from roles.volume_backup.files.swarm_backup.volumes import find_volumes
 from tests.machines import s3
-from tests.volume_backup.node import PROGRAM, STACK, Node
-
-spec = importlib.util.spec_from_file_location("swarm_backup", PROGRAM)
-program = sys.modules["swarm_backup"] = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(program)
+from tests.volume_backup.node import STACK, Node
 
 
 @pytest.fixture(scope="module")
@@ -217,7 +214,7 @@ FOUND = {
 
 @pytest.mark.parametrize(("given", "containers", "expected"), FOUND.values(), ids=FOUND)
 def test_which_volumes_are_found(given, containers, expected):
-    found = program.find_volumes([given], containers, {}, 100)
+    found = find_volumes([given], containers, {}, 100)
     assert [(one.path, one.shared, one.used) for one in found] == ([expected] if expected else [])
 
 
@@ -232,9 +229,9 @@ def test_which_volumes_are_found(given, containers, expected):
     ids=["moved away", "moved here, then stopped", "the same copy", "in use on both"],
 )
 def test_an_old_copy_is_skipped(host, used, containers, skipped):
-    (here,) = program.find_volumes([volume()], containers, {"shop_data": 50}, 100)
-    snapshot = program.Snapshot("id", 90, "shop_data", "shop", host, host, "/own", used)
-    assert program.superseded(here, [snapshot], "w1") is skipped
+    (here,) = find_volumes([volume()], containers, {"shop_data": 50}, 100)
+    snapshot = Snapshot("id", 90, "shop_data", "shop", host, host, "/own", used)
+    assert superseded(here, [snapshot], "w1") is skipped
 
 
 @pytest.mark.parametrize(
@@ -246,12 +243,12 @@ def test_an_old_copy_is_skipped(host, used, containers, skipped):
     ],
 )
 def test_the_sftp_server_is_read_from_the_repository(repository, target):
-    assert program.ssh_target(repository) == target
+    assert ssh_target(repository) == target
 
 
 def test_only_files_that_vanished_may_be_missing():
     vanished = "error: lstat /data/tmp: no such file or directory\n"
     end = "Warning: at least one source file could not be read\n"
-    assert program.only_vanished(vanished + end)
-    assert not program.only_vanished(f"{vanished}error: open /data/x: permission denied\n{end}")
-    assert not program.only_vanished(end)
+    assert only_vanished(vanished + end)
+    assert not only_vanished(f"{vanished}error: open /data/x: permission denied\n{end}")
+    assert not only_vanished(end)

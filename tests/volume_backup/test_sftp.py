@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from roles.volume_backup.files.swarm_backup.repository import explained
 from tests.machines.s3 import free_ports
 from tests.volume_backup.node import Node
-from tests.volume_backup.test_program import program
 
 
 @pytest.fixture
@@ -62,12 +62,10 @@ def test_two_slashes_make_a_path_absolute(server, tmp_path):
 
 def test_a_restic_that_is_too_old_is_named():
     said = "Fatal: config cannot be loaded: unsupported repository version"
-    assert "0.14 or newer" in program.explained(said)
+    assert "0.14 or newer" in explained(said)
 
 
 def test_the_settings_are_named_if_restic_loses_the_message_of_ssh():
     output = "Fatal: unable to start the sftp session, error: read |0: file already closed"
-    assert "volume_backup_ssh_key" in program.explained(output)
-    assert "volume_backup_ssh_key" not in program.explained(
-        f"Host key verification failed.\n{output}"
-    )
+    assert "volume_backup_ssh_key" in explained(output)
+    assert "volume_backup_ssh_key" not in explained(f"Host key verification failed.\n{output}")

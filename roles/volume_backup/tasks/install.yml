@@ -27,12 +27,20 @@
     state: directory
     mode: "0700"
 
+- name: Install | Write the backup program's package
+  monsterstack.swarm._text_files:
+    files: "{{ dict(__volume_backup_installed | zip(query('ansible.builtin.file', *__volume_backup_package, rstrip=false))) }}"
+  diff: false
+  vars:
+    ansible_no_target_syslog: true  # the journal would get the whole program
+    __volume_backup_installed: "{{ [__volume_backup_library ~ '/swarm_backup/'] | product(__volume_backup_package | map('basename')) | map('join') }}"
+
 # ansible-test allows this first line only in modules, so the file lacks it.
 - name: Install | Install the backup program
   ansible.builtin.copy:
     content: |-
       #!/usr/bin/python3
-      {{ lookup('ansible.builtin.file', role_path ~ '/files/swarm_backup.py', rstrip=false) }}
+      {{ lookup('ansible.builtin.file', role_path ~ '/files/launcher.py', rstrip=false) }}
     dest: "{{ __volume_backup_program }}"
     mode: "0755"
 

@@ -13,6 +13,7 @@
     __volume_backup_unit_files: "{{ (__volume_backup_units + __volume_backup_timers) | map('regex_replace', '^', '/etc/systemd/system/') | list }}"
     __volume_backup_own_files:
       - "{{ __volume_backup_program }}"
+      - "{{ __volume_backup_library }}"
       - /var/local/swarm-backup.prom
       - /var/lib/swarm-backup
       - /var/cache/swarm-backup

@@ -1,5 +1,7 @@
 ---
 __volume_backup_program: /usr/local/sbin/swarm-backup
+__volume_backup_library: /usr/local/lib/swarm-backup  # files/launcher.py has the same path
+__volume_backup_package: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/swarm_backup/*.py') | sort }}"
 __volume_backup_folder: /etc/swarm-backup
 __volume_backup_done: /etc/swarm-backup/installed
 __volume_backup_units:
@@ -24,7 +26,8 @@ __volume_backup_wanted:
   timeout: "{{ volume_backup_timeout }}"
   nodes: "{{ volume_backup_nodes }}"
   stacks: "{{ volume_backup_stacks }}"
-  sources: "{{ query('ansible.builtin.file', *query('ansible.builtin.fileglob', role_path ~ '/templates/*', role_path ~ '/files/*.py')) }}"
+  sources: "{{ query('ansible.builtin.file', *(__volume_backup_package
+    + query('ansible.builtin.fileglob', role_path ~ '/templates/*', role_path ~ '/files/*.py'))) }}"
 # module_utils/cluster/backup_timers.py
 __volume_backup_plan: "{{ volume_backup_host_info.files | monsterstack.swarm._backup_timers(inventory_hostname, __volume_backup_wanted) }}"
 

@@ -1,7 +1,6 @@
 """Restoring host folders: the plan, the files on a node, and what doctor and archives name."""
 
 import os
-import runpy
 import shutil
 import stat
 from dataclasses import replace
@@ -15,7 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import b
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups as watch
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_restore as volume_restore
-from tests.unit.playing import PROJECT
+from roles.volume_backup.files.swarm_backup.volumes import SYSTEM
 from tests.unit.plugins import test_backup
 from tests.unit.plugins.test_volume_restore import DAY, NAMES, Engine, facts, names
 
@@ -44,8 +43,7 @@ def test_paths_that_may_hold_data(path):
 
 
 def test_backup_and_restore_agree_on_system_paths():
-    program = runpy.run_path(str(PROJECT / "roles/volume_backup/files/swarm_backup.py"))
-    assert program["SYSTEM"].pattern == mounts.SYSTEM.pattern
+    assert SYSTEM.pattern == mounts.SYSTEM.pattern
 
 
 def user(name="shop_web", on=("w1",), source=UP, **more):

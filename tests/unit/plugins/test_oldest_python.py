@@ -40,7 +40,7 @@ def test_newer_features_are_found(source):
 
 def test_modules_use_none():
     files = [*PLUGINS.glob("modules/*.py"), *PLUGINS.glob("module_utils/**/*.py")]
-    files += PLUGINS.parent.glob("roles/*/files/*.py")
+    files += PLUGINS.parent.glob("roles/*/files/**/*.py")
     assert len(files) > 100
-    found = {file.name: too_new(file.read_text("utf-8")) for file in files}
+    found = {file: too_new(file.read_text("utf-8")) for file in files}
     assert {name: features for name, features in found.items() if features} == {}

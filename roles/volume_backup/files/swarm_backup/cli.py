@@ -1,0 +1,108 @@
+"""Backs up this node's volumes of all stacks, and included host folders, with restic.
+
+usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backup@JOB` runs it too
+       swarm-backup restic ARGUMENT...       restic, with the repository and its password
+       swarm-backup finish                   runs `after` commands that a killed backup left
+       swarm-backup snapshots                the repository's snapshots, as JSON
+       swarm-backup left-out [PATTERNS]      the data that no backup takes, as JSON. PATTERNS is
+                                             JSON with other lists `include` and `exclude`
+       swarm-backup remember                 notes what services mount, for when they are stopped
+       swarm-backup fetch SNAPSHOT FOLDER    restores and verifies one; prints where the data is
+       swarm-backup install [create]         tests config.json.new, and makes it the configuration
+"""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Sequence
+from dataclasses import asdict
+from pathlib import Path
+from typing import NoReturn
+
+from .engine import docker
+from .jobs import JOBS, LOCK, alone, clean_up, record, run_job
+from .left_out import left_out
+from .repository import CAUSES, Repository
+from .system import CONFIG, STATE, BackupError, load, run, write
+from .volumes import remember
+
+
+def install(repository: Repository, create: bool) -> None:
+    """Raises BackupError unless the configuration works. `create` makes a missing repository."""
+    config = repository.config
+    for variable, schedule in config["schedules"].items():
+        if schedule and run(["systemd-analyze", "calendar", "--", schedule], 60)[0]:
+            raise BackupError(
+                f"{variable}: '{schedule}' is not a systemd calendar event. Write, for example, "
+                "'02:30' or 'Sun 04:00'."
+            )
+    try:
+        repository.read("cat", "config")
+    except BackupError as error:
+        if not (create and str(error).startswith(CAUSES[-1][1])):
+            raise
+        repository.run("init", seconds=4 * config["connect_timeout"])
+
+
+def interrupted(number: int, _frame: object) -> NoReturn:
+    """Leaves through every `finally`, so that `after` commands run."""
+    sys.exit(128 + number)
+
+
+def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> list[str]:
+    """Runs a command. Returns its errors."""
+    config = repository.config
+    if command in JOBS:
+        return run_job(command, repository)
+    if command == "finish":
+        return clean_up(repository)
+    if command == "restic":
+        sys.exit(subprocess.call([*repository.command, *arguments], env=repository.environment))
+    if command == "snapshots":
+        listed = [asdict(one) for one in repository.snapshots()]
+        print(json.dumps({"snapshots": listed, **{k: config[k] for k in ("exclude", "max_age")}}))
+    elif command == "left-out":
+        patterns = {**config, **json.loads(arguments[0])} if arguments else config
+        print(json.dumps([asdict(one) for one in left_out(patterns)]))
+    elif command == "remember":
+        remember(docker("GET", "/containers/json?all=true"))
+    elif command == "fetch":
+        found = [one for one in repository.snapshots() if one.id == arguments[0]]
+        if not found:
+            return [f"The repository has no snapshot {arguments[0]}."]
+        with alone():
+            print(repository.fetch(found[0], Path(arguments[1])))
+    else:
+        install(repository, "create" in arguments)
+        write(CONFIG, CONFIG.with_suffix(".json.new").read_text("utf-8"))
+        since = load(STATE / "backup.status").get("configured", int(time.time()))
+        record("backup", configured=since, max_age=config["max_age"])
+    return []
+
+
+def main(command: str = "", *arguments: str) -> int:
+    others = ("finish", "restic", "snapshots", "left-out", "remember", "fetch", "install")
+    if command not in (*JOBS, *others):
+        print(__doc__, file=sys.stderr)
+        return 2
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, interrupted)
+    file = CONFIG.with_suffix(".json.new") if command == "install" else CONFIG
+    try:
+        config = json.loads(file.read_text("utf-8"))
+        LOCK.parent.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(prefix="swarm-backup.", dir=LOCK.parent) as folder:
+            errors = dispatch(command, arguments, Repository(config, Path(folder)))
+    except (BackupError, OSError) as error:
+        errors = [str(error)]
+    finally:
+        if command == "install":
+            file.unlink(missing_ok=True)
+    for line in errors:
+        print(line, file=sys.stderr)
+    return 1 if errors else 0
