@@ -44,6 +44,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     Level,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 
 LIST = Path(__file__).with_name("files.csv")
@@ -219,7 +222,7 @@ def replay(root: Path, path: str) -> Outcome:
         return Outcome("client", [refusal.stderr.strip()])
     if outside := [str(one) for one in named if not one.is_relative_to(root.resolve())]:
         return Outcome("absent", outside)
-    stack = plain_stacks.read(file.parent, {"files": [file.name]}, values).read
+    stack = plain_stacks.read(file.parent, Definition.of({"files": [file.name]}), values).read
     if stack.findings and not all(one.get("image") for one in theirs["services"].values()):
         return Outcome("image-name", lines(stack.findings))  # Docker builds nothing
     if stack.findings:

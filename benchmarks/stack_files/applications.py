@@ -28,6 +28,9 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import as_list
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 from benchmarks.stack_files.__main__ import MISSING, variables
@@ -77,7 +80,9 @@ def replay(source: Path, root: Path, path: str) -> Outcome:
             elif mount.get("read_only"):
                 stand_in(Path(mount["source"], "file"), root)
     stack, plain = (
-        plain_stacks.read(file.parent, {"files": [file.name], "dialect": name}, {}, "shop").read
+        plain_stacks.read(
+            file.parent, Definition.of({"files": [file.name], "dialect": name}), {}, "shop"
+        ).read
         for name in ("compose", "swarm")
     )
     said, without = (lint.outcome(compose_judge.findings(read)) for read in (stack, plain))

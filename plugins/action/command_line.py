@@ -24,6 +24,7 @@ from ..module_utils.model.check_names import check_skipped, named, rejections
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.registries import check_own_registry
+from ..module_utils.model.stack_definition import Definition
 from ..module_utils.release import inputs
 from ..module_utils.watch import notifications
 from ..plugin_utils import _compat, notifier, printing
@@ -186,7 +187,7 @@ class ActionModule(ActionBase):
         if not reading:
             return Stack(name)
         (folder,) = lookup.run([name], task_vars, folder=True)
-        definition = self._loader.load_from_file(file)["stack_definition"]
+        definition = Definition.of(self._loader.load_from_file(file)["stack_definition"])
         # What is wrong with a plain stack file is said later, by the check of the inventory.
         templar = self._templar.copy_with_new_env(available_variables=task_vars)
         asked = inputs.Asked(tag=None if tag is None else str(tag))
@@ -195,7 +196,7 @@ class ActionModule(ActionBase):
         settings = task_vars.get(inventory_variable(name, "settings")) or {}
         if not isinstance(settings, Mapping):
             # One template for all of it, which may begin with what the stack says.
-            known = {**task_vars, "stack_definition": definition}
+            known = {**task_vars, "stack_definition": definition.written}
             settings = self._templar.copy_with_new_env(available_variables=known).template(settings)
         settings = settings if isinstance(settings, Mapping) else {}
         return Stack(name, folder, definition, settings, described.tagged, bool(described.findings))

@@ -56,8 +56,7 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.model.definition import VARIABLE, inventory_variable
-from ..module_utils.model.dialect import is_compose
-from ..module_utils.model.translation import DEFINITION_KEYS
+from ..module_utils.model.stack_definition import COMPOSE_KEYS, STACK_FILE_KEYS, Definition
 from ..plugin_utils import plain_stacks
 from ..plugin_utils.stack_files import content_of, defined
 from ..plugin_utils.stack_inputs import with_env
@@ -78,14 +77,14 @@ class LookupModule(LookupBase):
         own = content_of(self._loader, file)[VARIABLE] if file else {}
         templar, given = with_env(self._templar, {"name": name, "folder": folder}, own)
         values, _findings = plain_stacks.given_values(given, inventory_variable(name, "env"))
-        keys = ("files", "dialect", "profiles", "tag_variable", "config_folders", "databases")
-        definition = defined(self._loader, templar, file, keys) if file else {}
-        if is_compose(definition):
+        written = defined(self._loader, templar, file, STACK_FILE_KEYS) if file else {}
+        definition = Definition.of(written)
+        if definition.is_compose:
             names = {**templar.available_variables, "stack": name, "__stack": name, VARIABLE: own}
             templar = templar.copy_with_new_env(available_variables=names)
-            definition |= defined(self._loader, templar, file, DEFINITION_KEYS)
+            definition = Definition.of(written | defined(self._loader, templar, file, COMPOSE_KEYS))
         if (tag := self.get_option("tag")) is not None:
-            values[str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)] = tag
+            values[str(definition.tag_variable or plain_stacks.TAG_VARIABLE)] = tag
         stack = plain_stacks.read(folder, definition, values, name).read
         return [
             {

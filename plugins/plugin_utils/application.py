@@ -13,6 +13,7 @@ from typing import Any
 from ..module_utils.checks.stack_folders import is_override, stack_files_in
 from ..module_utils.model import compose
 from ..module_utils.model.references import image_name
+from ..module_utils.model.stack_definition import Definition
 from ..module_utils.model.stack_file import StackFile
 from ..module_utils.model.stack_schema import as_list
 from . import plain_stacks
@@ -50,7 +51,7 @@ def compose_files(folder: Path, given: Sequence[str]) -> list[Path]:
     if given:
         paths = [Path(name.strip()).expanduser() for name in given]
         return [path.parent.resolve() / path.name for path in paths]
-    values = plain_stacks.values_of(folder, {"dialect": "compose"}, {})
+    values = plain_stacks.values_of(folder, Definition(dialect="compose"), {})
     if listed := values.get("COMPOSE_FILE"):
         return [folder / name for name in listed.split(values.get("COMPOSE_PATH_SEPARATOR") or ":")]
     first, override = (
@@ -68,7 +69,7 @@ def compose_files(folder: Path, given: Sequence[str]) -> list[Path]:
 
 def read(stack_folder: Path, files: Sequence[Path]) -> StackFile:
     """Read the files as a release will. Raises ValueError with their errors."""
-    definition = {"dialect": "compose", "files": [str(file) for file in files]}
+    definition = Definition(dialect="compose", files=[str(file) for file in files])
     stack = plain_stacks.read(stack_folder, definition, {}).read
     if lines := [str(finding) for finding in stack.findings]:
         if is_override(files[-1].name):

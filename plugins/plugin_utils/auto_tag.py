@@ -6,10 +6,9 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Mapping
-from typing import Any
 
 from ..module_utils.release.images import planned_builds, wanted_images
+from .resolved_stack import ResolvedStack
 
 # Build arguments may contain the tag, so the sources are hashed with this constant one.
 PREFIX = "auto"
@@ -20,16 +19,16 @@ PROJECT_PATHS = (
 )
 
 
-def project_paths(inputs: Mapping[str, Any], root: str) -> list[str]:
+def project_paths(inputs: ResolvedStack, root: str) -> list[str]:
     """Return the project's own paths, if they stay out of this stack's build contexts."""
-    if not inputs.get("auto_tag"):
+    if not inputs.definition.auto_tag:
         return []
-    return [inputs["file"], *(os.path.join(root, path) for path in PROJECT_PATHS)]
+    return [inputs.file, *(os.path.join(root, path) for path in PROJECT_PATHS)]
 
 
-def of_sources(inputs: Mapping[str, Any]) -> str:
+def of_sources(inputs: ResolvedStack) -> str:
     """Return the tag for inputs that were resolved with PREFIX. Raises OSError and ValueError."""
-    wanted = wanted_images(inputs["build"], {}, {}, "", PREFIX, f"{inputs['folder']}/../..")
-    plans = planned_builds(wanted, inputs["build_args"])
+    wanted = wanted_images(inputs.build, {}, {}, "", PREFIX, f"{inputs.folder}/../..")
+    plans = planned_builds(wanted, inputs.build_args)
     seeds = " ".join(sorted(f"{plan['key']}={plan['seed']}" for plan in plans))
     return f"{PREFIX}-{hashlib.sha256(seeds.encode()).hexdigest()[:12]}"

@@ -44,6 +44,7 @@ from ..module_utils.model.run import (
     run_context,
     whole,
 )
+from ..module_utils.model.stack_definition import CarriedKeys, Definition
 from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.config import StackConfig
 from ..module_utils.release.images import path_in_registry
@@ -51,6 +52,7 @@ from ..module_utils.release.inputs import needs_login
 from ..module_utils.release.schedules import without_replicas
 from . import auto_tag, controller_secrets, plain_stacks, site_urls, stack_inputs
 from .documents import complete_stack, compose_document
+from .resolved_stack import ResolvedStack
 from .stack_files import asked_stack, content_of, defined, listed_stacks
 from .variables import Variables
 
@@ -116,7 +118,7 @@ class Context:
 
     @cached_property
     def endpoint(self) -> Endpoint:
-        ca = self._edge_ca() if self.inputs["routes"] else ""
+        ca = self._edge_ca() if self.stack.routes else ""
         return endpoint(self.run, self.values, self.hosts, self.inputs, ca)
 
     @cached_property
@@ -126,8 +128,13 @@ class Context:
 
     @property
     def inputs(self) -> dict[str, Any]:
-        """The inputs of the stack that the run is about."""
+        """The inputs of the stack that the run is about, as JSON."""
         return self.stacks[self.run.stack]
+
+    @cached_property
+    def stack(self) -> ResolvedStack:
+        """The stack that the run is about."""
+        return ResolvedStack.from_json(self.inputs)
 
     @property
     def from_record(self) -> bool:
@@ -179,11 +186,12 @@ class Context:
         }
         state = {run.stack: values.get("__stack_running", {}) if running is None else running}
         stacks = self._take(located, asked, state)
-        if self._makes_tag(stacks.get(run.stack, {}), state[run.stack]):
+        data = stacks.get(run.stack)
+        if data and self._makes_tag(ResolvedStack.from_json(data), state[run.stack]):
             own = [one for one in located if one["name"] == run.stack]
             neutral = self._take(own, {**asked, "tag": auto_tag.PREFIX}, state)[run.stack]
             try:
-                tag = auto_tag.of_sources(neutral)
+                tag = auto_tag.of_sources(ResolvedStack.from_json(neutral))
             except (OSError, ValueError) as failure:
                 text = f"stack {run.stack}: its sources cannot be built: {failure}"
                 raise AnsibleOptionsError(text) from None
@@ -192,10 +200,10 @@ class Context:
             self.beside(survey_inputs={"stacks": stacks})._lint_template()
         return stacks
 
-    def _makes_tag(self, inputs: Mapping[str, Any], running: Mapping[str, Any]) -> bool:
+    def _makes_tag(self, stack: ResolvedStack, running: Mapping[str, Any]) -> bool:
         """Return whether the sources give the tag: in rolling_update.yml and a first release."""
         values = self.values
-        if not (inputs.get("auto_tag") and inputs["build"]) or inputs["errors"] or "tag" in values:
+        if not (stack.definition.auto_tag and stack.build) or stack.errors or "tag" in values:
             return False
         is_first = flag(values, "release_judges_first") and not running.get("current")
         builds = values.get("images_mode", "build") == "build" and flag(values, "build", True)
@@ -210,10 +218,11 @@ class Context:
         )
         logins = read_logins(values.get("registries") or [])[0]
         registries = [run.registry, *(one["address"] for one in logins)]
-        for inputs in stacks.values():
-            inputs["needs_login"] = run.loads or needs_login(inputs, registries)
-            inputs["build"] = controller_secrets.guarded(
-                inputs["build"], inputs["folder"], run, auto_tag.project_paths(inputs, run.here)
+        for data in stacks.values():
+            stack = ResolvedStack.from_json(data)
+            data["needs_login"] = run.loads or needs_login(data, registries)
+            data["build"] = controller_secrets.guarded(
+                stack.build, stack.folder, run, auto_tag.project_paths(stack, run.here)
             )
         return stacks
 
@@ -232,7 +241,8 @@ class Context:
             for host in hosts
             if host.get("release_summary", {}).get("lines")
         }
-        names = [name for one in released.values() if one.get("print_url") for name in one["hosts"]]
+        printed = [one for one in released.values() if CarriedKeys.of(one).print_url]
+        names = [name for one in printed for name in one["hosts"]]
         if not names or EDGE not in released:
             return []
         return site_urls.lines(names, self.hosts, self.run.virtual_addresses)
@@ -240,7 +250,7 @@ class Context:
     @property
     def stack_config(self) -> StackConfig:
         """The configuration that playbooks/release.yml passes to the role stack."""
-        inputs, values = self.inputs, self.values
+        stack, values = self.stack, self.values
         recorded = flag(values, "release_recorded")
         pulls = flag(values, "pull", flag(values, "release_pull"))
         own = values.strictly("__run")["registry"]
@@ -251,22 +261,22 @@ class Context:
         asked = asked_stack(values.raw, DEFAULT_STACK, values.templar)
         # All other fields have the same name in the inputs.
         return replace(
-            decode(StackConfig, {**inputs, "release_tag": inputs["tag"]}),
+            decode(StackConfig, {**self.inputs, "release_tag": stack.tag}),
             document=self.plain.get("document", {}),
-            images=values.get("images_resolved", inputs["known"]),
+            images=values.get("images_resolved", stack.known),
             configs=self.plain.get("configs", {}),
             secrets_kept=self.kept_secrets,
             cluster=self.for_template,
-            schedule=inputs.get("schedule") or {},
+            schedule=stack.definition.schedule,
             is_preview=asked.name != asked.folder,
-            recorded=inputs["recorded"]["number"] if recorded else 0,
-            lint_rules=inputs["lint"],
-            lint_remarks=[] if recorded else inputs["remarks"],
+            recorded=stack.recorded["number"] if recorded else 0,
+            lint_rules=stack.lint,
+            lint_remarks=[] if recorded else stack.remarks,
             image_info=values.get("images_found", []),
             nodes=values.strictly("__cluster")["by_hostname"],
             keep_images=flag(values, "release_keeps_images"),
             force=self.run.force,
-            hooks=inputs["hook_files"],
+            hooks=stack.hook_files,
             recreate=names_in(values.get("recreate", "")),
             registries=[address.partition("/")[0] for address in addresses],
             serial=whole(values.get("serial", 0)),
@@ -278,41 +288,41 @@ class Context:
     def plain(self) -> dict[str, Any]:
         """A plain stack file with its secrets and configs; empty for a template, and for a
         rollback while the files have errors."""
-        inputs = self.inputs
-        if "recorded_secrets" in inputs or inputs["unread"]:
+        stack = self.stack
+        if stack.recorded_secrets is not None or stack.unread:
             return {}
-        tag = inputs["tag_from"].get("value")
-        options = {"name": inputs["name"], "file": inputs["file"], "tag": tag}
-        return dict(self.lookup(f"{OURS}plain_stack", inputs["folder"], **options)[0])
+        tag = stack.tag_from.get("value")
+        options = {"name": stack.name, "file": stack.file, "tag": tag}
+        return dict(self.lookup(f"{OURS}plain_stack", stack.folder, **options)[0])
 
     @cached_property
     def draft(self) -> Any:
         """The future stack file, still without digests and the full names of secrets."""
         document = self._rendered()
-        if names := self.inputs.get("schedule"):
+        if names := self.stack.definition.schedule:
             with contextlib.suppress(ComposeError):  # preflight reports it, and unknown names
                 return without_replicas(document, parse(document).services.keys() & set(names))
         return document
 
     def _rendered(self) -> Any:
-        inputs, cluster = self.inputs, self.cluster
+        stack, cluster = self.stack, self.cluster
         if self.plain:
             return complete_stack(
                 self.plain["document"],
-                inputs["images"],
-                inputs["settings"],
-                routes=inputs["routes"],
+                stack.images,
+                stack.settings,
+                routes=stack.routes,
                 encryption=cluster.encryption,
             )
         given = {
-            "stack_name": inputs["name"],
-            "settings": inputs["settings"],
+            "stack_name": stack.name,
+            "settings": stack.settings,
             "cluster": self.for_template,
-            "secret_names": {name: name for name in inputs["secrets"] + inputs["derived_secrets"]},
-            "release": {"tag": inputs["tag"]},
-            "image": inputs["images"],
+            "secret_names": {name: name for name in stack.secrets + stack.derived_secrets},
+            "release": {"tag": stack.tag},
+            "image": stack.images,
         }
-        (text,) = self.lookup("ansible.builtin.template", inputs["template"], template_vars=given)
+        (text,) = self.lookup("ansible.builtin.template", stack.template, template_vars=given)
         return compose_document(text)
 
     @property
@@ -320,9 +330,10 @@ class Context:
         """What a stack's template reads as `cluster`."""
         return {
             **{key: getattr(self.cluster, key) for key in ("encryption", "workers", "zones")},
-            **{key: self.inputs[key] for key in ("routes", "shared_networks")},
+            "routes": self.stack.routes,
+            "shared_networks": self.stack.shared_networks,
             **({"edge": asdict(self._edge)} if self._edge else {}),
-            **({"postgres": self.cluster.postgres} if self.inputs.get("databases") else {}),
+            **({"postgres": self.cluster.postgres} if self.stack.definition.databases else {}),
         }
 
     @cached_property
@@ -331,7 +342,7 @@ class Context:
         if EDGE not in self.listed:
             return None
         (folder,) = self.beside(stack=EDGE).lookup(f"{OURS}stack_file", EDGE, folder=True)
-        own = plain_stacks.values_of(folder, {}, {})
+        own = plain_stacks.values_of(folder, Definition(), {})
         # A run about another stack has not validated edge_env.
         if wrong := check_edge_values(self.edge_env, own):
             raise AnsibleOptionsError(" ".join(map(str, wrong)))
@@ -352,7 +363,7 @@ class Context:
     @property
     def derived_secrets(self) -> dict[str, Any]:
         derived = self._defined("derived_secrets")
-        if names := self.inputs.get("databases"):
+        if names := self.stack.definition.databases:
             key = str(self.values.strictly("__secret_key"))
             derived |= databases.secret_values(self.run.stack, names, key)
         return derived
@@ -361,13 +372,13 @@ class Context:
     def kept_secrets(self) -> dict[str, str]:
         """The full names of secrets that stay in Swarm as they are, by their short ones."""
         kept = self.values.get("survey_credentials_plan", {}).get("kept", {})
-        return {**kept, **self.inputs.get("recorded_secrets", {})}
+        return {**kept, **(self.stack.recorded_secrets or {})}
 
     @property
     def secrets(self) -> dict[str, Any]:
         """The secret values that a release stores, which exclude `kept_secrets`."""
         of_files = self.plain.get("secrets", {})
-        if of_files and self.inputs.get("databases"):
+        if of_files and self.stack.definition.databases:
             key = str(self.values.strictly("__secret_key"))
             of_files = {
                 name: databases.secret_with_passwords(content, self.run.stack, key)
@@ -399,7 +410,7 @@ class Context:
             located = self.lookup(f"{OURS}stack_file", self.run.stack, all=True)
             templar, raw = self.values.templar, self.values.raw
             stacks = stack_inputs.take(self._loader, templar, raw, located, {}, {})
-        return [host for inputs in stacks.values() for host in inputs["hosts"]]
+        return [host for data in stacks.values() for host in data["hosts"]]
 
     def route_names(self) -> certificates.RouteNames:
         """Return the edge's certificate names. Raises AnsibleError and CertificateError."""
@@ -447,12 +458,12 @@ class Context:
 
     def _lint_template(self) -> None:
         """Add the remarks that need the rendered template; preflight reports a broken one."""
-        inputs = self.inputs
-        if inputs["files"] or inputs["errors"] or not inputs["backup"]:
+        stack = self.stack
+        if stack.files or stack.errors or not stack.backup:
             return
         with contextlib.suppress(AnsibleError, ComposeError):
-            found = definition_names.unknown_volumes(inputs["name"], self.draft, inputs["backup"])
-            inputs["remarks"] += stack_inputs.as_data(found, "level", "rule")
+            found = definition_names.unknown_volumes(stack.name, self.draft, stack.backup)
+            self.inputs["remarks"] += stack_inputs.as_data(found, "level", "rule")
 
 
 def as_variable(value: Any) -> Any:

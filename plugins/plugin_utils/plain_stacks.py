@@ -27,6 +27,7 @@ from ..module_utils.model.dialect_files import SHELL, Files, Interpolation
 from ..module_utils.model.dotenv import DotEnv, read_dotenv
 from ..module_utils.model.findings import Finding, error, notice, warning
 from ..module_utils.model.interpolation import line_of
+from ..module_utils.model.stack_definition import Definition
 from ..module_utils.model.stack_schema import as_list, as_mapping
 from ..module_utils.release import build_options
 from . import carried
@@ -97,13 +98,13 @@ def given_values(given: Any, variable: str) -> tuple[dict[str, str], list[Findin
 
 
 def values_of(
-    folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str]
+    folder: str | Path, definition: Definition, given: Mapping[str, str]
 ) -> dict[str, str]:
     """Return the variables of `.env`, overridden by `given`. `read` reports their errors."""
     return _Variables(Path(folder), definition, given).values
 
 
-def names_of(folder: str | Path, definition: Mapping[str, Any]) -> dict[str, str]:
+def names_of(folder: str | Path, definition: Definition) -> dict[str, str]:
     """Return the variable names in `.env`, each mapped to an empty string."""
     variables = _Variables(Path(folder), definition, {})
     return dict.fromkeys([*variables.values, *variables.incomplete], "")
@@ -112,11 +113,11 @@ def names_of(folder: str | Path, definition: Mapping[str, Any]) -> dict[str, str
 class _Variables:
     """The `.env` in the stack's folder, else the one beside its first stack file."""
 
-    def __init__(self, folder: Path, definition: Mapping[str, Any], given: Mapping[str, str]):
+    def __init__(self, folder: Path, definition: Definition, given: Mapping[str, str]):
         self.file = folder / VALUES
         if not self.file.is_file():
             self.file = _base_folder(folder, definition) / VALUES
-        self.is_compose = dialect.is_compose(definition)
+        self.is_compose = definition.is_compose
         # Compose is run in the folder of its file.
         self.pwd = os.path.abspath(_base_folder(folder, definition) if self.is_compose else folder)
         self.text, self.findings, found = "", [], DotEnv()
@@ -151,14 +152,14 @@ class _Variables:
                 stack.remarks.append(warning(where, text, remedy, "env-unset"))
 
 
-def _base_folder(folder: Path, definition: Mapping[str, Any]) -> Path:
+def _base_folder(folder: Path, definition: Definition) -> Path:
     """Return the first stack file's folder, where all relative paths start, as in Docker."""
-    files = as_list(definition.get("files"))
+    files = definition.files
     return (folder / str(files[0])).parent if files else folder
 
 
 def read(
-    folder: str | Path, definition: Mapping[str, Any], given: Mapping[str, str], name: str = ""
+    folder: str | Path, definition: Definition, given: Mapping[str, str], name: str = ""
 ) -> PlainStack:
     """Read and merge a stack's files, and add `config_folders` and `databases` of `definition`.
 
@@ -168,7 +169,7 @@ def read(
     folder = Path(os.path.abspath(folder))
     name = name or folder.name
     result = _read_files(folder, definition, given, name)
-    if not (wanted := definition.get("databases")):
+    if not (wanted := definition.databases):
         return result
     texts, own = result.texts + result.included_values, {*given, *names_of(folder, definition)}
     offers, values, remarks = {}, dict(given), []
@@ -196,17 +197,17 @@ def read(
 
 
 def _read_files(
-    folder: Path, definition: Mapping[str, Any], given: Mapping[str, str], stack_name: str
+    folder: Path, definition: Definition, given: Mapping[str, str], stack_name: str
 ) -> PlainStack:
     result = PlainStack(stack_file.StackFile(), _base_folder(folder, definition))
     variables = _Variables(folder, definition, given)
     values = {PWD: variables.pwd, **variables.values}
-    named = [str(name) for name in definition.get("files") or ()]
+    named = [str(name) for name in definition.files]
     interpolation = Interpolation() if variables.is_compose else None
     if interpolation:
         values.setdefault("COMPOSE_PROJECT_NAME", stack_name)
         named = named or _compose_files(folder, values)
-        result.beside = _base_folder(folder, {"files": named})
+        result.beside = _base_folder(folder, Definition(files=named))
     _choose(result, folder, named)
     if result.read.findings:
         return result
@@ -214,7 +215,7 @@ def _read_files(
     project = includes.load(paths, values, lambda path: text_of(Path(path)), interpolation)
     result.texts = [*project.texts.values(), variables.text]
     result.included_values = project.dotenvs
-    _note_unread(result, folder, project, chosen=bool(definition.get("files")))
+    _note_unread(result, folder, project, chosen=bool(definition.files))
     result.read.findings += project.findings
     variables.judge(project.texts, result.read)
     if result.read.findings:
@@ -224,7 +225,7 @@ def _read_files(
     def content(path: str) -> bytes:
         return bytes_of(_resolve(os.path.expanduser(path), result.beside, folder, remarks))
 
-    profiles = [str(one) for one in definition.get("profiles") or ()]
+    profiles = [str(one) for one in definition.profiles]
     files = Files(
         content,
         lambda path: os.path.isfile(_resolve(os.path.expanduser(path), result.beside, folder, [])),
@@ -245,7 +246,7 @@ def _read_files(
         _make_mounts_relative(stack.document, Path(variables.pwd), result.beside)
     if not stack.findings:
         carried.carry(stack, result.beside, folder, variables.is_compose)
-    for wanted_folder in definition.get("config_folders") or ():
+    for wanted_folder in definition.config_folders:
         _mount_folder(stack, folder, wanted_folder)
     for service, build in stack.builds.items():
         where = f"{paths[0]}: services.{service}.build"

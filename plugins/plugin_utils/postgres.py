@@ -13,6 +13,7 @@ from ..module_utils.model import bundled, databases
 from ..module_utils.model.definition import VARIABLE
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import POSTGRES, PROXY_IMAGE
+from ..module_utils.model.stack_definition import Definition
 from . import plain_stacks
 from .stack_files import listed_stacks
 
@@ -28,12 +29,12 @@ def proxy_image(templar: Templar) -> str:
 
 
 def check_databases(
-    templar: Templar, stack: Mapping[str, str], definition: Mapping[str, Any]
+    templar: Templar, stack: Mapping[str, str], definition: Definition
 ) -> list[Finding]:
     """Return the errors of a definition's `databases` that do not depend on its stack file."""
     where = f"{stack['file']}: {VARIABLE}.databases"
-    secrets = [*definition["secrets"], *definition["derived_secrets"]]
-    findings = databases.check_names(where, stack["name"], definition["databases"], secrets)
+    secrets = [*definition.secrets, *definition.derived_secrets]
+    findings = databases.check_names(where, stack["name"], definition.databases, secrets)
     if not plain_stacks.is_plain(stack["folder"]):
         findings.append(error(where, "it does not work with a template", "Use a plain stack file."))
     if all(entry.name != POSTGRES for entry in listed_stacks(templar.available_variables, templar)):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -20,18 +20,17 @@ from ..module_utils.checks.inventory import check_tags
 from ..module_utils.checks.refusals import typed_replicas
 from ..module_utils.checks.stacks import check_pins
 from ..module_utils.checks.variables import check_overrides, check_services
-from ..module_utils.model import databases, dialect, loopback
+from ..module_utils.model import databases, loopback
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.compose import WITHHELD, ComposeError, parse
-from ..module_utils.model.definition import ENV, FILE, VARIABLE, inventory_variable
+from ..module_utils.model.definition import FILE, VARIABLE, inventory_variable
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import PROXY
 from ..module_utils.model.routes import EDGE
-from ..module_utils.model.run import flag
+from ..module_utils.model.stack_definition import ENV, ENV_KEYS, SECRET_KEYS, Definition
 from ..module_utils.model.stack_file import TEMPLATE
 from ..module_utils.release import schedules
 from ..module_utils.release.codec import encode
-from ..module_utils.release.config import StackConfig
 from ..module_utils.release.from_record import from_record
 from ..module_utils.release.inputs import (
     Asked,
@@ -44,10 +43,9 @@ from ..module_utils.release.inputs import (
     variable_tag,
 )
 from . import _compat, as_typed, plain_stacks, postgres, printing
+from .resolved_stack import ResolvedStack
 from .stack_files import NO_DEFINITION, content_of, defined, listed_stacks, shared_networks
 
-# Only the names under these keys are read, because evaluating a value may create a secret.
-SECRET = {"secrets", "derived_secrets"}
 # The keys that an inventory can override, as NAME_settings and so on.
 OVERRIDES = ("settings", "images", "build_args")
 
@@ -60,7 +58,7 @@ class Described:
     names, and `tagged` are the services whose images get `-e tag` through a variable.
     """
 
-    definition: dict[str, Any]
+    definition: Definition
     tag_from: dict[str, Any] = field(default_factory=dict)
     tagged: list[str] = field(default_factory=list)
     files: list[str] = field(default_factory=list)
@@ -81,9 +79,7 @@ def take(
 ) -> dict[str, dict[str, Any]]:
     """Return the resolved inputs by stack name. Each of `stacks` is {name, file, folder}.
 
-    The keys are those of Inputs; `files` and `passed_over`, the names of plain stack files;
-    `errors`: [{where, problem, remedy}]; and `remarks` for the lint, with `level` and `rule` too.
-    The module stack_inputs documents the others, and its options `asked` and `running`.
+    Each value is a ResolvedStack as JSON. The module stack_inputs documents `asked` and `running`.
 
     A stack with a `problem` instead of a `file` is taken without its definition. With `lenient` so
     is one whose definition cannot be evaluated. Raises DefinitionError and MissingReleaseError.
@@ -92,7 +88,7 @@ def take(
     replicas = typed_replicas(_compat.extra_variables()) if asked.pop("scaled", False) else {}
     edge = any(one.name == EDGE for one in listed_stacks(variables, templar))
     requested = Asked(replicas=replicas, **asked)
-    taken = {}
+    taken: dict[str, ResolvedStack] = {}
     for stack in stacks:
         name, problem = stack["name"], stack.get("problem", "")
         own = templar.copy_with_new_env(
@@ -100,22 +96,22 @@ def take(
         )
         state = running.get(name) or {}
         try:
-            found = {} if problem else _resolve_stack(loader, own, stack, requested, state, edge)
+            found = None if problem else _resolve_stack(loader, own, stack, requested, state, edge)
         except AnsibleError as failure:
             if not lenient:
                 raise
-            problem = failure.message
-        if problem:
-            found = _without_definition(name, problem, requested, state)
-        taken[name] = {**found, **_paths(own, stack, found["hooks"]), "unread": problem}
-        if problem:
-            taken[name]["file"] = str(NO_DEFINITION)
+            found, problem = None, failure.message
+        found = found or _without_definition(name, problem, requested, state)
+        if requested.recorded and found.errors:
+            found = replace(found, **from_record(name, state))
+        taken[name] = _with_paths(own, stack["folder"], found)
     shared = shared_networks(loader, variables, templar)
-    for inputs in taken.values():
-        inputs["shared_networks"] = sorted({*inputs["shared_networks"], *shared})
-    for name, findings in check_pins({name: one["pins"] for name, one in taken.items()}).items():
-        taken[name]["errors"] += as_data(findings)
-    return taken
+    for name, findings in check_pins({name: one.pins for name, one in taken.items()}).items():
+        taken[name].errors.extend(as_data(findings))
+    return {
+        name: replace(one, shared_networks=sorted({*one.shared_networks, *shared})).to_json()
+        for name, one in taken.items()
+    }
 
 
 def announce(display: Any, stacks: Mapping[str, Mapping[str, Any]]) -> None:
@@ -130,45 +126,39 @@ def announce(display: Any, stacks: Mapping[str, Mapping[str, Any]]) -> None:
                 display.warning(recorded["warning"])
 
 
-def _paths(templar: Templar, stack: Mapping[str, str], hooks: Mapping[str, str]) -> dict[str, Any]:
-    """Return a stack's paths, and the names of the secrets that the inventory gives."""
-    folder = stack["folder"]
-    given = templar.available_variables.get(inventory_variable(stack["name"], "secrets"))
+def _with_paths(templar: Templar, folder: str, stack: ResolvedStack) -> ResolvedStack:
+    """Add a stack's paths, and the names of the secrets that the inventory gives."""
+    given = templar.available_variables.get(inventory_variable(stack.name, "secrets"))
     if isinstance(given, str):
         given = templar.template(given, fail_on_undefined=False)
-    paths = {name: os.path.join(folder, path) for name, path in hooks.items()}
-    return {
-        "folder": folder,
-        "file": stack.get("file"),
-        "template": os.path.join(folder, TEMPLATE),
-        "hook_files": {name: path for name, path in paths.items() if os.path.exists(path)},
-        "given_secrets": list(given) if isinstance(given, Mapping) else [],
-    }
+    paths = {name: os.path.join(folder, path) for name, path in stack.hooks.items()}
+    return replace(
+        stack,
+        folder=folder,
+        template=os.path.join(folder, TEMPLATE),
+        hook_files={name: path for name, path in paths.items() if os.path.exists(path)},
+        given_secrets=list(given) if isinstance(given, Mapping) else [],
+    )
 
 
 def _without_definition(
     name: str, problem: str, asked: Asked, running: Mapping[str, Any]
-) -> dict[str, Any]:
+) -> ResolvedStack:
     """Return a stack's inputs from the cluster's record alone."""
     before = (running.get("current") or {}).get("tag_from")
     # Assume the files' last recorded tag, so that the next site.yml does not undo a rollback.
     tag_from = variable_tag(name, asked, running, before["files"]) if before else {}
-    inputs = stack_inputs(name, {}, {}, asked, running, tag_from)
+    inputs = stack_inputs(name, Definition(), {}, asked, running, tag_from)
     finding = error(f"stack {name}", " ".join(problem.split()), "Its hooks do not run.")
-    return {
-        **encode(inputs),
-        "files": [],
-        "passed_over": [],
-        "errors": as_data([finding]),
-        "remarks": [],
-        **(from_record(name, running) if asked.recorded else {}),
-    }
+    return ResolvedStack(
+        **encode(inputs), file=str(NO_DEFINITION), errors=as_data([finding]), unread=problem
+    )
 
 
 def describe(
     templar: Templar,
     stack: Mapping[str, str],
-    definition: Mapping[str, Any],
+    definition: Definition,
     asked: Asked,
     running: Mapping[str, Any],
 ) -> Described:
@@ -178,26 +168,26 @@ def describe(
     """
     name, folder = stack["name"], stack["folder"]
     if not plain_stacks.is_plain(folder):
-        template = Described(dict(definition), remarks=plain_stacks.beside_template(folder))
-        if dialect.is_compose(definition):
+        template = Described(definition, remarks=plain_stacks.beside_template(folder))
+        if definition.is_compose:
             text, remedy = f"{TEMPLATE} is not translated", "Use a plain file, or take the key out."
             template.findings.append(error(f"{folder}/{FILE}: {VARIABLE}.dialect", text, remedy))
         return template
     given, findings = of_inventory(templar, name, ("env",))
     if findings:
         # Stop here, or every variable of the stack file would be reported as missing.
-        return Described(dict(definition), findings=findings)
+        return Described(definition, findings=findings)
     env = given.get("env", {})
     if name == EDGE:
         own = plain_stacks.values_of(folder, definition, {})
         findings += check_edge_values(env if isinstance(env, Mapping) else {}, own)
     variable = inventory_variable(name, "env")
     values, wrong = plain_stacks.given_values(env, variable)
-    if definition.get("strict_env") and isinstance(env, Mapping):
+    if definition.strict_env and isinstance(env, Mapping):
         findings += check_overrides(variable, env, plain_stacks.names_of(folder, definition))
     findings += wrong
-    tag_variable = str(definition.get("tag_variable") or plain_stacks.TAG_VARIABLE)
-    first = None if definition.get("tag") is None else str(definition["tag"])
+    tag_variable = str(definition.tag_variable or plain_stacks.TAG_VARIABLE)
+    first = None if definition.tag is None else str(definition.tag)
     file_tag = plain_stacks.values_of(folder, definition, values).get(tag_variable, first)
     tag_from = variable_tag(name, asked, running, file_tag)
     if tag_from["value"] is not None:
@@ -213,8 +203,8 @@ def describe(
             findings.append(error(f"{folder}/{plain.files[0]}", str(problem), "Correct it."))
         else:
             if WITHHELD in document:
-                plain.read.remarks += _check_smoke(folder, laid_over(derived, definition))
-            if definition.get("databases"):
+                plain.read.remarks += _check_smoke(folder, _completed(definition, derived))
+            if definition.databases:
                 derived["images"][PROXY] = postgres.proxy_image(templar)
             services = list(plain.read.document["services"])
             for named, known in (
@@ -232,14 +222,14 @@ def describe(
         text = f"nothing in {', '.join(plain.files)} has a tag that could be set"
         remedy = f"Write it as a variable, for example image: shop/web:${{{tag_variable}}}."
         findings.append(error("tag", text, remedy))
-    described = laid_over(derived, definition)
-    if "former_images" in described:
-        described["former_images"] = former_defaults(described, list(values.values()))
-    # A service that a profile leaves out takes its routes and links with it.
-    for part in {"routes", "links"} & described.keys():
-        described[part] = [
-            one for one in described[part] if one["service"] not in plain.read.resting
-        ]
+    described = _completed(definition, derived)
+    described = replace(
+        described,
+        former_images=former_defaults(described, list(values.values())),
+        # A service that a profile leaves out takes its routes and links with it.
+        routes=[one for one in described.routes if one["service"] not in plain.read.resting],
+        links=[one for one in described.links if one["service"] not in plain.read.resting],
+    )
     tagged: list[str] = []
     if asked.tag is not None and not findings:
         other = plain_stacks.read(folder, definition, {**values, tag_variable: "other"}, name).read
@@ -258,6 +248,11 @@ def describe(
         plain.read.remarks,
         plain.read.document,
     )
+
+
+def _completed(definition: Definition, derived: Mapping[str, object]) -> Definition:
+    """Lay a definition over the one that was derived from its stack file."""
+    return Definition.of(laid_over(derived, definition.written))
 
 
 def _as_published(templar: Templar, name: str, document: dict[str, Any]) -> dict[str, Any]:
@@ -280,14 +275,28 @@ def _as_published(templar: Templar, name: str, document: dict[str, Any]) -> dict
     return loopback.applied(document, found)
 
 
-def _check_smoke(folder: str, definition: Mapping[str, Any]) -> list[Finding]:
+def _check_smoke(folder: str, definition: Definition) -> list[Finding]:
     """Reject a probe or smoke test that could reach its stack only through a withheld port."""
-    has_checks = definition.get("smoke") or definition.get("probe") is not None
-    if not has_checks or definition["settings"].get("port") or definition.get("routes"):
+    has_checks = definition.smoke or definition.probe is not None
+    if not has_checks or definition.settings.get("port") or definition.routes:
         return []
     text = "its probe or smoke test has no port, because a port for 127.0.0.1 is not published"
     remedy = "Give the stack a route, or leave out probe and smoke."
     return [error(f"{folder}/{FILE}", text, remedy, "port-loopback")]
+
+
+def _read_definition(
+    loader: DataLoader, templar: Templar, file: str
+) -> tuple[Definition, list[Finding]]:
+    """Evaluate a definition.yml. Return its valid keys, and the errors of the others."""
+    content = content_of(loader, file)[VARIABLE]
+    written = defined(loader, templar, file, content.keys() - SECRET_KEYS)
+    for key in SECRET_KEYS:
+        values = content.get(key) or {}
+        written[key] = list(values if isinstance(values, Mapping) else templar.template(values))
+    invalid = check_evaluated(file, written)
+    valid = {key: value for key, value in written.items() if key not in invalid}
+    return Definition.of(valid), [one for found in invalid.values() for one in found]
 
 
 def _resolve_stack(
@@ -297,7 +306,7 @@ def _resolve_stack(
     asked: Asked,
     running: Mapping[str, Any],
     edge: bool,
-) -> dict[str, Any]:
+) -> ResolvedStack:
     name = stack["name"]
     content = content_of(loader, stack["file"])[VARIABLE]
     # An inventory's settings may refer to the stack's definition.
@@ -305,17 +314,13 @@ def _resolve_stack(
         available_variables={**templar.available_variables, VARIABLE: content}
     )
     templar, env = with_env(templar, stack, content)
-    definition = defined(loader, templar, stack["file"], content.keys() - SECRET)
-    for key in SECRET:
-        values = content.get(key) or {}
-        definition[key] = list(values if isinstance(values, Mapping) else templar.template(values))
-    misshapen = check_evaluated(stack["file"], definition)
-    definition = {key: value for key, value in definition.items() if key not in misshapen}
-    if names := definition.get("databases"):
-        misshapen["databases"] = postgres.check_databases(templar, stack, definition)
-        definition["derived_secrets"] += databases.secret_names(names)
+    definition, invalid = _read_definition(loader, templar, stack["file"])
+    if definition.databases:
+        invalid += postgres.check_databases(templar, stack, definition)
     described = describe(templar, stack, definition, asked, running)
-    described.findings += [one for found in misshapen.values() for one in found]
+    derived = [*definition.derived_secrets, *databases.secret_names(definition.databases)]
+    described.definition = replace(described.definition, derived_secrets=derived)
+    described.findings += invalid
     given = templar.available_variables.get(inventory_variable(name, "secrets"), {})
     if not isinstance(given, Mapping | str) or (isinstance(given, str) and "{{" not in given):
         remedy = "Write NAME: value below it, or take it out."
@@ -334,10 +339,10 @@ def _resolve_stack(
     )
     findings = [*wrong, *described.findings, *check_tags({"tag": inputs.tag})]
     findings += schedules.check_definition(
-        f"{stack['file']}: {VARIABLE}.schedule", definition.get("schedule") or {}
+        f"{stack['file']}: {VARIABLE}.schedule", definition.schedule
     )
     for part, given in inventory.items():
-        known = described.definition.get(part) or {}
+        known = getattr(described.definition, part)
         findings += check_overrides(inventory_variable(name, part), given, known)
     variables = templar.available_variables
     if isinstance(env, Mapping):
@@ -352,17 +357,15 @@ def _resolve_stack(
     if not findings and described.document:
         remarks += definition_names.unknown_settings(definition)
         remarks += definition_names.unknown_volumes(name, described.document, inputs.backup)
-    return {
-        # A key that StackConfig takes as it is written needs no field in Inputs.
-        **{key.name: definition[key.name] for key in fields(StackConfig) if key.name in definition},
-        **{key: True for key in ("auto_tag", "backup_all", "print_url") if flag(definition, key)},
+    return ResolvedStack(
         **encode(inputs),
-        "files": described.files,
-        "passed_over": described.passed_over,
-        "errors": as_data(findings),
-        "remarks": as_data(remarks, "level", "rule"),
-        **(from_record(name, running) if asked.recorded and findings else {}),
-    }
+        definition=definition,
+        file=stack["file"],
+        files=described.files,
+        passed_over=described.passed_over,
+        errors=as_data(findings),
+        remarks=as_data(remarks, "level", "rule"),
+    )
 
 
 def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
@@ -381,7 +384,8 @@ def with_env(
     if not plain_stacks.is_plain(stack["folder"]):
         return templar, {}
     env = of_inventory(templar, stack["name"], ("env",))[0].get("env", {})
-    values = plain_stacks.values_of(stack["folder"], content, plain_stacks.given_values(env, "")[0])
+    files = Definition.of({key: content.get(key) for key in ENV_KEYS})
+    values = plain_stacks.values_of(stack["folder"], files, plain_stacks.given_values(env, "")[0])
     variables = {**templar.available_variables, ENV: values}
     return templar.copy_with_new_env(available_variables=variables), env
 

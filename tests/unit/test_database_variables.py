@@ -11,6 +11,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     objects,
     passwords,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     changes,
     deferred,
@@ -32,7 +35,7 @@ def read(folder, *, web=(), other=(), top=(), files=(), given=(), name="shop", *
     for file, text in (texts | dict(files)).items():
         (folder / file).write_text(text)
     definition = {"databases": {"main": {"services": ["web"], **database}}}
-    return plain_stacks.read(folder, definition, dict(given), name).read
+    return plain_stacks.read(folder, Definition.of(definition), dict(given), name).read
 
 
 FULL = f"postgresql://shop_main:{HELD}@postgres-proxy:5432/shop_main"

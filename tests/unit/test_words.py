@@ -20,6 +20,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words im
     KINDS,
     check_words,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import vocabulary
 from tests.unit.playing import PROJECT, ansible_playbook
 
@@ -134,7 +137,9 @@ def test_a_playbook_with_a_rule_says_its_name() -> None:
 SHOP = Stack(
     "shop",
     "/stacks/shop",
-    {"build": {"web": {}, "api": {}}, "settings": {"port": 80, "web": {"replicas": 2}}},
+    Definition.of(
+        {"build": {"web": {}, "api": {}}, "settings": {"port": 80, "web": {"replicas": 2}}}
+    ),
     {"api": {"replicas": 3}, "web": {"memory": "1G"}},
 )
 ONE_NODE = "Name the one node to remove: -e node=NAME."
@@ -257,7 +262,7 @@ def test_nobody_types_what_the_playbooks_say_themselves() -> None:
 
 
 def test_services_are_judged_where_nothing_is_built() -> None:
-    stack = Stack("shop", "/stacks/shop", {"images": {"web": "nginx:1.27"}})
+    stack = Stack("shop", "/stacks/shop", Definition.of({"images": {"web": "nginx:1.27"}}))
     asked = Asked({"tag": "2.0", "services": "wbe"}, stack, ["m1"], {"all"}, [], PLAYBOOKS)
     (said,) = refusals("rolling_update", asked)
     assert said.endswith("not to wbe.")

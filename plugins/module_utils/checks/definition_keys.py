@@ -62,7 +62,7 @@ def check_evaluated(file: str, definition: Mapping[str, Any]) -> dict[str, list[
         where, key = f"{file}: {VARIABLE}.{name}", SCHEMA.keys[name]
         if name == "routes" and value is not None:
             found[name] = _check(where, key, value, evaluated=True) or _check_routes(where, value)
-        elif name in ("backup", "databases", "schedule") and value:
+        elif key.recheck and value:
             found[name] = _check(where, key, value, evaluated=True)
         elif value and key.kind in ("list", "dictionary") and not name.endswith("secrets"):
             found[name] = _check(where, Key(key.kind), value, evaluated=True)

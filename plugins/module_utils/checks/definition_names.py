@@ -10,22 +10,22 @@ from typing import Any
 from ..model import compose, mounts
 from ..model.definition import FILE, VARIABLE
 from ..model.findings import Finding, warning
-from ..model.stack_schema import as_mapping
+from ..model.stack_definition import Definition
 from ..model.text import did_you_mean
 
 
 def unknown_names(
-    definition: Mapping[str, Any], secrets: Collection[str], hosts: Collection[str]
+    definition: Definition, secrets: Collection[str], hosts: Collection[str]
 ) -> Iterator[Finding]:
     """Report unknown names under `renewable` and `pins`. `hosts` are the inventory's."""
-    yield from _unknown("renewable", definition.get("renewable") or (), secrets, "the secret")
-    for label, names in as_mapping(definition.get("pins")).items():
+    yield from _unknown("renewable", definition.renewable, secrets, "the secret")
+    for label, names in definition.pins.items():
         yield from _unknown(f"pins.{label}", names, hosts, "the host")
 
 
-def unknown_settings(definition: Mapping[str, Any]) -> Iterator[Finding]:
+def unknown_settings(definition: Definition) -> Iterator[Finding]:
     """Report unknown settings of a plain stack, which has no template that could read them."""
-    for name, value in as_mapping(definition.get("settings")).items():
+    for name, value in definition.settings.items():
         if isinstance(value, Mapping):
             yield from _unknown(f"settings.{name}", value, ["replicas"], "the setting")
         else:

@@ -14,6 +14,7 @@ from ..cluster.restores import SNAPSHOT_ID, last_second
 from ..model.compose import ComposeError, seconds
 from ..model.definition import FILE
 from ..model.routes import is_network
+from ..model.stack_definition import Definition
 from ..model.stack_file import TEMPLATE
 from ..model.text import did_you_mean
 from .postgres import check_operation
@@ -34,7 +35,7 @@ class Stack:
 
     name: str
     folder: str = ""
-    definition: Mapping[str, Any] = field(default_factory=dict)
+    definition: Definition = field(default_factory=Definition)
     settings: Mapping[str, Any] = field(default_factory=dict)
     tagged: Sequence[str] = ()
     faulty: bool = False
@@ -42,10 +43,9 @@ class Stack:
     @property
     def scalable(self) -> list[str]:
         """The services whose settings have a number of replicas, without the scheduled ones."""
-        settings = [*(self.definition.get("settings") or {}).items(), *self.settings.items()]
+        settings = [*self.definition.settings.items(), *self.settings.items()]
         names = [name for name, own in settings if isinstance(own, Mapping) and "replicas" in own]
-        scheduled = self.definition.get("schedule") or ()
-        return [name for name in dict.fromkeys(names) if name not in scheduled]
+        return [name for name in dict.fromkeys(names) if name not in self.definition.schedule]
 
 
 @dataclass(frozen=True)
@@ -183,7 +183,7 @@ def _postgres(asked: Asked) -> list[str]:
 
 
 def _probe(asked: Asked) -> list[str]:
-    if "probe" in asked.stack.definition:
+    if asked.stack.definition.probe is not None:
         return []
     file = f"{asked.stack.folder}/{FILE}"
     return [f"{file} defines no `probe`: add {{path: /, contains: …}}."]
@@ -208,12 +208,12 @@ def tags_services(typed: Mapping[str, Any]) -> bool:
 def _services(asked: Asked) -> list[str]:
     errors: list[str] = []
     definition = asked.stack.definition
-    more = asked.stack.tagged if "tag" in asked.typed else definition.get("images") or ()
-    images = list(dict.fromkeys([*(definition.get("build") or ()), *more]))
+    more = asked.stack.tagged if "tag" in asked.typed else definition.images
+    images = list(dict.fromkeys([*definition.build, *more]))
     services = _split(asked.typed.get("services"))
     others = [name for name in services if name not in images]
     # A built image can keep its tag; a variable has one value for the whole file.
-    named = {*services, *(definition.get("build") or ())}
+    named = {*services, *definition.build}
     if services and not others and (too := [n for n in asked.stack.tagged if n not in named]):
         errors.append(
             f"services={','.join(services)}: {_listed(too)} would get the tag too, by the variable "

@@ -18,8 +18,6 @@ FILE = "definition.yml"
 FORMER_FILE = "stack.yml"
 # The one key of the file; an inventory's settings may use it as a variable.
 VARIABLE = "stack_definition"
-# The definition's templates read this variable: .env, overridden by the inventory's NAME_env.
-ENV = "stack_env"
 
 
 def _is_pattern(text: str) -> bool:
@@ -38,6 +36,7 @@ class Key:
     entries, or a dictionary's values under free names, which `names` can restrict. `keys` describes
     fixed names. Without `each` and `keys`, any content is valid. `fits` tests a value, and `like`
     describes that test. `filled` rejects an empty list. `help` is a phrase without a full stop.
+    `recheck` validates the entries again after templating.
     """
 
     kind: str
@@ -49,6 +48,7 @@ class Key:
     like: str = ""
     fits: Callable[[Any], bool] = bool
     filled: bool = False
+    recheck: bool = False
 
 
 TEXT = Key("text")
@@ -206,6 +206,7 @@ SCHEMA = Key(
         "backup": Key(
             "list",
             "volumes that `backup.yml` saves",
+            recheck=True,
             each=Key(
                 "dictionary",
                 keys={
@@ -235,6 +236,7 @@ SCHEMA = Key(
         "schedule": Key(
             "dictionary",
             "services of the stack file that run at set times: [scheduled jobs](jobs.md)",
+            recheck=True,
             each=Key(
                 "dictionary",
                 keys={
@@ -250,6 +252,7 @@ SCHEMA = Key(
         "databases": Key(
             "dictionary",
             "the stack's databases in the stack `postgres`: [PostgreSQL](postgres.md)",
+            recheck=True,
             each=Key(
                 "dictionary",
                 keys={

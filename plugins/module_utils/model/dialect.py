@@ -14,10 +14,6 @@ ADVICE = "With `dialect: compose` in definition.yml it works as in Compose."
 KEY = "x-monsterstack-compose"
 
 
-def is_compose(definition: Mapping[str, Any]) -> bool:
-    return bool(definition.get("dialect") == COMPOSE)
-
-
 @dataclass(frozen=True)
 class ImageConfig:
     """What an image declares. `has_shell` is None if nobody has looked."""

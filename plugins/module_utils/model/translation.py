@@ -23,12 +23,11 @@ from .dialect_images import usual_folders
 from .dialect_keys import translate_keys
 from .dialect_service import Draft
 from .findings import Finding, Level, error
+from .stack_definition import Definition
 from .stack_schema import as_list, as_mapping, source_of
 from .stack_values import profiles_of
 from .start_order import Condition
 
-# The translation reads these keys of definition.yml.
-DEFINITION_KEYS = ("routes", "before", "schedule")
 _SECTIONS = ("services", "networks", "volumes", "secrets", "configs")
 
 
@@ -43,21 +42,20 @@ class Settings:
     edge_only: Collection[tuple[str, str]] = ()  # each service and port that a route unpublishes
 
     @classmethod
-    def of(cls, definition: Mapping[str, Any], values: Mapping[str, str]) -> Settings:
-        profiles = as_list(definition.get("profiles"))
+    def of(cls, definition: Definition, values: Mapping[str, str]) -> Settings:
+        profiles = definition.profiles
         profiles = profiles or values.get("COMPOSE_PROFILES", "").replace(",", " ").split()
         routes = {
             str(route.get("service")): int(route["port"])
-            for route in map(as_mapping, reversed(as_list(definition.get("routes"))))
+            for route in map(as_mapping, reversed(definition.routes))
             if str(route.get("port")).isdecimal() and not route.get("redirect")
         }
-        jobs = [*as_list(definition.get("before")), *as_mapping(definition.get("schedule"))]
         edge_only = [
             (str(route.get("service")), str(route.get("port")))
-            for route in map(as_mapping, as_list(definition.get("routes")))
+            for route in map(as_mapping, definition.routes)
             if str(route.get("edge_only")).lower() == "true"
         ]
-        return cls(values, [str(name) for name in profiles], routes, jobs, edge_only)
+        return cls(values, [str(name) for name in profiles], routes, definition.jobs, edge_only)
 
 
 @dataclass

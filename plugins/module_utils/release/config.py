@@ -17,7 +17,7 @@ class StackConfig:
     """What the user wrote in the stack file, definition.yml, the inventory and extra variables.
 
     The role's input stack_NAME documents the field NAME. A new field needs no role input: it gets
-    the value of the key with its name in definition.yml.
+    the value of the field with its name in CarriedKeys.
     """
 
     name: str

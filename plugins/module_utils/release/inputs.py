@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model import compose
@@ -17,6 +17,7 @@ from ..model.references import parse_reference, registry_of
 from ..model.registries import host_of
 from ..model.routes import ANY, labels_of, open_host, typed
 from ..model.run import REGISTRY_HOST
+from ..model.stack_definition import Definition
 from .history import kept_scale, same_image
 from .images import kept_images, path_in_registry
 from .rollback import target
@@ -91,7 +92,7 @@ class Inputs:
 
 def stack_inputs(
     name: str,
-    definition: Mapping[str, Any],
+    definition: Definition,
     inventory: Mapping[str, Any],
     asked: Asked,
     running: Mapping[str, Any] | None = None,
@@ -114,7 +115,7 @@ def stack_inputs(
     tag = recorded.get("tag") or (tag_from or {}).get("value")
     tag = tag or _tag(asked.tag, current, definition)
 
-    configured = laid_over(definition.get("settings") or {}, inventory.get("settings"))
+    configured = laid_over(definition.settings, inventory.get("settings"))
     scalable = [
         service
         for service, body in configured.items()
@@ -128,17 +129,17 @@ def stack_inputs(
     scale = kept_scale(configured, current.get("scale") or {}, replicas)
     settings = laid_over(configured, scale)
 
-    build = dict(definition.get("build") or {})
+    build = dict(definition.build)
     releases = running.get("releases") or ()
     had = next((one.get("images") or {} for one in releases if str(one["tag"]) == str(tag)), {})
-    for key, names in (definition.get("former_repositories") or {}).items():
+    for key, names in definition.former_repositories.items():
         # Reuse a tag under its former repository; a new name would rebuild it from current sources.
         reference = parse_reference(had.get(key, ""))
         path = path_in_registry(reference.name) if reference.tag == str(tag) else ""
         if build.get(key, {}).get("repository") == names[0] and path in names[1:]:
             build[key] = {**build[key], "repository": path}
     upstream = {
-        **(definition.get("images") or {}),
+        **definition.images,
         **_former_images(definition, current.get("images") or {}, asked),
         **_dictionary(inventory.get("images")),
     }
@@ -170,31 +171,31 @@ def stack_inputs(
         port=_integer(settings.get("port")),
         build=build,
         build_args={
-            **(definition.get("build_args") or {}),
+            **definition.build_args,
             **_dictionary(inventory.get("build_args")),
         },
         upstream=upstream,
         images=images,
         known=known,
         unknown=[key for key in images if key not in known],
-        secrets=list(definition.get("secrets") or ()),
-        derived_secrets=list(definition.get("derived_secrets") or ()),
-        renewable=list(definition.get("renewable") or ()),
-        pins=dict(definition.get("pins") or {}),
-        backup=[_in_docker(name, volume) for volume in definition.get("backup") or ()],
-        probe=definition.get("probe"),
-        smoke=list(definition.get("smoke") or ()),
-        before=list(definition.get("before") or ()),
-        hooks=dict(definition.get("hooks") or {}),
-        lint=dict(definition.get("lint") or {}),
-        routes=labels_of(name, definition.get("routes") or ()) if edge else None,
-        hosts=[typed(str(route["host"])) for route in definition.get("routes") or ()],
-        open_host=open_host(definition.get("routes") or ()),
+        secrets=definition.secrets,
+        derived_secrets=definition.derived_secrets,
+        renewable=definition.renewable,
+        pins=definition.pins,
+        backup=[_in_docker(name, volume) for volume in definition.backup],
+        probe=definition.probe,
+        smoke=definition.smoke,
+        before=definition.before,
+        hooks=definition.hooks,
+        lint=definition.lint,
+        routes=labels_of(name, definition.routes) if edge else None,
+        hosts=[typed(str(route["host"])) for route in definition.routes],
+        open_host=open_host(definition.routes),
         recorded=recorded,
         tag_from=dict(tag_from or {}),
-        links=links_of({**definition, "settings": settings}, edge),
-        shared_networks=list(definition.get("shared_networks") or ()),
-        volumes=dict(definition.get("volumes") or {}),
+        links=links_of(replace(definition, settings=settings), edge),
+        shared_networks=definition.shared_networks,
+        volumes=definition.volumes,
     )
 
 
@@ -209,18 +210,18 @@ def needs_login(inputs: Mapping[str, Any], registries: Iterable[str]) -> bool:
     return any(host_of(registry_of(image)).partition(":")[0] in hosts for image in images)
 
 
-def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
+def links_of(definition: Definition, edge: bool) -> list[dict[str, Any]]:
     """The `links` of a definition that can be reached: [{name, url, tunnel, user, secret}].
 
     `tunnel` is the published port behind a URL on localhost, and 0 for a route of the edge.
     """
     found: list[dict[str, Any]] = []
-    published = definition.get("published")
-    for link in definition.get("links") or ():
+    published = definition.published
+    for link in definition.links:
         service = str(link["service"])
         routes = (
             entry
-            for entry in (definition.get("routes") or () if edge else ())
+            for entry in (definition.routes if edge else ())
             if entry["service"] == service
             and not entry.get("redirect")
             and not str(entry["host"]).startswith(ANY)
@@ -231,7 +232,7 @@ def links_of(definition: Mapping[str, Any], edge: bool) -> list[dict[str, Any]]:
             url = site + str(link.get("path") or route.get("path") or "/")
         else:
             # A template has no document to read the ports from.
-            port = _dictionary(definition.get("settings")).get("port")
+            port = definition.settings.get("port")
             tunnel = _integer(port if published is None else published.get(service))
             url = f"http://localhost:{tunnel}{link.get('path') or '/'}"
         if route or tunnel:
@@ -266,17 +267,17 @@ def _is_image(wanted: str, running: str, load: bool) -> bool:
 
 
 def _former_images(
-    definition: Mapping[str, Any], running: Mapping[str, str], asked: Asked
+    definition: Definition, running: Mapping[str, str], asked: Asked
 ) -> dict[str, str]:
     """The earlier defaults that the stack runs, and that this run is not asked to update.
 
     A job that has the image of such a service keeps the earlier default with it.
     """
-    images = definition.get("images") or {}
-    names = {*images, *(definition.get("build") or ())}
+    images = definition.images
+    names = {*images, *definition.build}
     kept = {
         key: former
-        for key, formers in (definition.get("former_images") or {}).items()
+        for key, formers in definition.former_images.items()
         for former in formers
         if key in images
         and key
@@ -293,14 +294,13 @@ def _former_images(
         )
     }
     instead = {images[key]: former for key, former in kept.items()}
-    jobs = [job for job in definition.get("before") or () if images.get(job) in instead]
+    jobs = [job for job in definition.before if images.get(job) in instead]
     return {**kept, **{job: instead[images[job]] for job in jobs}}
 
 
-def former_defaults(definition: Mapping[str, Any], given: Collection[str]) -> dict[str, Any]:
+def former_defaults(definition: Definition, given: Collection[str]) -> dict[str, list[str]]:
     """Return `former_images` without the images that the inventory names in NAME_env (`given`)."""
-    images = _dictionary(definition.get("images"))
-    formers = _dictionary(definition.get("former_images"))
+    images, formers = definition.images, definition.former_images
     return {key: one for key, one in formers.items() if images.get(key) not in given}
 
 
@@ -376,23 +376,21 @@ def definition_of(
     }
 
 
-def services_named(definition: Mapping[str, Any]) -> dict[str, list[str]]:
+def services_named(definition: Definition) -> dict[str, list[str]]:
     """Return the services that each section of a plain stack's definition.yml names."""
+    settings = definition.settings.items()
     return {
-        part: [
-            str(name)
-            for name, value in _dictionary(definition.get(part)).items()
-            if part != "settings" or isinstance(value, Mapping)
-        ]
-        for part in ("images", "build", "settings")
+        "images": [str(name) for name in definition.images],
+        "build": [str(name) for name in definition.build],
+        "settings": [str(name) for name, value in settings if isinstance(value, Mapping)],
     }
 
 
-def services_mentioned(definition: Mapping[str, Any]) -> dict[str, list[str]]:
+def services_mentioned(definition: Definition) -> dict[str, list[str]]:
     """As services_named, for the parts that may name a service which a profile leaves out."""
-    folders = definition.get("config_folders") or ()
+    folders = definition.config_folders
     return {
-        "links": [str(link["service"]) for link in definition.get("links") or ()],
+        "links": [str(link["service"]) for link in definition.links],
         "config_folders": [str(name) for folder in folders for name in folder["services"]],
     }
 
@@ -417,11 +415,11 @@ def variable_tag(
     return {"value": before["value"] if kept else said, "files": said}
 
 
-def _tag(passed: Any, current: Mapping[str, Any], definition: Mapping[str, Any]) -> Any:
+def _tag(passed: Any, current: Mapping[str, Any], definition: Definition) -> Any:
     """Return the tag passed with `-e`, else the running tag, else the first release's tag."""
     if passed is not None:
         return passed
-    return current["tag"] if "tag" in current else definition.get("tag") or FIRST_TAG
+    return current.get("tag", definition.tag or FIRST_TAG)
 
 
 def _dictionary(value: Any) -> Mapping[str, Any]:

@@ -17,6 +17,9 @@ from http.server import BaseHTTPRequestHandler
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import sources_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import images
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import pack
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import definition_of
@@ -34,7 +37,7 @@ class Stack:
         for name, text in {**given, **files}.items():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             (folder / name).write_text(text, encoding="utf-8")
-        self.folder, self.read = folder, plain_stacks.read(folder, {}, {}).read
+        self.folder, self.read = folder, plain_stacks.read(folder, Definition(), {}).read
         assert self.read.findings == []
         self.build = definition_of(self.read.document, self.read.builds, "shop", str(folder))[
             "build"

@@ -10,6 +10,9 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     changes,
     deferred,
@@ -40,16 +43,22 @@ def released(folder, running=None, env=None, pull=False):
     own = yaml.safe_load((folder / "definition.yml").read_text())["stack_definition"]
     folders = [one for one in own.get("config_folders", ()) if "{{" not in one["folder"]]
     profiles = ["grafana"] if "profiles" in own else []
-    read = plain_stacks.read(folder, {"profiles": profiles, "config_folders": folders}, env or {})
+    read = plain_stacks.read(
+        folder, Definition.of({"profiles": profiles, "config_folders": folders}), env or {}
+    )
     document, builds = read.read.document, read.read.builds
     assert read.read.findings == []
     modes = {name: one["deploy"].get("mode") for name, one in document["services"].items()}
     before = [name for name, mode in modes.items() if mode == "replicated-job"]
     definition = inputs.definition_of(document, builds, folder.name, str(folder))
     definition |= {"before": before, "former_images": own.get("former_images")}
-    definition["former_images"] = inputs.former_defaults(definition, (env or {}).values())
+    definition["former_images"] = inputs.former_defaults(
+        Definition.of(definition), (env or {}).values()
+    )
     current = {"current": {"tag": "1.0", "images": running} if running else None}
-    found = inputs.stack_inputs(folder.name, definition, {}, inputs.Asked(pull=pull), current)
+    found = inputs.stack_inputs(
+        folder.name, Definition.of(definition), {}, inputs.Asked(pull=pull), current
+    )
     images = {name: image + DIGEST for name, image in found.images.items()}
     configs = objects.full_names(folder.name, read.read.configs, "key", None, "config")
     text = complete_stack(document, images, configs=configs, as_text=True)
@@ -88,7 +97,9 @@ def test_a_takeover_changes_only_what_swarm_updates_in_place(stack, earlier):
 
 def test_an_update_or_the_inventory_moves_to_todays_images(stack, earlier):
     folder, running = PROJECT / "stacks" / stack, images_of(earlier(stack)["services"])
-    named = {k: v for k, v in plain_stacks.values_of(folder, {}, {}).items() if "_IMAGE" in k}
+    named = {
+        k: v for k, v in plain_stacks.values_of(folder, Definition(), {}).items() if "_IMAGE" in k
+    }
     fresh = released(folder)
     assert released(folder, running, pull=True) == fresh
     assert released(folder, running, env=named) == fresh

@@ -15,6 +15,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     routes,
     stack_file,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 from ansible_collections.monsterstack.swarm.tests.unit.plugins import compose_judge as judge
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.oracles import needs_compose
@@ -36,7 +39,9 @@ def web(other=None, **body):
 
 def read(folder, files, given=None, **definition):
     write(folder, files)
-    return plain_stacks.read(folder, {"dialect": "compose", **definition}, given or {}, "shop").read
+    return plain_stacks.read(
+        folder, Definition.of({"dialect": "compose", **definition}), given or {}, "shop"
+    ).read
 
 
 def service(folder, files, given=None, **definition):

@@ -5,6 +5,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     stack_inputs,
@@ -33,5 +36,7 @@ def test_redis(runs, named, asked, image, stays, service):
     definition = {key: own[key] for key in ("images", "former_images")}
     current = {"tag": "1.0", "images": {service: f"{runs}@sha256:{'ab' * 32}"}} if runs else None
     inventory = {"images": {"redis": named}} if named else {}
-    found = stack_inputs("shop", definition, inventory, Asked(**asked), {"current": current})
+    found = stack_inputs(
+        "shop", Definition.of(definition), inventory, Asked(**asked), {"current": current}
+    )
     assert (found.upstream["redis"], "redis" in found.known) == (image, stays)

@@ -9,6 +9,9 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
     check_services,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     Inputs,
@@ -46,7 +49,7 @@ RUNNING: dict[str, Any] = {
 def inputs(
     inventory: dict[str, Any] | None = None, running: dict[str, Any] | None = None, **asked: Any
 ) -> Inputs:
-    return stack_inputs("shop", DEFINITION, inventory or {}, Asked(**asked), running)
+    return stack_inputs("shop", Definition.of(DEFINITION), inventory or {}, Asked(**asked), running)
 
 
 def interrupted(image: str) -> dict[str, Any]:
@@ -200,7 +203,7 @@ def test_an_image_that_is_not_named_like_its_service_keeps_its_digest(images, as
 def test_a_stack_of_one_word() -> None:
     """All but the tag is optional, and an empty key is no other thing than none."""
     for more in ({}, dict.fromkeys(("settings", "build", "images", "pins", "backup", "smoke"))):
-        found = stack_inputs("shop", {"tag": "1", **more}, {}, Asked())
+        found = stack_inputs("shop", Definition.of({"tag": "1", **more}), {}, Asked())
         assert (found.tag, found.port, found.images, found.smoke) == ("1", 0, {}, [])
 
 
@@ -212,7 +215,9 @@ def test_a_tag_that_moves_is_asked_for_anew() -> None:
     tag_from = {"value": "latest", "files": None}
     asked = Asked(tag="latest")
     # Only web has the variable: a database must not jump with it.
-    found = stack_inputs("shop", definition, {}, asked, there, tag_from, tagged=["web"])
+    found = stack_inputs(
+        "shop", Definition.of(definition), {}, asked, there, tag_from, tagged=["web"]
+    )
     assert set(found.known) == {"db"}
 
 
@@ -230,7 +235,7 @@ def test_a_tag_that_is_in_the_registry_keeps_its_name() -> None:
     there = {"current": releases[1], "releases": releases}
     names = {None: "shop/web", "1.0": "web", "3.0": "shop/web", "4.0": "shop/web"}
     for tag, name in names.items():
-        found = stack_inputs("shop", definition, {}, Asked(tag=tag), there)
+        found = stack_inputs("shop", Definition.of(definition), {}, Asked(tag=tag), there)
         assert found.images["web"] == name
 
 
@@ -248,9 +253,9 @@ def test_two_stacks_do_not_share_an_image_of_a_common_name() -> None:
 def test_what_to_back_up_by_the_names_of_the_stack_file() -> None:
     """So an instance has its own volume in its backup, not that of the stack it came from."""
     backup = [{"name": "data", "service": "db"}, {"name": "shop_x", "service": "shop_x"}]
-    found = stack_inputs("shop", {"backup": backup}, {}, Asked()).backup
+    found = stack_inputs("shop", Definition.of({"backup": backup}), {}, Asked()).backup
     assert found == [{"name": "shop_data", "service": "shop_db"}, backup[1]]
-    found = stack_inputs("shop-pr-12", {"backup": backup[:1]}, {}, Asked()).backup
+    found = stack_inputs("shop-pr-12", Definition.of({"backup": backup[:1]}), {}, Asked()).backup
     assert found == [{"name": "shop-pr-12_data", "service": "shop-pr-12_db"}]
 
 
@@ -287,7 +292,7 @@ def test_names_of_no_service_are_refused() -> None:
         "images": {"nobody": "x:1"},
         "build": {"cache": {}},
     }
-    findings = check_services(services_named(definition), ["web", "cache"])
+    findings = check_services(services_named(Definition.of(definition)), ["web", "cache"])
     assert [str(one) for one in findings] == [
         "images: the stack file has no service nobody. It has web, cache.",
         "settings: the stack file has no service wbe. Did you mean web?",

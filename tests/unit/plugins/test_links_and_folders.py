@@ -8,6 +8,9 @@ from ansible.template import Templar
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import without_edge
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes, stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import links_of
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release_summary import summary
@@ -42,7 +45,7 @@ LINKS = {
 
 @pytest.mark.parametrize(("more", "edge", "expected"), LINKS.values(), ids=LINKS)
 def test_where_a_link_leads(more, edge, expected):
-    found = links_of(DEFINITION | more, edge)
+    found = links_of(Definition.of(DEFINITION | more), edge)
     assert [(one["url"], one["tunnel"]) for one in found] == ([expected] if expected else [])
 
 
@@ -57,7 +60,7 @@ def lines(folder, edge, **more):
         nodes=["m1"],
         port=0,
         cluster={"workers": True, "zones": True},
-        files={"links": links_of(DEFINITION, edge)},
+        files={"links": links_of(Definition.of(DEFINITION), edge)},
         credentials=str(folder),
         **more,
     )[1:]
@@ -93,7 +96,7 @@ def test_edge_only_closes_its_port_and_no_other(port):
 def with_folder(tmp_path, folder="rules"):
     (tmp_path / "docker-stack.yml").write_text("services: {a: {image: a}, b: {image: b}}")
     wanted = {"folder": folder, "endings": [".yml"], "services": ["a", "off"], "target": "/etc/r/"}
-    return plain_stacks.read(tmp_path, {"config_folders": [wanted]}, {}).read
+    return plain_stacks.read(tmp_path, Definition.of({"config_folders": [wanted]}), {}).read
 
 
 def test_each_file_of_a_folder_becomes_a_config(tmp_path):

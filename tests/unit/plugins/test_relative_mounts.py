@@ -18,6 +18,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, volumes
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 from tests.unit.playing import needs_client
@@ -50,7 +53,7 @@ def read(folder, *entries, other=None, **sections):
     services = {"web": {"image": "nginx", "volumes": list(entries)}}
     services |= {"other": {"image": "nginx", **other}} if other else {}
     (folder / "docker-stack.yml").write_text(json.dumps({"services": services, **sections}))
-    stack = plain_stacks.read(folder, {}, {}).read
+    stack = plain_stacks.read(folder, Definition(), {}).read
     assert all(RULES[one.rule].level == one.level for one in stack.remarks)
     return stack
 

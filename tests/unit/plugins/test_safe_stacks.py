@@ -18,6 +18,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, loopback, run
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     bake,
     history,
@@ -42,7 +45,7 @@ RUNNING = {"cache": {"ports": [REDIS]}}
 
 
 def case(name):
-    return plain_stacks.read(CASES / name, {}, {}).read.document
+    return plain_stacks.read(CASES / name, Definition(), {}).read.document
 
 
 def cache(**body):
@@ -57,7 +60,9 @@ def details(document, rule, **facts):
 def describe(folder, definition, facts=None):
     variables = {"groups": {"managers": ["m1"]}, "hostvars": {"m1": {"survey_host": facts}}}
     stack = {"name": "shop", "folder": str(folder)}
-    return stack_inputs.describe(Templar(DataLoader(), variables), stack, definition, Asked(), {})
+    return stack_inputs.describe(
+        Templar(DataLoader(), variables), stack, Definition.of(definition), Asked(), {}
+    )
 
 
 class PublishingCluster(Cluster):
@@ -145,7 +150,7 @@ def test_the_offline_lint_and_render_withhold_the_port():
 )
 def test_a_smoke_test_uses_a_loopback_port_only_while_it_is_kept(facts, port, levels):
     found = describe(CASES / "loopback-port", {"smoke": [{"path": "/"}]}, facts)
-    assert found.definition["settings"]["port"] == port
+    assert found.definition.settings["port"] == port
     assert [remark.level for remark in found.remarks] == levels
 
 
@@ -216,7 +221,7 @@ def built(root, **variables):
     folder, values = root / "stacks/shop", {"groups": {}, **variables}
     folders = run.folders(values, str(root), f"{root}/inventory")
     context = run.run_context(values, str(root), folders, "shop", 1, "")
-    builds = describe(folder, {"files": ["../../compose.yml"]}).definition["build"]
+    builds = describe(folder, {"files": ["../../compose.yml"]}).definition.build
     builds = controller_secrets.guarded(builds, str(folder), context)
     plans = images.planned_builds(images.wanted_images(builds, {}, {}, "reg:1", "1", "/"), {})
     bake.pack(images.identified_builds(plans, [], []), str(root.parent / "sent"))

@@ -11,6 +11,9 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import stack_names
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
 from tests.unit.playing import needs_client
 from tests.unit.plugins.oracles import compose_config, needs_compose
@@ -31,7 +34,7 @@ def write(folder, files):
 
 def read(folder, files, given=None, **definition):
     write(folder, files)
-    return plain_stacks.read(folder, definition, given or {})
+    return plain_stacks.read(folder, Definition.of(definition), given or {})
 
 
 def services(plain):
@@ -75,7 +78,7 @@ def test_an_override_file_is_named_or_listed(tmp_path):
     plain = read(tmp_path, files)
     assert services(plain)["web"]["environment"] == {"MODE": "base"}
     assert (plain.passed_over, rules(plain)) == (["docker-compose.override.yml"], ["file-unread"])
-    plain = plain_stacks.read(tmp_path, {"files": list(files)}, {})
+    plain = plain_stacks.read(tmp_path, Definition.of({"files": list(files)}), {})
     assert services(plain)["web"]["environment"] == {"MODE": "override"}
     assert (plain.passed_over, rules(plain)) == ([], [])
 
@@ -84,13 +87,13 @@ def test_paths_begin_beside_the_first_file(tmp_path):
     write(tmp_path, {"deploy/stack.yml": web(env_file="app.env", build=".", hostname="$HOST")})
     write(tmp_path, {"app.env": "MODE=dev", "Dockerfile": "", "deploy/.env": "HOST=h"})
     definition = {"files": ["deploy/stack.yml"]}
-    plain = plain_stacks.read(tmp_path, definition, {})
+    plain = plain_stacks.read(tmp_path, Definition.of(definition), {})
     # What is only in the stack's folder counts as it always did.
     assert services(plain)["web"]["environment"] == {"MODE": "dev"}
     assert plain.beside / plain.read.builds["web"]["context"] == tmp_path
     assert rules(plain) == ["file-unread"] * 2
     write(tmp_path, {"deploy/app.env": "MODE=prod", "deploy/Dockerfile": ""})
-    plain = plain_stacks.read(tmp_path, definition, {})
+    plain = plain_stacks.read(tmp_path, Definition.of(definition), {})
     assert services(plain)["web"]["environment"] == {"MODE": "prod"}
     assert services(plain)["web"]["hostname"] == "h"
     assert plain.beside / plain.read.builds["web"]["context"] == tmp_path / "deploy"
@@ -118,7 +121,7 @@ def test_the_client_finds_the_same_files(tmp_path, seed):
     ours, theirs = (
         {name: body["environment"] for name, body in one.items()}
         for one in (
-            services(plain_stacks.read(top, {"files": names}, {})),
+            services(plain_stacks.read(top, Definition.of({"files": names}), {})),
             compose.load(said)["services"],
         )
     )
@@ -180,7 +183,7 @@ def test_a_huge_file_is_not_read(tmp_path, name):
     write(tmp_path, {MAIN: web(env_file="app.env"), ".env": "", "app.env": ""})
     with (tmp_path / name).open("ab") as file:
         file.truncate(2**40)  # sparse
-    (finding,) = plain_stacks.read(tmp_path, {}, {}).read.findings
+    (finding,) = plain_stacks.read(tmp_path, Definition(), {}).read.findings
     assert name in str(finding)
     assert f"{stack_yaml.MAX_BYTES // 2**20} MiB" in finding.problem
 

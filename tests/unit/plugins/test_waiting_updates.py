@@ -97,6 +97,12 @@ def definition_of(folder, given):
     return {key: value for key, value in own.items() if not isinstance(value, str)} | given
 
 
+def as_argument(plain_stacks, definition):
+    """Return a definition as this version of plain_stacks takes it; earlier ones take the data."""
+    is_typed = hasattr(plain_stacks, "Definition")
+    return plain_stacks.Definition.of(definition) if is_typed else definition
+
+
 class Swarm:
     """The services and configs of one stack, behind the reading half of the engine's API."""
 
@@ -121,7 +127,7 @@ class Swarm:
         folder, name = version.root / stack.folder, stack.folder.name
         definition = definition_of(folder, stack.definition)
         plain = version.load("plugin_utils.plain_stacks")
-        read = plain.read(folder, definition, stack.env).read
+        read = plain.read(folder, as_argument(plain, definition), stack.env).read
         assert read.findings == []
         configs = objects.full_names(name, read.configs, "key", None, "config")
         for short, full in configs.items():
@@ -134,7 +140,7 @@ class Swarm:
             routes=routes.labels_of(name, definition.get("routes", ())),
             as_text=True,
         )
-        values = plain.values_of(version.root / EDGE, {}, {})
+        values = plain.values_of(version.root / EDGE, as_argument(plain, {}), {})
         comparison = version.load("module_utils.checks.comparison")
         options = comparison.Options(
             name,
@@ -213,7 +219,8 @@ def test_a_new_extension_is_released_without_new_tasks(earlier):
 def test_every_variable_of_the_edge_still_applies_at_once(earlier):
     stack = STACKS["edge behind a proxy"]
     old, new = deployed(earlier, stack), deployed(TODAY, stack)
-    values = TODAY.load("plugin_utils.plain_stacks").values_of(PROJECT / EDGE, {}, stack.env)
+    plain = TODAY.load("plugin_utils.plain_stacks")
+    values = plain.values_of(PROJECT / EDGE, as_argument(plain, {}), stack.env)
     del values["NODES"]  # Swarm changes a placement in place
     for variable, value in values.items():
         changed = replace(stack, env={**stack.env, variable: f"1{value}"})

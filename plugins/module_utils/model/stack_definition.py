@@ -1,0 +1,120 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The values of a stack's definition.yml. SCHEMA in definition.py describes each key.
+
+Only the controller imports this file, so that no module ships it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import MISSING, Field, dataclass, field, fields
+from typing import Any, TypeVar
+
+from .dialect import COMPOSE, SWARM
+from .run import flag
+from .stack_schema import as_list, as_mapping
+
+# The definition's templates read this variable: .env, overridden by the inventory's NAME_env.
+ENV = "stack_env"
+# These keys select the .env. They are read without evaluation to compute ENV.
+ENV_KEYS = ("files", "dialect")
+# The lookup plain_stack evaluates only the keys that change the stack file.
+STACK_FILE_KEYS = (*ENV_KEYS, "profiles", "tag_variable", "config_folders", "databases")
+# With `dialect: compose`, these keys change the stack file too.
+COMPOSE_KEYS = ("routes", "before", "schedule")
+# Only the names under these keys are read, because evaluating a value may create a secret.
+SECRET_KEYS = ("secrets", "derived_secrets")
+
+T = TypeVar("T", bound="CarriedKeys")
+
+
+@dataclass(frozen=True)
+class CarriedKeys:
+    """The keys that reach `__inputs` as they are written, and StackConfig if it has their field."""
+
+    # The data that the fields were read from. It may contain passwords.
+    written: Mapping[str, object] = field(default_factory=dict, repr=False, compare=False)
+
+    auto_tag: bool = False
+    backup_all: bool = False
+    print_url: bool = False
+    schedule: dict[str, Any] = field(default_factory=dict)
+    databases: dict[str, Any] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls: type[T], written: Mapping[str, object]) -> T:
+        """Read the keys that have a field. checks/definition_keys.py reports invalid values."""
+        given = [key for key in fields(cls)[1:] if written.get(key.name) is not None]
+        return cls(written, **{key.name: _read(key, written) for key in given})
+
+    def as_inputs(self) -> dict[str, object]:
+        """Return the entries for `__inputs`. A boolean that has its default is left out."""
+        entries: dict[str, object] = {}
+        for key in (key for key in fields(CarriedKeys) if key.name in self.written):
+            if not isinstance(key.default, bool):
+                entries[key.name] = self.written[key.name]
+            elif getattr(self, key.name) != key.default:
+                entries[key.name] = not key.default
+        return entries
+
+
+@dataclass(frozen=True)
+class Definition(CarriedKeys):
+    """All keys. Those below select and complete the stack file, or are resolved into Inputs."""
+
+    tag: object = None  # a template may return a number, which check_tags reports
+    files: list[str] = field(default_factory=list)
+    dialect: str = SWARM
+    profiles: list[str] = field(default_factory=list)
+    tag_variable: str = ""
+    strict_env: object = None  # any text from a template counts as true
+    config_folders: list[dict[str, Any]] = field(default_factory=list)
+    shared_networks: list[str] = field(default_factory=list)
+    images: dict[str, str] = field(default_factory=dict)
+    former_images: dict[str, list[str]] = field(default_factory=dict)
+    build: dict[str, Any] = field(default_factory=dict)
+    build_args: dict[str, object] = field(default_factory=dict)
+    secrets: list[str] = field(default_factory=list)
+    renewable: list[str] = field(default_factory=list)
+    derived_secrets: list[str] = field(default_factory=list)
+    pins: dict[str, list[str]] = field(default_factory=dict)
+    volumes: dict[str, dict[str, object]] = field(default_factory=dict)
+    backup: list[dict[str, object]] = field(default_factory=list)
+    before: list[str] = field(default_factory=list)
+    routes: list[dict[str, Any]] = field(default_factory=list)
+    links: list[dict[str, str]] = field(default_factory=list)
+    hooks: dict[str, str] = field(default_factory=dict)
+    probe: dict[str, object] | None = None
+    smoke: list[dict[str, object]] = field(default_factory=list)
+    lint: dict[str, object] = field(default_factory=dict)
+    settings: dict[str, object] = field(default_factory=dict)
+
+    # These fields are not keys: inputs.definition_of derives them from a plain stack file.
+    former_repositories: dict[str, list[str]] = field(default_factory=dict)
+    published: dict[str, int] | None = None
+
+    @property
+    def is_compose(self) -> bool:
+        return self.dialect == COMPOSE
+
+    @property
+    def jobs(self) -> list[str]:
+        """The services that run to their end, in a release or at set times."""
+        return [*self.before, *self.schedule]
+
+
+def _read(key: Field[Any], written: Mapping[str, object]) -> Any:
+    """Convert a key's value to its field's type. The value may be an unevaluated template."""
+    value = written[key.name]
+    default = key.default if key.default_factory is MISSING else key.default_factory()
+    if isinstance(default, bool):
+        return flag(written, key.name)
+    if isinstance(default, dict):
+        return dict(as_mapping(value))
+    if not isinstance(default, list):
+        return value
+    if isinstance(value, (list, tuple)) or (key.name in SECRET_KEYS and isinstance(value, Mapping)):
+        return list(value)
+    # A template for all `files` stays as one name, so that no default file is read instead.
+    return as_list(value) if key.name in ENV_KEYS else []
