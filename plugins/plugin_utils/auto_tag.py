@@ -10,7 +10,7 @@ import os
 from ..module_utils.release.images import planned_builds, wanted_images
 from .resolved_stack import ResolvedStack
 
-# Build arguments may contain the tag, so the sources are hashed with this constant one.
+# Automatic tags start with this. It also replaces the tag in build arguments while they are hashed.
 PREFIX = "auto"
 # Runs and pipelines change these paths of a project. As sources, they would change the tag.
 PROJECT_PATHS = (

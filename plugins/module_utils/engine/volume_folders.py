@@ -44,7 +44,7 @@ def is_plain(volume: Api) -> bool:
 
 @contextlib.contextmanager
 def opened(volume: Api) -> Iterator[Path]:
-    """Yield the data folder of a volume that is not plain, mounted as the engine would."""
+    """Yield the data folder of a bound or network volume, mounted as the engine would."""
     options = volume.get("Options") or {}
     if bound_folder(volume) or "device" not in options:
         folder = bound_folder(volume) or volume["Mountpoint"]
