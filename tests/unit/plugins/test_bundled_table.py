@@ -9,6 +9,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.postgres_
     ETCD,
     MEMBER,
 )
+from roles.volume_backup.files.swarm_backup.volumes import SELF_BACKED_VOLUMES
 from tests.unit.playing import PROJECT
 
 FOLDERS = {path.name: path for path in (PROJECT / "stacks").iterdir() if any(path.glob("*.yml"))}
@@ -33,6 +34,10 @@ def test_a_row_names_only_services_and_volumes_of_its_stack(row):
 def test_the_table_has_the_names_that_postgres_own_code_uses():
     assert {MEMBER, ETCD} == bundled.QUORUM_SERVICES
     assert {VOLUME} == bundled.SELF_BACKED_VOLUMES
+
+
+def test_the_backup_program_skips_the_volumes_that_the_table_names():
+    assert SELF_BACKED_VOLUMES == bundled.SELF_BACKED_VOLUMES
 
 
 def test_the_subnets_of_existing_clusters_keep_their_slots():

@@ -15,7 +15,7 @@ from .places import is_data, is_kernels, readable
 from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
 from .system import LOCK_SECONDS, STATE, BackupError, load, write
 from .volumes import (
-    POSTGRES_VOLUME,
+    SELF_BACKED_VOLUMES,
     Volume,
     find_folders,
     find_volumes,
@@ -112,7 +112,7 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
         name = plain_name(volume.name)
         hooks = [one for one in stack_settings() if plain_name(one["name"]) == name]
         host = SHARED_HOST if volume.shared else node
-        if matches(name, [*config["exclude"], POSTGRES_VOLUME]) or (
+        if matches(name, [*config["exclude"], *SELF_BACKED_VOLUMES]) or (
             is_path(name) and name in saved
         ):
             continue

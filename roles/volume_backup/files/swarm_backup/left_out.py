@@ -12,8 +12,8 @@ from .system import BackupError, Json, load
 from .volumes import (
     ANONYMOUS,
     KNOWN,
-    POSTGRES_VOLUME,
     REGISTRY_VOLUME,
+    SELF_BACKED_VOLUMES,
     SYSTEM,
     Use,
     find_volumes,
@@ -91,7 +91,7 @@ def left_out(config: Json, seconds: float = LOOK_SECONDS) -> list[LeftOut]:
         anonymous = ANONYMOUS.fullmatch(name)
         name = f"{use.service}:{use.target}" if anonymous else name
         in_memory = (volume.get("Options") or {}).get("type") == "tmpfs"
-        has_own_backup = name in (REGISTRY_VOLUME, POSTGRES_VOLUME)
+        has_own_backup = name in (REGISTRY_VOLUME, *SELF_BACKED_VOLUMES)
         if not use.writes or in_memory or has_own_backup or matches(name, exclude):
             continue
         if anonymous:

@@ -18,7 +18,8 @@ KNOWN = STATE / "known.json"
 NETWORK_TYPES = ("nfs", "nfs4", "cifs", "smb3", "ceph")
 SHARED_ROOT = "/mnt/shared"
 REGISTRY_VOLUME = "registry_data"  # archives have it
-POSTGRES_VOLUME = "postgres_pgcluster"  # pgBackRest has it; a copy of its files would be invalid
+# A copy of these volumes' files would be invalid. module_utils/model/bundled.py has the same names.
+SELF_BACKED_VOLUMES = {"postgres_pgcluster"}
 ANONYMOUS = re.compile("[0-9a-f]{64}")
 IN_VOLUME = r".*/volumes/[^/]+/_data(?:/|$)"
 # Paths that are no data. module_utils/model/mounts.py has the same, for restores.
