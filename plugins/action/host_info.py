@@ -1,13 +1,18 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""host_info with what the controller knows: its clock, and the supported distributions."""
+"""Add the controller's part to host_info: its clock, the distributions, and the stacks' facts."""
 
 from __future__ import annotations
 
+import json
 import time
 from collections.abc import Mapping
 from typing import Any
 
+from ..module_utils.cluster import stack_facts
+from ..module_utils.cluster.stack_requests import Recording
+from ..module_utils.engine import envelope
+from ..module_utils.engine.observation import RecordedEngine
 from ..plugin_utils.distributions import is_supported
 from ..plugin_utils.left_out import Skipping
 from ..plugin_utils.printing import refuse, say, told
@@ -50,11 +55,20 @@ class ActionModule(Skipping):
 
     def _run_timed(self, task_vars: dict[str, Any] | None, wait: int) -> dict[str, Any]:
         """Run the module between two clock readings, which bound the host's clock skew."""
-        args = {**self._task.args, "cloud_init_within": wait}
+        key = envelope.new_key()
+        args = {**self._task.args, "cloud_init_within": wait, "envelope_key": key}
         before = time.time()
         result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
         result["controller_before"] = before
         result["controller_after"] = time.time()
         if "os" in result:
             result["os"]["supported"] = is_supported(result["os"])
+        if sealed := result.pop("recording", None):
+            result |= facts_of(envelope.unseal(sealed, key))
         return result
+
+
+def facts_of(recording: Recording) -> dict[str, Any]:
+    """Return the facts about stacks in JSON's types, like the rest of the module's result."""
+    engine = RecordedEngine(recording["responses"], recording["now"])
+    return dict(json.loads(json.dumps(stack_facts.summarise(engine, recording["stacks"]))))

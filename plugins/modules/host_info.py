@@ -12,6 +12,7 @@ description:
   - Reads the operating system, resources, addresses, open ports, the Docker Engine and the Swarm.
   - Needs nothing but Python on the host. Works before Docker is installed. Never changes anything.
   - An action plugin of the same name adds the controller's clock, which shows a clock skew.
+    It also computes the facts about stacks from a manager's responses.
 author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
   - monsterstack.swarm.engine
@@ -41,6 +42,10 @@ options:
         has not ended by then.
     type: int
     default: 0
+  envelope_key:
+    description: Hides a manager's responses from Ansible's logs. Filled in by the action plugin.
+    type: str
+    version_added: 1.0.0
 notes:
   - Without root, other users' process names and a worker's cluster ID are missing.
 seealso:
@@ -389,6 +394,7 @@ from ..module_utils.engine import (
     backups,
     commands,
     docker_rules,
+    envelope,
     host,
     host_parsers,
     idle,
@@ -399,9 +405,9 @@ from ..module_utils.engine import (
     workarounds,
 )
 from ..module_utils.engine.client import ENGINE_OPTIONS
-from ..module_utils.engine.firewall import TABLE
 from ..module_utils.engine.system import free_bytes, read
 from ..module_utils.engine.waiting import wait_until
+from ..module_utils.model.ports import FIREWALL_TABLE
 
 # By package manager: cloud-init ships the templates of all families, and uses one.
 HOSTS_TEMPLATES = {
@@ -508,7 +514,7 @@ def firewall_state(module: AnsibleModule) -> dict[str, bool]:
     nft = module.get_bin_path("nft", opt_dirs=["/usr/sbin"])
     if not FIREWALL_UNIT.exists() or not nft:
         return {"loaded": False, "enabled": False}
-    loaded = commands.run([nft, "list", "table", *TABLE.split()])[0] == 0
+    loaded = commands.run([nft, "list", "table", *FIREWALL_TABLE.split()])[0] == 0
     wants = Path("/etc/systemd/system/multi-user.target.wants", FIREWALL_UNIT.name)
     return {"loaded": loaded, "enabled": wants.exists()}
 
@@ -527,6 +533,7 @@ def main() -> None:
             "releases": {"type": "list", "elements": "str", "default": []},
             "member_within": {"type": "int", "default": 0},
             "cloud_init_within": {"type": "int", "default": 0},
+            "envelope_key": {"type": "str", "no_log": True},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
@@ -534,6 +541,10 @@ def main() -> None:
     wait_until(lambda: not system.cloud_init_runs(), module.params["cloud_init_within"], 2)
     wait = module.params["member_within"]
     engine = wait_for_membership(module, wait) if wait else read_engine(module)
+    if "recording" in engine:
+        if not module.params["envelope_key"]:
+            module.fail_json(msg="host_info needs its action plugin, which was not found.")
+        engine["recording"] = envelope.seal(engine["recording"], module.params["envelope_key"])
     owners = processes_by_socket()
     ip = module.get_bin_path("ip", opt_dirs=["/usr/sbin", "/sbin"])
     rc, addresses, _err = commands.run([ip, "-j", "addr"]) if ip else (1, "", "")

@@ -23,6 +23,7 @@ from ..engine.client import Engine, EngineError
 from ..engine.system import read
 from ..engine.waiting import attempts, wait_until
 from ..model import references
+from . import stack_requests
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 PID_FILE = Path("/run/docker.pid")  # written when the engine starts
@@ -65,64 +66,11 @@ def _volumes_on_disk(data_root: str) -> list[str] | None:
         return None
 
 
-def _read_services(
-    client: Engine, stacks: list[str], nodes: list[dict[str, Any]]
-) -> dict[str, Any]:
-    """Return the facts that only a manager has, with the releases of `stacks`.
-
-    Tasks are listed without a filter, because a filter fails if its service was just removed.
-    Raises EngineError.
-    """
-    from ..engine import lock
-    from ..model import schedule
-    from ..release.ports import published
-    from ..release.waiting import service_facts
-
-    services, tasks = client.get("/services"), client.get("/tasks")
-    services = [service for service in services if not schedule.is_run(service)]
-    secrets = client.get("/secrets")
-    by_stack: dict[str, list[dict[str, Any]]] = {}
-    for entry in services:
-        stack = (entry["Spec"].get("Labels") or {}).get(host.STACK_LABEL, "")
-        by_stack.setdefault(stack, []).append(entry)
-    return {
-        "stacks": service_facts(services),
-        "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
-        "reserved": host.summarise_reserved(tasks, services),
-        "bound_labels": host.bound_labels(services, tasks),
-        "has_schedules": any(schedule.LABEL in schedule.labels_of(entry) for entry in services),
-        "locks": [entry.name for entry in lock.find_all(client)],
-        "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
-        "releases": _read_releases(client, stacks, secrets, nodes, tasks) if stacks else {},
-    }
-
-
-def _read_releases(
-    client: Engine,
-    stacks: list[str],
-    secrets: list[dict[str, Any]],
-    nodes: list[dict[str, Any]],
-    tasks: list[dict[str, Any]],
-) -> dict[str, Any]:
-    """Return each stack's release history and current state. Raises EngineError."""
-    # Imported here, so that workers do not spend time compiling these files.
-    from ..release import history, services, standby
-    from ..release.records import look_at_releases
-
-    names = [secret["Spec"]["Name"] for secret in secrets]
-    releases = {stack: look_at_releases(client, stack) for stack in stacks}
-    return {
-        stack: {
-            **history.summary(records, running, secrets),
-            "standing": services.standing(client, stack, records, running, names),
-            "standby": standby.by_hostname(records, nodes, tasks),
-        }
-        for stack, (records, _ids, running) in releases.items()
-    }
-
-
 def read_engine(module: AnsibleModule) -> dict[str, Any]:
-    """Return host_info's facts about the engine, its data, its swarm and its services."""
+    """Return host_info's facts about the engine, its data and its swarm.
+
+    A manager adds a `recording` of its services, which holds secrets and must be sealed.
+    """
     written = read(DAEMON_JSON)
     installed = module.get_bin_path("dockerd", opt_dirs=["/usr/sbin"]) is not None
     result: dict[str, Any] = {"stacks": {}, "reserved": {}, "secrets": [], "bound_labels": {}}
@@ -197,7 +145,7 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
     try:
         nodes = client.get("/nodes")
         if module.params["services"]:
-            result.update(_read_services(client, module.params["releases"], nodes))
+            result["recording"] = stack_requests.record(client, module.params["releases"], nodes)
         # Set last, so that a manager whose other requests failed does not count as responding.
         swarm["nodes"] = [host.summarise_node(node) for node in nodes]
     except EngineError as error:

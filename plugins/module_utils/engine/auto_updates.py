@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import system
-from .packages import DISTRIBUTION_PARTS, DOCKER_PARTS
+from .system import DISTRIBUTION_PARTS, DOCKER_PARTS
 
 # An upgrade of one of these packages can restart the engine.
 ENGINE_PACKAGES = (*DOCKER_PARTS, *DISTRIBUTION_PARTS, "docker-ce-rootless-extras")

@@ -33,6 +33,9 @@ PING_SECONDS = 10.0
 DROPPED = "proposal dropped"
 DROPPED_SECONDS = 30.0
 
+# Every Swarm config that is a lock has this label.
+LOCK_LABEL = "monsterstack.swarm.lock"
+
 ENGINE_OPTIONS: dict[str, Any] = {"docker_host": {"type": "str", "default": DEFAULT_HOST}}
 
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Sequence
 
-from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
+from ..model.ports import CLUSTER_PORT, FIREWALL_TABLE, GOSSIP_PORT
 
-TABLE = "inet monsterstack_swarm"
+TABLE = FIREWALL_TABLE
 # This loads even if the table is missing, which matters because nftables loads a file atomically.
 REMOVAL = f"table {TABLE}\ndelete table {TABLE}\n"
 REVERT_SECONDS = 45  # a host then rolls back rules that no new login has confirmed

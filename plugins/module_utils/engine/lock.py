@@ -21,14 +21,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .client import EngineError, epoch
+from .client import LOCK_LABEL, EngineError, epoch
 from .specs import update
 
 # macOS has no /proc, so ps and sysctl are used there.
 HAS_PROC = platform.system() == "Linux"
 
-# Every lock has this label.
-LABEL = "monsterstack.swarm.lock"
+LABEL = LOCK_LABEL
 # Seconds that a lock holds after it was renewed. Locks of older versions have no such label: they
 # are never renewed, and hold for OLD_SECONDS.
 LEASE = "monsterstack.swarm.lease"

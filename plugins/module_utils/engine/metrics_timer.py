@@ -23,10 +23,8 @@ SOURCES = (
     "commands",
     "node_certificate",
     "node_metrics",
-    "packages",
     "patches",
     "system",
-    "versions",
 )
 
 _HEADER = """\

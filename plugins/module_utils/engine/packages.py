@@ -12,13 +12,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import versions
-from .system import OWN_SOURCES
+from .system import DISTRIBUTION_PARTS, DOCKER_ENGINE, DOCKER_PARTS, OWN_SOURCES
 
-# The names in Docker's own repository, for apt and dnf alike; the engine comes first.
-DOCKER_ENGINE = ("docker-ce", "docker-ce-cli")
-DOCKER_PARTS = (*DOCKER_ENGINE, "containerd.io", "docker-buildx-plugin")
 DOCKER_BUILDX = "docker-buildx-plugin"
-DISTRIBUTION_PARTS = ("docker.io", "docker-cli", "docker-buildx", "containerd", "runc")
 _ORIGINS = {"docker-ce": "docker", "docker.io": "distribution"}
 
 

@@ -13,6 +13,10 @@ from typing import Any
 
 from . import commands
 
+# The names in Docker's own repository, for apt and dnf alike; the engine comes first.
+DOCKER_ENGINE = ("docker-ce", "docker-ce-cli")
+DOCKER_PARTS = (*DOCKER_ENGINE, "containerd.io", "docker-buildx-plugin")
+DISTRIBUTION_PARTS = ("docker.io", "docker-cli", "docker-buildx", "containerd", "runc")
 # Where the role docker_engine lists Docker's repository.
 OWN_SOURCES = (
     "/etc/apt/sources.list.d/monsterstack-swarm-docker.sources",

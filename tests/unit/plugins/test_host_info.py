@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.action.host_info import facts_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import engine_facts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.modules.host_info import PRIVATE, exposed
@@ -105,7 +106,9 @@ class Module:
 def look(monkeypatch: pytest.MonkeyPatch, silent: str = "") -> dict[str, Any]:
     monkeypatch.setattr(engine_facts, "Engine", lambda *_args, **_options: Manager(silent))
     module: Any = Module()
-    return engine_facts.read_engine(module)
+    facts = engine_facts.read_engine(module)
+    recording = facts.pop("recording", None)
+    return facts | facts_of(recording) if recording else facts
 
 
 @pytest.mark.fault("A11")

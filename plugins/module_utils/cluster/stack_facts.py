@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compute host_info's facts about stacks on the controller, from a manager's recorded responses.
+
+stack_requests.py records them. The facts contain no environment variables and no stack files.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ..engine import host, lock
+from ..engine.client import Engine, stack_filter
+from ..model import run_labels, schedule
+from ..model.api import Api
+from ..release import history, standby
+from ..release.ports import published
+from ..release.services import standing
+from ..release.waiting import service_facts
+from .stack_requests import records_filter
+
+
+def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
+    """Return the facts that only a manager has, with the releases of `stacks`."""
+    nodes, tasks, secrets = engine.get("/nodes"), engine.get("/tasks"), engine.get("/secrets")
+    services = [service for service in engine.get("/services") if not schedule.is_run(service)]
+    by_stack: dict[str, list[Api]] = {}
+    for entry in services:
+        stack = (entry["Spec"].get("Labels") or {}).get(host.STACK_LABEL, "")
+        by_stack.setdefault(stack, []).append(entry)
+    return {
+        "stacks": service_facts(services),
+        "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
+        "reserved": host.summarise_reserved(tasks, services),
+        "bound_labels": host.bound_labels(services, tasks),
+        "has_schedules": any(schedule.LABEL in run_labels.labels_of(entry) for entry in services),
+        "locks": [entry.name for entry in lock.find_all(engine)],
+        "secrets": sorted(secret["Spec"]["Name"] for secret in secrets),
+        "releases": {
+            stack: _summarise_releases(engine, stack, secrets, nodes, tasks) for stack in stacks
+        },
+    }
+
+
+def _summarise_releases(
+    engine: Engine, stack: str, secrets: Sequence[Api], nodes: Sequence[Api], tasks: Sequence[Api]
+) -> dict[str, Any]:
+    """Return a stack's release history and current state."""
+    records = history.read_records(engine.get("/configs", filters=records_filter(stack)))
+    running = history.running_state(engine.get("/services", filters=stack_filter(stack)), stack)
+    names = [secret["Spec"]["Name"] for secret in secrets]
+    return {
+        **history.summary(records, running, secrets),
+        "standing": standing(engine, stack, records, running, names),
+        "standby": standby.by_hostname(records, nodes, tasks),
+    }
