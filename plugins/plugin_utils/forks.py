@@ -7,19 +7,33 @@ The collection loader uses no bytecode, and loading one filter loads the files o
 
 from __future__ import annotations
 
+import gc
 from contextlib import suppress
+from pathlib import Path
 
+from ansible import constants
 from ansible.plugins.loader import filter_loader, lookup_loader
 
-from . import _compat
+from . import _compat, bytecode
 
 
 def load_once() -> None:
     """Loads what most tasks use: filters, lookups, and what these import."""
-    for name in ("_context", "credential", "stack_file", "stack_name"):
+    home = constants.config.get_config_value("ANSIBLE_HOME")
+    bytecode.cache_in(Path(home, "monsterstack-bytecode"))
+    gc.disable()  # imports create many objects and almost no garbage
+    try:
+        _load_plugins()
+        _compat.prepare_for_forks()
+    finally:
+        gc.enable()
+
+
+def _load_plugins() -> None:
+    for name in ("_context", "credential", "plain_stack", "stack_file", "stack_name"):
         lookup_loader.get(f"monsterstack.swarm.{name}")
-    lookup_loader.get("ansible.builtin.vars")
+    for name in ("file", "password", "vars"):
+        lookup_loader.get(f"ansible.builtin.{name}")
     filter_loader.get("monsterstack.swarm.node_set")
     with suppress(KeyError):  # a missing collection is reported where it is used
         filter_loader.get("community.crypto.x509_certificate_info")
-    _compat.prepare_for_forks()
