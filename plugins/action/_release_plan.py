@@ -4,23 +4,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import json
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
 from ..module_utils.checks.definition_keys import check_lint
+from ..module_utils.engine import envelope
+from ..module_utils.engine.client import EngineError
 from ..module_utils.model import objects
 from ..module_utils.model.addresses import HOST_INFO
+from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.passwords import as_variables
 from ..module_utils.release import waiting
 from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
 from ..module_utils.release.history import given_sha256
+from ..module_utils.release.manager_calls import Observation, ObserveCall, StageCall
 from ..module_utils.release.plan import (
     FILES,
     OBJECTS,
-    PlanCall,
     ReleasePlan,
     file_head,
     lint_options,
@@ -29,6 +34,8 @@ from ..plugin_utils import lint_report, printing
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.documents import complete_stack
 from ..plugin_utils.release_inputs import RoleInputs
+from ..plugin_utils.release_planner import Planner, RejectedError
+from ..plugin_utils.remote_manager import RemoteManager
 from ..plugin_utils.secret_values import secret_names
 from ..plugin_utils.skip_checks import skip_checks
 from ..plugin_utils.stack_role import StackAction
@@ -38,14 +45,22 @@ SSH_PORTS = "stack_host_info.ssh.ports | default([], true)"
 SERVICES = "stack_host_info.stacks[stack_name].services | default({})"
 
 
+class ModuleError(Exception):
+    """A call of the module has failed."""
+
+    def __init__(self, result: dict[str, Any]) -> None:
+        super().__init__(result.get("msg"))
+        self.result = result
+
+
 class ActionModule(StackAction):
-    """Renders the stack file once, lets the manager plan and stage, and prints the plan."""
+    """Renders the stack file once, plans, lets the manager stage, and prints the plan."""
 
     def work(self) -> dict[str, Any]:
         step = self._task.args.get("step", "release")
         if step in (OBJECTS, FILES, "inspected"):
             earlier = self.registered("stack_plan")
-            return self._call_manager(step, decode(ReleaseRequest, earlier["request"]), "", earlier)
+            return self._run_step(step, decode(ReleaseRequest, earlier["request"]), "", earlier)
         config = self._inputs.config
         running = self._inputs.value("running")
         request = self._request(Purpose.EVALUATE if step == "render" else Purpose(step), running)
@@ -60,7 +75,7 @@ class ActionModule(StackAction):
             rules = {"strict": False, "ignore": {}, **config.lint_rules}
             if findings := check_lint("lint", rules):
                 return printing.refuse(self, [str(finding) for finding in findings])
-        return self._call_manager(step, request, text, {})
+        return self._run_step(step, request, text, {})
 
     @cached_property
     def _inputs(self) -> RoleInputs:
@@ -122,32 +137,39 @@ class ActionModule(StackAction):
         local = {"__stack_path": config.template, "__stack_variables": variables}
         return str(self._inputs.evaluate(TEMPLATE, **local))
 
-    def _call_manager(
+    def _run_step(
         self, step: str, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]
     ) -> dict[str, Any]:
-        """Run the module and report its plan. `earlier` is the result of the previous step."""
-        releases = request.purpose is Purpose.RELEASE
-        stages_objects = releases and not request.dry and step != FILES
-        inspected = self._task.args.get("inspected", {})
-        options = {name: facts for name, facts in inspected.items() if facts}
-        if step not in (OBJECTS, FILES) and (unnamed := self._unnamed_volumes(request)):
-            options["unnamed_volumes"] = unnamed
-        call = PlanCall(
-            request=request,
-            text=text,
-            comparison=decode(Comparison, earlier) if earlier else None,
-            lint_options={**options, "skip_checks": skip_checks(self._templar, self.variables)},
-            contents=self._contents(request) if stages_objects else {},
-        )
-        response = self.call(step=step, call=encode(call))
-        if response.get("failed"):
-            return printing.told(self, response, self.variables)
-        if step in (OBJECTS, FILES):
-            return {"changed": response["changed"]}
+        """Return the task's result. `earlier` is the result of the previous step."""
+        request = decode(ReleaseRequest, _plain(encode(request)))
+        try:
+            if step in (OBJECTS, FILES):
+                call = self._stage_call(request, decode(Comparison, earlier), [step])
+                return {"changed": self._stage(call)}
+            return self._plan(request, text, earlier)
+        except ModuleError as error:
+            failure = error.result
+        except RejectedError as error:
+            failure = {"failed": True, "msg": str(error)}
+        except (EngineError, ComposeError) as error:
+            failure = {"failed": True, "msg": f"the stack {request.config.name}: {error}"}
+        return printing.told(self, failure, self.variables)
 
-        plan = decode(ReleasePlan, response["work"])
-        if lint := response["lint"]:
-            options = lint_options(request, decode(Comparison, response["compared"]))
+    def _plan(
+        self, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        manager = RemoteManager(partial(self._observe, request.config.name))
+        planner = Planner(manager, request, _plain(self._lint_options(request)))
+        if earlier:
+            compared = decode(Comparison, _plain(encode(decode(Comparison, earlier))))
+            planned = planner.after_inspection(compared)
+        else:
+            planned = planner.plan(_plain(text), self._digest_of)
+        plan, releases = planned.plan, request.purpose is Purpose.RELEASE
+        call = self._stage_call(request, planned.comparison, plan.prepare.staged)
+        staged = self._stage(call.without_existing(manager))
+        if lint := _plain(planned.lint):
+            options = lint_options(request, planned.comparison)
             options["report"] = self._inputs.value("lint_report")
             if problem := lint_report.publish(self._display, options, False, lint):
                 return printing.refuse(self, problem)
@@ -157,8 +179,52 @@ class ActionModule(StackAction):
         # plan.yml rejects in a task of its own, so that its caller still gets the file's text.
         if plan.rejections and releases:
             return printing.refuse(self, plan.rejections)
-        changed = bool(response["changed"] or (request.dry and releases and plan.changes))
-        return _result({**earlier, **response["compared"]}, request, plan, changed)
+        changed = staged or (request.dry and releases and plan.changes)
+        found = _plain(planned.summary | encode(planned.comparison))
+        return _result({**earlier, **found}, request, plan, changed)
+
+    def _call_module(self, **call: Any) -> dict[str, Any]:
+        result = self.call(call=call)
+        if result.get("failed"):
+            raise ModuleError(result)
+        return result
+
+    def _observe(self, stack: str, call: ObserveCall) -> Observation:
+        key = envelope.new_key()
+        result = self._call_module(stack=stack, observe=encode(call), key=key)
+        return Observation(**envelope.unseal(result["sealed"], key))
+
+    def _digest_of(self, image: str) -> str:
+        """Resolve an image as the edge's release does, with the manager's login."""
+        result = self.call("monsterstack.swarm.image_info", references=[image])
+        return "" if result.get("failed") else str(result["images"][0]["digest"] or "")
+
+    def _stage(self, call: StageCall) -> bool:
+        """Return whether the manager changed anything."""
+        if not call.has_work:
+            return False
+        return bool(self._call_module(stack=call.stack, stage=encode(call))["changed"])
+
+    def _stage_call(
+        self, request: ReleaseRequest, compared: Comparison, parts: Sequence[str]
+    ) -> StageCall:
+        config = request.config
+        names = {"secret": request.secret_names, "config": request.config_names}
+        call = StageCall(config.name, config.encryption, names)
+        if OBJECTS in parts:
+            call.networks, call.contents = config.networks, self._contents(request)
+        if FILES in parts:
+            texts = {"compose.yml": compared.text, "rollout.json": compared.handed_over}
+            for name, text in texts.items():
+                if text is not None:
+                    call.files[f"{request.folder}/{name}"] = as_variables(text)
+        return call
+
+    def _lint_options(self, request: ReleaseRequest) -> dict[str, Any]:
+        inspected = self._task.args.get("inspected", {})
+        facts = {**inspected, "unnamed_volumes": self._unnamed_volumes(request)}
+        options = {name: value for name, value in facts.items() if value}
+        return {**options, "skip_checks": skip_checks(self._templar, self.variables)}
 
     def _unnamed_volumes(self, request: ReleaseRequest) -> dict[str, list[str]]:
         """Return the anonymous volumes that the nodes see; the manager may lack their images."""
@@ -179,6 +245,17 @@ class ActionModule(StackAction):
             "secret": {name: _content(secrets[name]) for name in secrets if name in missing},
             "config": {name: _content(value) for name, value in configs.items()},
         }
+
+
+def _plain(value: Any) -> Any:
+    """Return a copy as JSON data, without Ansible's lazy containers and tagged strings."""
+    return json.loads(json.dumps(value, default=_json_value))
+
+
+def _json_value(value: Any) -> Any:
+    if isinstance(value, Mapping):
+        return dict(value)
+    return list(value) if isinstance(value, (set, frozenset)) else str(value)
 
 
 def _content(value: Any) -> objects.Content:

@@ -31,9 +31,9 @@ class StackAction(ActionBase):
         """Return a result of the role, or {}. A result has no templates, so it is not evaluated."""
         return self.variables.get(name) or {}
 
-    def call(self, **args: Any) -> dict[str, Any]:
-        """Run the module. Its arguments stay out of the host's journal: they hold passwords."""
+    def call(self, module: str | None = None, **args: Any) -> dict[str, Any]:
+        """Run the task's module, or `module`. The arguments hold passwords and are not logged."""
         unlogged = {**self.variables, "ansible_no_target_syslog": True}
         if "docker_host" in self._task.args:
             args["docker_host"] = self._task.args["docker_host"]
-        return dict(self._execute_module(module_args=args, task_vars=unlogged))
+        return dict(self._execute_module(module, module_args=args, task_vars=unlogged))

@@ -1,4 +1,4 @@
-"""Stand-ins inside the modules that do the work of several others in one call.
+"""Stand-ins inside the plugins that do the work of several others in one call.
 
 _release_plan and _release_finish run as they are. Where a test has answers for stack_release,
 stack_lint, stack_secrets, private_file or docker_swarm_service, the function that does that
@@ -7,30 +7,16 @@ module's work notes its call and answers from the same table as stand_ins.py.
 
 from __future__ import annotations
 
-PATCHES = """
+SHARED = """
 import json
 import os
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
-    cluster_lint,
-    comparison,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    cleanup,
-    codec,
-    outage,
-    pipelines,
-    records,
-    staging,
-    standby,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 
+RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"
 FOLDER = Path(os.environ["STAND_INS"])
 TABLE = json.loads((FOLDER / "answers.json").read_text())
-transient.PAUSE = 0
-standby.read = lambda _engine, _stack: {}  # these tests have no nodes
 
 
 def answer(name, args):
@@ -51,16 +37,26 @@ def answer(name, args):
 def stand_in(name, owner, function, args, result=lambda given: given):
     if name in TABLE:
         setattr(owner, function, lambda _engine, *more: result(answer(name, args(*more))))
+"""
+ON_THE_CONTROLLER = """
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
+    cluster_lint,
+    comparison,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    codec,
+    outage,
+    pipelines,
+)
 
 
-def compare_arguments(options, _docker):
+def compare_arguments(options, *_more):
     # The options for schedules and Compose files are recorded only where they are set.
     given = {"state": "read", **codec.encode(options)}
     optional = ("schedule", "is_preview", "pulls")
     return {key: given[key] for key in given if given[key] or key not in optional}
 
 
-RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"
 stand_in(RELEASE, comparison, "read", lambda given, *_more: {"state": "read", **given})
 stand_in(
     RELEASE,
@@ -69,8 +65,6 @@ stand_in(
     compare_arguments,
     lambda given: (codec.decode(comparison.Comparison, given), {}),
 )
-stand_in(RELEASE, records, "record", lambda given, _dry: {"state": "recorded", **given})
-stand_in(RELEASE, pipelines, "mark", lambda *given: {"state": "marked", "pipeline": given[1]})
 stand_in(
     RELEASE,
     pipelines,
@@ -85,6 +79,26 @@ stand_in(
     dict,
     lambda given: {"warnings": [], "notices": [], **given},
 )
+# The plan has the holds that a test expects in the first call of _stack_hold.
+HOLDS = TABLE.get("monsterstack.swarm._stack_hold", [[{}]])[0][0].get("holds", {})
+outage.read = lambda *_args: outage.OutagePlan({n: outage.Hold(**h) for n, h in HOLDS.items()})
+if RELEASE in TABLE:
+    RemoteManager.get = lambda *_args, **_query: []
+"""
+ON_THE_MANAGER = """
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    cleanup,
+    pipelines,
+    records,
+    staging,
+    standby,
+)
+
+transient.PAUSE = 0
+standby.read = lambda _engine, _stack: {}  # these tests have no nodes
+stand_in(RELEASE, records, "record", lambda given, _dry: {"state": "recorded", **given})
+stand_in(RELEASE, pipelines, "mark", lambda *given: {"state": "marked", "pipeline": given[1]})
 stand_in(
     SECRETS,
     staging,
@@ -101,9 +115,6 @@ stand_in(
     "remove_service",
     lambda name: {"name": name, "state": "absent"},
 )
-# The plan has the holds that a test expects in the first call of _stack_hold.
-HOLDS = TABLE.get("monsterstack.swarm._stack_hold", [[{}]])[0][0].get("holds", {})
-outage.read = lambda *_args: outage.OutagePlan({n: outage.Hold(**h) for n, h in HOLDS.items()})
 if "monsterstack.swarm.private_file" in TABLE:
     from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
 
@@ -120,11 +131,12 @@ START = 'if __name__ == "__main__":'
 
 
 def merged_calls(project, answers):
-    """The texts of these modules by name; none for a test that does not concern them."""
+    """The texts of these plugins by path; none for a test that does not concern them."""
     if not any(name.endswith((".stack_release", ".stack_lint")) for name in answers):
         return {}
-    texts = {
-        name: (project / f"plugins/modules/{name}.py").read_text(encoding="utf-8")
-        for name in ("_release_plan", "_release_finish")
-    }
-    return {name: text.replace(START, f"{PATCHES}\n{START}") for name, text in texts.items()}
+    action = "plugins/action/_release_plan.py"
+    texts = {action: (project / action).read_text(encoding="utf-8") + SHARED + ON_THE_CONTROLLER}
+    for module in ("plugins/modules/_release_plan.py", "plugins/modules/_release_finish.py"):
+        text = (project / module).read_text(encoding="utf-8")
+        texts[module] = text.replace(START, f"{SHARED}{ON_THE_MANAGER}\n{START}")
+    return texts

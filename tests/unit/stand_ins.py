@@ -115,11 +115,13 @@ class Stage:
             there = self.swarm / source.relative_to(PROJECT)
             if source.name != "collections" and not there.exists():
                 there.symlink_to(source)
+        for place, text in merged_calls(PROJECT, answers).items():
+            self._put(self.swarm / place, text)
         for name in answers:
             space, _dot, short = name.rpartition(".")
             path = self.collections / "ansible_collections" / space.replace(".", "/")
             self._put(path / f"plugins/action/{short}.py", STAND_IN)
-        for short, text in {**merged_calls(PROJECT, answers), **(modules or {})}.items():
+        for short, text in (modules or {}).items():
             self._put(self.swarm / f"plugins/modules/{short}.py", text)
 
     def _put(self, path: Path, text: str) -> None:

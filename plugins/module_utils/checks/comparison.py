@@ -9,17 +9,16 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import time
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from itertools import takewhile
 from typing import Any
 
-from ..engine import host, rehearsal, stack_client
+from ..engine import host, stack_client
 from ..engine.client import Engine, short_name, stack_filter
+from ..engine.manager_tools import Tools
 from ..model import compose, dialect, dialect_images, loopback, references, relay, start_order
 from ..model.api import Api
-from ..model.compose import ComposeError
 from ..model.schedule import is_cronjob, labels_of
 from ..release import (
     changes,
@@ -41,7 +40,7 @@ from ..release import (
 )
 from ..release.codec import decode, encode
 from ..release.comparison import Comparison
-from ..release.isolation import Move
+from ..release.isolation import DigestOf, Move
 from ..release.records import look_at_releases
 from ..release.waiting import is_old_relay
 from . import data, neighbours
@@ -126,13 +125,17 @@ class _StackView:
         return history.summary(self.records, self.running, self.engine.get("/secrets"))
 
 
-def compare(engine: Engine, options: Options, docker: str) -> tuple[Comparison, dict[str, Any]]:
+def compare(
+    engine: Engine, options: Options, docker: Tools | str, digest_of: DigestOf | None = None
+) -> tuple[Comparison, dict[str, Any]]:
     """Return the comparison of `options.compose_text` with the cluster, and history.summary.
 
-    `docker` is the client's path. Raises EngineError and ComposeError.
+    `docker` has the manager's tools, or is the path of this host's client. `digest_of` resolves
+    the relay's image before the edge runs. Raises EngineError and ComposeError.
     """
     view = _StackView.read(engine, options)
-    return _compare_text(view, docker), view.summary()
+    tools = Tools(engine, docker) if isinstance(docker, str) else docker
+    return _compare_text(view, tools, digest_of), view.summary()
 
 
 def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[str, Any]:
@@ -153,7 +156,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
         )
     omitted = ["stands", "relay_nodes", "waiting"]
     if options.compose_text is not None:
-        result |= encode(_compare_text(view, docker))
+        result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
     elif document is not None:
         entries, found = _changes(view, document)
@@ -200,18 +203,18 @@ def _recorded_release(
     }
 
 
-def _compare_text(view: _StackView, docker: str) -> Comparison:
+def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = None) -> Comparison:
     stack, options = view.stack, view.options
     text, volume_options, ignored = options.compose_text or "", options.volumes, options.ignore
     given_sha256 = history.given_sha256(
         text, options.jobs, volume_options, ignored, options.schedule
     )
-    given, warnings = stack_client.normalised(docker, text)
+    given, warnings = stack_client.parse_output(*tools.stack_config(text))
     written = given = jobs.with_conditions(given, text)
     if local := _loopback_ports(view, text):
         given = loopback.applied(given, local)
         warnings = loopback.remaining_warnings(warnings, local)
-    given = _with_schedules(view, _with_images(view, given, docker))
+    given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
         given = volumes.pinned(
             stack, volumes.prepared(stack, given, volume_options, ignored), view.cluster
@@ -223,7 +226,7 @@ def _compare_text(view: _StackView, docker: str) -> Comparison:
         names += sorted(today & given["services"].keys())
     else:
         given = restarts.translated(given, names)
-    isolated = _isolated(view, given)
+    isolated = _isolated(view, given, digest_of)
     deferral = view.defer(isolated.document)
     given = deferral.document
     document, before = jobs.split(given, names)
@@ -238,7 +241,7 @@ def _compare_text(view: _StackView, docker: str) -> Comparison:
     else:
         touched, questions = [], []
     if good:
-        drifted = _manual_changes(docker, view.engine, stack, good, entries, view.snapshot)
+        drifted = _manual_changes(tools, view.engine, stack, good, entries, view.snapshot)
         for name, lines in drifted.items():
             entries[name]["by_hand"] = lines
     comparison = _compare_document(view, document, entries, found, steps)
@@ -273,12 +276,12 @@ def _loopback_ports(view: _StackView, text: str) -> list[loopback.LoopbackPort]:
     return loopback.find(compose.load(text), stack.get("services", {}))
 
 
-def _with_images(view: _StackView, given: Api, docker: str) -> Api:
+def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:
     """Complete a translated Compose file. A recorded release is complete already."""
     if dialect.KEY not in given or view.options.restores:
         return given
     recorded = (history.current_record(view.records) or {}).get("compose") or {}
-    images = image_configs.read(view.engine, docker, given, recorded, view.options.pulls)
+    images = image_configs.read(view.engine, tools, given, recorded, view.options.pulls)
     return dialect_images.completed(given, images)
 
 
@@ -288,16 +291,21 @@ def _old_relays(document: Api) -> list[str]:
     return [relay.RELAY] if is_old else []
 
 
-def _with_schedules(view: _StackView, given: Api) -> dict[str, Any]:
+def _with_schedules(view: _StackView, given: Api, tools: Tools) -> dict[str, Any]:
     options = view.options
     if options.restores:
         return schedules.restored(given)
     return schedules.scheduled(
-        view.engine, given, options.schedule, options.is_preview, options.jobs
+        view.engine,
+        given,
+        options.schedule,
+        options.is_preview,
+        options.jobs,
+        tools.schedule_problem,
     )
 
 
-def _isolated(view: _StackView, given: Api) -> isolation.Isolation:
+def _isolated(view: _StackView, given: Api, digest_of: DigestOf | None) -> isolation.Isolation:
     """Return the compose file with its relay."""
     stack, edge = view.stack, view.options.edge
     if not edge or not relay.memberships(given):
@@ -312,7 +320,7 @@ def _isolated(view: _StackView, given: Api) -> isolation.Isolation:
     return isolation.isolate(
         stack,
         given,
-        isolation.with_running_image(relay.Edge(**edge), services, view.engine),
+        isolation.with_running_image(relay.Edge(**edge), services, digest_of),
         current,
         view.options.move,
         lambda document: view.defer(document).document,
@@ -372,7 +380,7 @@ def _compare_document(
     # Removed services too: after a rollback they are as they were before.
     kept = [name for name, entry in entries.items() if entry["action"] in ("unchanged", "removed")]
     versions = {name: int(index) for name, index in options.before.items()}
-    watch = verdict.Watch(stack, versions, started=time.time())
+    watch = verdict.Watch(stack, versions, started=snapshot.now)
     good = history.current_record(view.records)
     return Comparison(
         plan=entries,
@@ -451,7 +459,7 @@ def _data_to_inspect(
 
 
 def _manual_changes(
-    docker: str,
+    tools: Tools,
     engine: Engine,
     stack: str,
     good: dict[str, Any],
@@ -463,10 +471,7 @@ def _manual_changes(
     if not drifted or not good.get("compose"):
         return {}
     text = compose.dump(deployable.redeployable(good["compose"]))
-    try:
-        wanted = rehearsal.rehearsed(docker, engine, stack, text)
-    except ComposeError:
-        return {}  # the last release's secrets or networks are gone
+    wanted = tools.rehearse(stack, text)
     networks = {network["Id"]: network["Name"] for network in engine.get("/networks")}
     running = {service["Spec"]["Name"]: service["Spec"] for service in snapshot.services}
     return {

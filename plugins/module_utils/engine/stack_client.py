@@ -19,7 +19,11 @@ CLIENT_WARNING = re.compile(r'level=warning msg="((?:[^"\\]|\\.)*)"')
 def normalised(docker: str, text: str) -> tuple[dict[str, Any], list[str]]:
     """Return a compose file as the client at the path `docker` normalises it, and the client's
     warnings. Raises ComposeError."""
-    rc, output, error = commands.run([docker, "stack", "config", "-c", "-"], text)
+    return parse_output(*commands.run([docker, "stack", "config", "-c", "-"], text))
+
+
+def parse_output(rc: int, output: str, error: str) -> tuple[dict[str, Any], list[str]]:
+    """Return the same for a `docker stack config` that has run already."""
     if rc:
         raise ComposeError(f"the compose file is not valid: {' '.join(redacted(error).split())}")
     try:

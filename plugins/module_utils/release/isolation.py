@@ -13,13 +13,13 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..engine.client import Engine, EngineError
 from ..model import compose, relay, routes
 from ..model.references import familiar
 from ..model.relay import RELAY, Edge, Listener, Membership
 from . import deferred, deployable, history, timing
 
 Document = Mapping[str, Any]
+DigestOf = Callable[[str], str]  # asks an image's registry, and returns "" without a response
 
 SHARED_ONLY = Membership(edge=True, own=False)
 
@@ -62,21 +62,18 @@ def running_ports(stack: str, services: Iterable[Document]) -> dict[Listener, in
     return next((relay.ports_in(spec.get("Labels") or {}) for spec in specs), {})
 
 
-def with_running_image(edge: Edge, services: Iterable[Document], engine: Engine) -> Edge:
+def with_running_image(
+    edge: Edge, services: Iterable[Document], digest_of: DigestOf | None
+) -> Edge:
     """Return the settings with the digest of the HAProxy that the edge runs, or is about to."""
     specs = (one["Spec"] for one in services if one["Spec"]["Name"] == f"{routes.EDGE}_pages")
     images = (spec["TaskTemplate"]["ContainerSpec"]["Image"] for spec in specs)
-    return replace(edge, image=next(images, "") or _with_digest(engine, edge.image))
-
-
-def _with_digest(engine: Engine, image: str) -> str:
-    """Without a response from the registry, the stack's next release adds the digest."""
-    try:
-        digest = engine.get(f"/distribution/{image}/json")["Descriptor"]["digest"]
-    except EngineError:
-        return image
-    # The edge's service will have the short name too.
-    return f"{familiar(image.partition('@')[0])}@{digest}"
+    if running := next(images, ""):
+        return replace(edge, image=running)
+    if digest_of and (digest := digest_of(edge.image)):
+        # The edge's service will have the short name too.
+        return replace(edge, image=f"{familiar(edge.image.partition('@')[0])}@{digest}")
+    return edge  # the stack's next release adds the digest
 
 
 def isolate(

@@ -33,17 +33,6 @@ def file_head(stack: str, tag: str | None = None) -> str:
 
 
 @dataclass(frozen=True)
-class PlanCall:
-    """The controller's call of the module _release_plan. It is never registered or logged."""
-
-    request: ReleaseRequest
-    text: str  # the rendered stack file
-    comparison: Comparison | None  # the result of an earlier call
-    lint_options: dict[str, Any]  # those that only the controller knows
-    contents: dict[str, Any] = field(repr=False)  # the values of secrets and configs, by kind
-
-
-@dataclass(frozen=True)
 class LintResult:
     """The part of stack_lint's result that the plan reads."""
 

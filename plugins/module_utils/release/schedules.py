@@ -8,11 +8,12 @@ A scheduled service has no replicas. It is the template that cluster/job_runner.
 from __future__ import annotations
 
 import copy
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from typing import Any
 
 from ..engine.client import Engine
+from ..engine.manager_tools import schedule_problem
 from ..engine.next_run import validate
 from ..model import compose, start_order
 from ..model.api import Api
@@ -34,11 +35,17 @@ def check_definition(where: str, entries: Mapping[str, Api]) -> list[Finding]:
 
 
 def scheduled(
-    engine: Engine, document: Api, entries: Mapping[str, Api], preview: bool, jobs: Collection[str]
+    engine: Engine,
+    document: Api,
+    entries: Mapping[str, Api],
+    preview: bool,
+    jobs: Collection[str],
+    problem_of: Callable[[str, str], str] = schedule_problem,
 ) -> dict[str, Any]:
     """Return a normalised stack file with its schedules. Raises ComposeError.
 
-    `entries` is definition.yml's `schedule`, and `jobs` is its `before`.
+    `entries` is definition.yml's `schedule`, and `jobs` is its `before`. `problem_of` checks a
+    time and its zone on the manager.
     """
     services = compose.parse(document).services
     labelled = [
@@ -60,7 +67,8 @@ def scheduled(
                 schedule = Schedule.from_definition(entry)
             else:
                 schedule = Schedule.from_cronjob(services[name].labels)
-            validate(schedule)
+            if why := problem_of(schedule.when, schedule.timezone):
+                raise ScheduleError(why)
         except ScheduleError as problem:
             raise compose.ComposeError(f"the schedule of {name}: {problem}") from None
         is_off = preview and str(entry.get("previews")).lower() != "true"

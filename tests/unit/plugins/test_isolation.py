@@ -3,7 +3,6 @@
 import copy
 import shutil
 from dataclasses import replace
-from unittest.mock import Mock
 
 import pytest
 
@@ -247,8 +246,6 @@ def test_a_relay_that_starts_before_the_edge_has_the_image_of_later_ones():
     edge = replace(EDGE, image="docker.io/library/haproxy:3.2")
     task = {"ContainerSpec": {"Image": "haproxy:3.2@sha256:1"}}
     pages = {"Spec": {"Name": "edge_pages", "TaskTemplate": task}}
-    engine = Mock(**{"get.return_value": {"Descriptor": {"digest": "sha256:1"}}})
-    first = isolation.with_running_image(edge, [], engine)
-    engine.get.side_effect = isolation.EngineError(403, "denied")
-    assert first == isolation.with_running_image(edge, [pages], engine) != edge
-    assert isolation.with_running_image(edge, [], engine) == edge
+    first = isolation.with_running_image(edge, [], {edge.image: "sha256:1"}.get)
+    assert first == isolation.with_running_image(edge, [pages], lambda _image: "") != edge
+    assert isolation.with_running_image(edge, [], lambda _image: "") == edge

@@ -1,0 +1,151 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compare, lint and plan a release on the controller, from the manager's observations."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+from ..module_utils.checks import cluster_lint, comparison
+from ..module_utils.engine import observation
+from ..module_utils.engine.client import Engine, stack_filter
+from ..module_utils.engine.manager_tools import Tools
+from ..module_utils.model import compose, dialect
+from ..module_utils.model.references import REFERENCE
+from ..module_utils.model.schedule import Schedule, ScheduleError, is_cronjob
+from ..module_utils.release import outage, pipelines
+from ..module_utils.release.codec import decode
+from ..module_utils.release.comparison import Comparison
+from ..module_utils.release.config import Purpose, ReleaseRequest
+from ..module_utils.release.isolation import DigestOf, Move
+from ..module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
+from .remote_manager import RemoteManager, image_request
+
+
+class RejectedError(Exception):
+    """The release cannot be planned; the text is for the user."""
+
+
+@dataclass(frozen=True)
+class Planned:
+    """`summary` is history.summary, and `lint` is the result of stack_lint if the lint has run."""
+
+    plan: ReleasePlan
+    comparison: Comparison
+    summary: dict[str, Any]
+    lint: dict[str, Any] | None
+
+
+class Planner:
+    """Its methods raise RejectedError, ComposeError and EngineError.
+
+    `known` are the options of the lint that neither the request nor the comparison has.
+    """
+
+    def __init__(
+        self, manager: RemoteManager, request: ReleaseRequest, known: Mapping[str, Any]
+    ) -> None:
+        self._manager, self._request, self._known = manager, request, known
+        manager.expect(*_usual_requests(request))
+
+    def plan(self, text: str, digest_of: DigestOf) -> Planned:
+        """Plan the rendered `text`. The lint waits if the nodes must be inspected first."""
+        manager, request, config = self._manager, self._request, self._request.config
+        if not config.recorded:
+            self._expect_file(text)
+        checks_order = request.purpose is Purpose.RELEASE and config.pipeline and not config.force
+        if checks_order and (why := pipelines.outdated(manager, config.name, config.pipeline)):
+            raise RejectedError(why)
+        try:
+            options = _comparison_options(manager, request, text)
+        except comparison.NoRecordError as error:
+            raise RejectedError(str(error)) from error
+        if config.recorded:
+            self._expect_file(options.compose_text or "")
+        compared, summary = comparison.compare(manager, options, manager, digest_of)
+        inspect = Inspect.of(request, compared)
+        return self._complete(compared, summary, inspect.lints and not inspect.inspects)
+
+    def after_inspection(self, compared: Comparison) -> Planned:
+        return self._complete(compared, {}, Inspect.of(self._request, compared).lints)
+
+    def _complete(self, compared: Comparison, summary: dict[str, Any], lints: bool) -> Planned:
+        manager, request = self._manager, self._request
+        if not lints:
+            return Planned(ReleasePlan.of(request, compared), compared, summary, None)
+        options = {**lint_options(request, compared), **self._known}
+        self._expect_images(one.get("image", "") for one in options["compose"]["services"].values())
+        lint = cluster_lint.run(manager, options)
+        shortage = outage.read(manager, request.config.name, compared)
+        compared = outage.applied(compared, shortage)
+        plan = ReleasePlan.of(request, compared, decode(LintResult, lint), shortage)
+        return Planned(plan, compared, summary, lint)
+
+    def _expect_file(self, text: str) -> None:
+        """Announce the questions about a stack file. The comparison reports its errors."""
+        self._manager.expect_tool(Tools.stack_config, text)
+        with suppress(compose.ComposeError, ScheduleError):
+            services = compose.parse(compose.load(text)).services.values()
+            self._expect_images(service.image for service in services)
+            for schedule in (
+                *map(Schedule.from_definition, self._request.config.schedule.values()),
+                *(Schedule.from_cronjob(one.labels) for one in services if is_cronjob(one.labels)),
+            ):
+                self._manager.expect_tool(Tools.schedule_problem, schedule.when, schedule.timezone)
+
+    def _expect_images(self, images: Iterable[str]) -> None:
+        self._manager.expect(*map(image_request, filter(REFERENCE.fullmatch, images)))
+
+
+def _usual_requests(request: ReleaseRequest) -> list[str]:
+    """Return what the comparison and the lint read of any stack."""
+    mine, get = stack_filter(request.config.name), observation.request
+    compared = [
+        *observation.snapshot_requests(mine),
+        *(get(path, filters=mine) for path in ("/configs", "/networks")),
+        *map(get, ("/secrets", "/services", "/networks")),
+    ]
+    linted = [
+        get("/tasks", filters={"desired-state": ["running"]}),
+        get("/networks", filters={"scope": ["swarm"]}),
+        *map(get, ("/configs", "/version", "/swarm")),
+    ]
+    return compared if request.purpose is Purpose.EVALUATE else compared + linted
+
+
+def _comparison_options(engine: Engine, request: ReleaseRequest, text: str) -> comparison.Options:
+    """Return the options that compare the rendered `text`, or a recorded release."""
+    config = request.config
+    stack, jobs = config.name, config.before
+    if config.recorded:
+        today = {"secret_names": request.secret_names, "replicas": request.replicas}
+        recorded = comparison.read(engine, {"stack": stack, "release": config.recorded, **today})
+        text = file_head(stack) + recorded["redeployable_text"]
+        # Jobs are no part of a recorded release, unless they were services then.
+        jobs = [name for name in jobs if name in recorded["services"]]
+    # The first task that leaves the network `edge` gets all requests, so it cannot be a canary.
+    if config.recorded or request.canary_seconds:
+        move = Move.NONE
+    else:
+        move = Move.SAFE if config.defer else Move.ALL
+    return comparison.Options(
+        stack=stack,
+        compose_text=text,
+        jobs=jobs,
+        volumes=config.volumes,
+        ignore=config.ignored_rules,
+        recreate=config.recreate,
+        canary_seconds=request.canary_seconds,
+        serial=config.serial,
+        before=request.state.versions,
+        defer=config.defer and not config.recorded,
+        edge=config.edge,
+        move=move,
+        restores=bool(config.recorded),
+        schedule=config.schedule,
+        is_preview=config.is_preview,
+        pulls=dialect.KEY in text and request.purpose is Purpose.RELEASE and not request.dry,
+    )

@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The manager's engine and tools, for code that runs on the controller.
+
+Each question that has no answer yet costs a module call. Callers announce the questions that they
+expect, and the next call takes these along. So a wrong guess costs time, but changes no result.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ..module_utils.engine.manager_tools import Tools
+from ..module_utils.engine.observation import RecordedEngine, request
+from ..module_utils.release.manager_calls import Observation, ObserveCall
+
+
+def image_request(reference: str) -> str:
+    return request(f"/images/{reference}/json")
+
+
+class RemoteManager(RecordedEngine, Tools):
+    """Asks each question once, through `observe`."""
+
+    def __init__(self, observe: Callable[[ObserveCall], Observation]) -> None:
+        super().__init__({}, 0.0)
+        self._observe = observe
+        self._results: dict[str, Any] = {}
+        self._tool_calls: list[str] = []
+        self._requests: list[str] = []
+
+    def expect(self, *requests: str) -> None:
+        self._requests += requests
+
+    def expect_tool(self, method: Callable[..., object], *args: object) -> str:
+        """Announce a call of a method of Tools, and return the call's name."""
+        self._tool_calls.append(json.dumps([method.__name__, *args]))
+        return self._tool_calls[-1]
+
+    def get(self, path: str, **query: Any) -> Any:
+        if (name := request(path, **query)) not in self.responses:
+            self._requests.insert(0, name)  # the manager stops at the first server error
+            self._fetch()
+        return super().get(path, **query)
+
+    def stack_config(self, text: str) -> tuple[int, str, str]:
+        code, output, error = self._run(Tools.stack_config, text)
+        return code, output, error
+
+    def rehearse(self, stack: str, text: str) -> dict[str, dict[str, Any]]:
+        return dict(self._run(Tools.rehearse, stack, text))
+
+    def schedule_problem(self, when: str, timezone: str) -> str:
+        return str(self._run(Tools.schedule_problem, when, timezone))
+
+    def pull(self, references: Mapping[str, bool]) -> dict[str, dict[str, Any]]:
+        # The lint must see the pulled images.
+        for name in map(image_request, references):
+            self.responses.pop(name, None)
+            self.expect(name)
+        return dict(self._run(Tools.pull, references))
+
+    def _run(self, method: Callable[..., object], *args: object) -> Any:
+        if (call := self.expect_tool(method, *args)) not in self._results:
+            self._fetch()
+        return self._results[call]
+
+    def _fetch(self) -> None:
+        calls = [call for call in dict.fromkeys(self._tool_calls) if call not in self._results]
+        requests = [name for name in dict.fromkeys(self._requests) if name not in self.responses]
+        found = self._observe(ObserveCall(calls, requests))
+        self._results |= found.results
+        self.responses |= found.responses
+        self.recorded_at = self.recorded_at or found.now  # the first call has the snapshot
