@@ -30,6 +30,7 @@ from ..module_utils.release.rollback import MissingReleaseError
 from ..plugin_utils import _compat, postgres, printing, stack_inputs
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
+from ..plugin_utils.independence import Traits, are_independent
 from ..plugin_utils.stack_files import DefinitionError, definition_text
 from . import cluster_plan, credentials_plan, preflight, work_plan
 
@@ -178,6 +179,8 @@ class ActionModule(ActionBase):
             ignore=_ignored_rules(inputs),
             fail=not (run.force or lints),
         )
+        if fits and "several_stacks" in context.hosts.groups:
+            found["traits"] = vars(Traits.of(inputs, context.draft))
         self._register(survey_fits=found)
         self._protect_databases()
         self._ended = flag(values, "survey_restore")  # a backup brings its own plan
@@ -353,8 +356,13 @@ class ActionModule(ActionBase):
 
     def _together(self) -> None:
         context = self._context
-        stacks = map(context.values.of_host, context.values["ansible_play_hosts"])
+        values = context.values
+        stacks = list(map(values.of_host, values["ansible_play_hosts"]))
         self._validate_together({one["stack"]: one["survey_fits"]["services"] for one in stacks})
+        traits = [Traits(**one["survey_fits"].get("traits", {})) for one in stacks]
+        independent = are_independent(traits, values["ansible_forks"], context.cluster.stopped)
+        # A dry run starts no job.
+        self._result["independent"] = independent and not flag(values, "ansible_check_mode")
 
     def _validate_together(self, services: dict[str, Any]) -> None:
         """Check the stacks against each other; `services` is from the step `hosts`."""

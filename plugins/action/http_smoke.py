@@ -11,7 +11,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.watch import filtered, smoke
-from ..plugin_utils import _compat, deprecated, filtered_ports
+from ..plugin_utils import _compat, deprecated, edge_wait, filtered_ports
 from ..plugin_utils.printing import UNPRINTED, machine, told
 
 PAUSE = 2.0  # seconds between two scans while a port is closed from inside too
@@ -31,6 +31,8 @@ class ActionModule(ActionBase):
         task_vars = {**(task_vars or {}), "ansible_no_target_syslog": True}
         _validation, args = self.validate_argument_spec(argument_spec=smoke.SPEC)
         deprecated.options(self, "request_timeout")
+        if args["edge"]:
+            edge_wait.wait(task_vars)
         if args["asked_from"] == "controller":
             result = self._from_here(args, task_vars)
         else:

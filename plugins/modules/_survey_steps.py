@@ -58,6 +58,10 @@ stack_hosts:
   returned: with the step V(groups)
   type: list
   elements: str
+independent:
+  description: Whether each stack may be released at its own speed.
+  returned: with the step V(together)
+  type: bool
 done:
   description: Whether the run needs neither such hosts nor the cluster's lock.
   returned: without the step V(inputs)

@@ -71,11 +71,16 @@ class RunLocks:
 
     def lost(self) -> bool:
         """Return whether another run has taken over one of this run's locks."""
-        return self._lost.exists()
+        try:
+            missed = self._lost.read_text(encoding="utf-8").split()
+        except OSError:
+            return False
+        # A renewal also misses a lock that another stack's task is just releasing.
+        return not self.names.isdisjoint(missed)
 
-    def note_lost(self) -> None:
+    def note_lost(self, names: set[str]) -> None:
         with contextlib.suppress(OSError):
-            self._lost.touch()
+            self._lost.write_text(" ".join(names), encoding="utf-8")
 
     def runs(self) -> bool:
         """Return whether the run's main process is still alive."""
@@ -141,8 +146,8 @@ class RunLocks:
             with contextlib.suppress(Exception):  # no manager responds; retry in the next round
                 renewed = set(renew())
                 # Read again: a task may have released a lock meanwhile.
-                if names - renewed and (names & self.names) - renewed:
-                    self.note_lost()
+                if missed := (names & self.names) - renewed:
+                    self.note_lost(missed)
         if self.tmp.exists():
             return
         stacks = [name.removesuffix("_lock") for name in names if name != lock.CLUSTER]

@@ -50,6 +50,7 @@ RESULTS = (
     "survey_host",
     "survey_inputs",
     "survey_plan",
+    "survey_together",
     "survey_work",
 )
 

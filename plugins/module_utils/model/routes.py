@@ -449,10 +449,10 @@ def are_read(images: Iterable[str]) -> bool:
 
 def in_edge(networks: Mapping[str, Any]) -> set[str]:
     """Return a stack file's keys for the shared network `edge`, which belongs to no stack."""
-    return {name for name, body in networks.items() if _full_name(name, body) == EDGE}
+    return {name for name, body in networks.items() if full_name(name, body) == EDGE}
 
 
-def _full_name(name: str, body: Any) -> str:
+def full_name(name: str, body: Any) -> str:
     """Return a network's name in Swarm, or "" if that name gets the stack's prefix."""
     if not isinstance(body, Mapping):
         return ""

@@ -9,3 +9,4 @@
   monsterstack.swarm._survey_steps:
     steps: [together]
   run_once: true
+  register: survey_together

@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide whether the stacks of one site.yml may each be released at their own speed.
+
+Ansible's usual strategy ends a task for all stacks before it starts the next one, so every stack
+waits for the jobs of all others. With the strategy `free` none does.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..module_utils.model import bundled, start_order
+from ..module_utils.model.routes import EDGE, full_name
+
+
+@dataclass(frozen=True)
+class Traits:
+    """What decides whether a stack delays other stacks, or relies on them."""
+
+    has_steps: bool = False  # jobs, or services that must be healthy before others start
+    has_hooks: bool = False
+    networks: Sequence[str] = ()  # their names in Swarm
+
+    @classmethod
+    def of(cls, inputs: Mapping[str, Any], document: Mapping[str, Any]) -> Traits:
+        """Read a stack's resolved inputs and its stack file."""
+        networks = {"default": None, **(document.get("networks") or {})}
+        names = {
+            full_name(key, body) or f"{inputs['name']}_{key}" for key, body in networks.items()
+        }
+        is_alone = bool(bundled.find_first([inputs["folder"]]))
+        has_steps = bool(inputs["before"] or start_order.waiting(document)) and not is_alone
+        return cls(has_steps, bool(inputs["hook_files"]), sorted(names))
+
+
+def are_independent(stacks: Collection[Traits], forks: int, stopped: Collection[str]) -> bool:
+    """Return whether the strategy `free` is both useful and safe for these stacks."""
+    users = Counter(name for stack in stacks for name in stack.networks)
+    shared = [name for name, count in users.items() if count > 1]
+    return (
+        any(stack.has_steps for stack in stacks)
+        # A hook may use `pause`, `add_host` or `run_once`, which that strategy does not support.
+        and not any(stack.has_hooks for stack in stacks)
+        # Applications that call each other may become healthy only if they are deployed together.
+        and all(bundled.describe(name).subnet_slot is not None for name in shared)
+        # A smoke test occupies a fork until the edge's release ends, and a stopped edge has none.
+        and forks >= len(stacks)
+        and EDGE not in stopped
+    )

@@ -1,0 +1,125 @@
+"""In one site.yml, a stack waits for the edge, and not for another stack's jobs."""
+
+import json
+from types import SimpleNamespace
+
+import pytest
+import yaml
+from ansible.inventory.host import Host
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import edge_wait
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.independence import (
+    Traits,
+    are_independent,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import RunLocks
+from tests.unit import test_release_recordings as recordings
+from tests.unit.stand_ins import OURS, PROJECT, Stage
+from tests.unit.test_release_role import JOB
+
+
+def traits(name, networks=(), **given):
+    inputs = {"name": name, "folder": f"{PROJECT}/stacks/{name}", "before": [], "hook_files": {}}
+    return Traits.of(inputs | given, {"networks": {one: {"external": True} for one in networks}})
+
+
+SHOP = traits("shop", ["edge", "postgres", "api"], before=["migrate"])
+RUNS = {
+    "a job": ([SHOP, traits("blog", ["edge", "postgres"])], 2, [], True),
+    "no job": ([traits("shop"), traits("blog")], 2, [], False),
+    "only the first stack's job": ([traits("postgres", before=["a"]), traits("b")], 2, [], False),
+    "a hook": ([SHOP, traits("blog", hook_files={"before": "ask.yml"})], 2, [], False),
+    "a shared network": ([SHOP, traits("blog", ["api"])], 2, [], False),
+    "the other's network": ([SHOP, traits("blog", ["shop_default"])], 2, [], False),
+    "too few forks": ([SHOP, traits("edge")], 1, [], False),
+    "a stopped edge": ([SHOP, traits("edge")], 2, ["edge"], False),
+}
+
+
+@pytest.mark.parametrize(("stacks", "forks", "stopped", "expected"), RUNS.values(), ids=RUNS)
+def test_stacks_are_independent_only_where_that_is_safe(stacks, forks, stopped, expected):
+    assert are_independent(stacks, forks, stopped) is expected
+
+
+def test_a_lock_released_during_a_renewal_stops_no_other_stack(tmp_path):
+    locks = RunLocks(1, tmp_path)
+    locks.taken("shop_lock")
+    locks.taken("blog_lock")
+    locks.note_lost({"blog_lock"})
+    assert locks.lost()
+    locks.released("blog_lock")
+    assert not locks.lost()
+
+
+@pytest.mark.parametrize("event", ["failed", "unreachable"])
+def test_only_the_edges_own_failure_ends_the_wait(tmp_path, monkeypatch, event):
+    monkeypatch.setattr(edge_wait, "run_file", tmp_path.joinpath)
+    callback = edge_wait.CallbackModule()
+    callback.v2_playbook_on_play_start(SimpleNamespace(strategy="ansible.builtin.free"))
+    for name, waits in (("stack shop", True), ("stack edge", False)):
+        result = SimpleNamespace(host=Host(name), task=SimpleNamespace(_parent=None))
+        getattr(callback, f"v2_runner_on_{event}")(result)
+        assert (tmp_path / edge_wait.PENDING).exists() is waits
+
+
+# The edge gets its verdict once blog waits for it, and shop's job ends after blog's smoke test.
+GATES = """
+from ..module_utils.engine.waiting import wait_until
+from ..plugin_utils import progress
+
+class ActionModule(ActionModule):
+    def run(self, tmp=None, task_vars=None):
+        calls = Path(os.environ["STAND_INS"], "calls")
+        gates = {
+            "edge": lambda: progress.status("stack blog"),
+            "shop": lambda: "http_smoke" in calls.read_text(),
+        }
+        assert wait_until(gates.get(task_vars["stack"], lambda: True), 90, 0.1)
+        return super().run(tmp, task_vars)
+"""
+SMOKE = """
+import json, os
+
+def note(self, args, task_vars):
+    with open(os.environ["STAND_INS"] + "/calls", "a") as file:
+        print(json.dumps({"module": ".http_smoke", "row": "", "host": "stack blog"}), file=file)
+    return {}
+
+ActionModule._from_here = note
+"""
+
+
+def test_a_stack_waits_for_the_edge_and_for_no_other_job(tmp_path, monkeypatch):
+    def gated_stage(folder, answers):
+        compared = answers[f"{OURS}.stack_release"]
+        plan = compared.pop()[1]
+        for name, steps in {"shop": [JOB], "blog": [], "edge": []}.items():
+            compared.append(({"stack": name, "state": "read"}, {**plan, "steps": steps}))
+        stage = Stage(folder, {**answers, f"{OURS}.job_absent": [({}, {})]})
+        actions = stage.swarm / "plugins/action"
+        real = (PROJECT / "plugins/action/http_smoke.py").read_text()
+        stage._put(actions / "http_smoke.py", real + SMOKE)
+        stage._put(actions / "stack_verdict.py", (actions / "stack_verdict.py").read_text() + GATES)
+        return stage
+
+    def files(*services, **definition):
+        document = {"services": {name: {"image": "web:1"} for name in services}}
+        definition = {"stack_definition": definition}
+        return {"stack.yml": json.dumps(document), "definition.yml": json.dumps(definition)}
+
+    route = {"service": "web", "port": 80, "host": "blog.example.com"}
+    blog = files("web", routes=[route], smoke=[{"name": "page", "path": "/"}])
+    for stack, texts in {"blog": blog, "edge": {**files("web"), ".env": ""}}.items():
+        (tmp_path / "stacks" / stack).mkdir(parents=True)
+        for name, text in texts.items():
+            (tmp_path / "stacks" / stack / name).write_text(text)
+    monkeypatch.setattr(recordings, "Stage", gated_stage)
+    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    survey["vars"] = {**recordings.AS_SITE[0]["vars"], "survey_stacks": True}
+    plays = [survey, each_stack, recordings.AS_SITE[1]]
+    shop = files("web", "migrate", before=["migrate"])
+    done = recordings.release(tmp_path, plays, files=shop, stacks=["shop", "blog", "edge"])
+    assert done.code == 0, done.output
+    checks = [one for one in done.calls if one["module"].endswith(("_verdict", "http_smoke"))]
+    order = [call["host"].removeprefix("stack ") for call in checks]
+    assert order == ["blog", "edge", "blog", "shop", "shop"], done.output
