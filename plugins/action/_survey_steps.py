@@ -105,7 +105,7 @@ class ActionModule(ActionBase):
             compose_variable=None if inputs["unread"] else "__compose_draft",
             services_named={
                 f"{file}: before": inputs["before"],
-                f"{file}: schedule": list(inputs.get("schedule") or ()),
+                f"{file}: schedule": list(context.stack.definition.schedule),
                 f"{file}: routes": list(inputs["routes"] or ()),
                 f"{file}: backup": [
                     one["service"].removeprefix(prefix) for one in inputs["backup"]
