@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible import constants
 from ansible.plugins.loader import filter_loader, lookup_loader
 
-from . import _compat, bytecode
+from . import _compat, bytecode, vocabulary
 
 
 def load_once() -> None:
@@ -24,6 +24,9 @@ def load_once() -> None:
     gc.disable()  # imports create many objects and almost no garbage
     try:
         _load_plugins()
+        # These cache the YAML files that several tasks of preflight read.
+        vocabulary.vocabulary()
+        vocabulary.role_variables()
         _compat.prepare_for_forks()
     finally:
         gc.enable()
@@ -32,7 +35,7 @@ def load_once() -> None:
 def _load_plugins() -> None:
     for name in ("_context", "credential", "plain_stack", "stack_file", "stack_name"):
         lookup_loader.get(f"monsterstack.swarm.{name}")
-    for name in ("file", "password", "vars"):
+    for name in ("file", "password", "template", "vars"):
         lookup_loader.get(f"ansible.builtin.{name}")
     filter_loader.get("monsterstack.swarm.node_set")
     with suppress(KeyError):  # a missing collection is reported where it is used
