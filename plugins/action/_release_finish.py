@@ -91,6 +91,8 @@ class ActionModule(StackAction):
             locks.released(name)
         if "number" in response:
             outcome = replace(outcome, record=replace(outcome.record, number=response["number"]))
+        if response.get("retired"):
+            response["newly_retired"] = newly_retired(response)
         return {**response, "next": following.value, **self._report(outcome)}
 
     def _report(self, outcome: ReleaseOutcome) -> dict[str, Any]:
@@ -115,3 +117,9 @@ class ActionModule(StackAction):
             "tag_from": request.config.tag_from,
             "scale": request.config.scale,
         }
+
+
+def newly_retired(response: Mapping[str, Any]) -> list[str]:
+    """Return the images that this release retired. Its record repeats those of earlier ones."""
+    before = response["diff"]["before"].get("retired", ())
+    return [image for image in response["retired"] if image not in before]

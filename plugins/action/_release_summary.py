@@ -60,22 +60,27 @@ class ActionModule(ActionBase):
         if args["lost"]:
             text = f"The release converged, but {args['lost']} requests failed (fail_on_loss)."
             return printing.refuse(self, text)
+        reachable = {name: host for name, host in facts.items() if name not in went_down}
         wanted = record.get("standby", args["standby"])
         if outcome and args["registry"] and not self._task.check_mode:
-            reachable = {name: host for name, host in facts.items() if name not in went_down}
             result["standby_images"] = standby.missing(wanted, reachable, args["registry"])
+        if names := registry_hosts(record.get("newly_retired", ()), args["registry"], reachable):
+            result["registry_hosts"] = names
         retired = record.get("retired") or ()
-        if any(image.startswith(f"{args['registry']}/") for image in retired):
-            result["registry_hosts"] = [
-                name
-                for name, host in facts.items()
-                if "registry_data" in (host.get("volumes") or ()) and name not in went_down
-            ]
         old = {
             name: [image for image in retired if image in host.get("images", ())]
             for name, host in facts.items()
         }
         return {**result, "old_images": {name: found for name, found in old.items() if found}}
+
+
+def registry_hosts(
+    retired: Sequence[str], registry: str, facts: Mapping[str, Mapping[str, Any]]
+) -> list[str]:
+    """Return the hosts with the registry's volume, if one of its images was retired."""
+    if not any(image.startswith(f"{registry}/") for image in retired):
+        return []
+    return [name for name, host in facts.items() if "registry_data" in (host.get("volumes") or ())]
 
 
 def _updates(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) -> list[str]:

@@ -16,7 +16,8 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
-from ..module_utils.engine import lock
+from ..module_utils.engine import envelope, lock
+from ..module_utils.release import history
 from ..plugin_utils import _compat, deprecated, printing
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.outliving import run_module
@@ -24,6 +25,13 @@ from ..plugin_utils.run_locks import OwnedAction, RunLocks
 
 # The range of seconds between attempts. It is random so that two waiting runs stop colliding.
 PAUSE = (3.0, 6.0)
+
+
+def stack_state(stack: str, sealed: str, key: str) -> dict[str, Any]:
+    """Return history.summary of the objects that the module has read."""
+    configs, services, secrets = envelope.unseal(sealed, key)
+    running = history.running_state(services, stack)
+    return history.summary(history.read_records(configs), running, secrets)
 
 
 class ActionModule(OwnedAction):
@@ -50,7 +58,11 @@ class ActionModule(OwnedAction):
     def _run_module(
         self, args: Mapping[str, Any], task_vars: dict[str, Any] | None, lines: bool = False
     ) -> dict[str, Any]:
+        if args.get("state") == "taken":
+            args = {**args, "envelope_key": envelope.new_key()}
         answer = self._execute_module(module_args=args, task_vars=task_vars)
+        if sealed := answer.pop("sealed", None):
+            answer |= stack_state(str(args["stack"]), sealed, args["envelope_key"])
         return printing.told(self, answer, task_vars, lines)
 
     def _take(

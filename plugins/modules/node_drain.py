@@ -133,7 +133,7 @@ from ..module_utils.engine.specs import same_node, update
 from ..module_utils.model import quorum
 from ..module_utils.model.nodes import MAINTENANCE, node_name
 from ..module_utils.model.schedule import is_run
-from ..module_utils.release import timing
+from ..module_utils.release import time_limits
 from ..module_utils.release.services import roll, wait
 from ..module_utils.release.snapshot import Snapshot
 
@@ -172,7 +172,9 @@ def set_availability(engine: Engine, node_id: str, value: str, was: str | None) 
 def seconds(module: AnsibleModule, services: Sequence[Any], snapshot: Snapshot) -> int:
     """Return the timeout for replacing these services' tasks, which grows with their number."""
     given = module.params["timeout"]
-    return timing.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
+    return (
+        time_limits.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
+    )
 
 
 def overlays(engine: Engine) -> list[dict[str, Any]]:

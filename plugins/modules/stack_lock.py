@@ -67,6 +67,9 @@ options:
     type: list
     elements: str
     default: []
+  envelope_key:
+    description: Keeps the engine's responses out of logs. Filled in by the action plugin.
+    type: str
   stale_after:
     description:
       - Seconds after which an older version's lock, which has no lease, counts as forgotten.
@@ -163,11 +166,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import lock
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine import envelope, lock
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.model.deprecation import DEPRECATED
-from ..module_utils.release import history
-from ..module_utils.release.records import look_at_releases
+from ..module_utils.release.stored import RELEASE_LABEL
 
 # Seconds between two checks of a lock that may be renewed.
 PAUSE = 3.0
@@ -178,12 +180,15 @@ class LockError(Exception):
 
 
 def take(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Take the lock and return the stack's state, or return the conflicting locks."""
+    """Take the lock and return the stack's objects for the action, or the conflicting locks."""
     result = take_lock(module, engine)
     stack = wanted(module)
     if not result["others"] and stack:
-        records, _ids, running = look_at_releases(engine, stack)
-        result |= history.summary(records, running, engine.get("/secrets"))
+        mine = stack_filter(stack)
+        configs = engine.get("/configs", filters=mine)
+        records = [one for one in configs if RELEASE_LABEL in (one["Spec"].get("Labels") or {})]
+        found = [records, engine.get("/services", filters=mine), engine.get("/secrets")]
+        result["sealed"] = envelope.seal(found, module.params["envelope_key"])
     return result
 
 
@@ -347,6 +352,7 @@ def main() -> None:
             "force": {"type": "bool", "default": False},
             "owner": {"type": "dict"},
             "replace": {"type": "list", "elements": "str", "default": []},
+            "envelope_key": {"type": "str", "no_log": True},
             "stale_after": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },

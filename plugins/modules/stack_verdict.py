@@ -263,7 +263,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, st
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.model.text import as_lines, headline
-from ..module_utils.release import events, timing
+from ..module_utils.release import events, time_limits
 from ..module_utils.release.ended import JOURNAL, pull_error
 from ..module_utils.release.task_logs import LOG_LINES, CrashLogs, Log, read_crash_log, read_log
 from ..module_utils.release.verdict import Result, Snapshot, Verdict, Watch, next_pause
@@ -291,7 +291,7 @@ def time_limit(module: AnsibleModule, engine: Engine) -> int:
     if module.params["timeout"] is not None:
         return int(module.params["timeout"])
     services = engine.get("/services", filters=stack_filter(module.params["stack"]))
-    return timing.restart_seconds(services, len(engine.get("/nodes")))
+    return time_limits.restart_seconds(services, len(engine.get("/nodes")))
 
 
 def wait_for_verdicts(

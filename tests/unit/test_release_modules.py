@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import re
 import threading
+from dataclasses import asdict
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.cached import CachedEngine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relay, routes
+from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_isolation import EDGE
 from tests.unit.playing import needs_client
 from tests.unit.stand_ins import OURS, Stage, role
-from tests.unit.test_adoption import Swarm, record
+from tests.unit.test_adoption import DIGEST, Swarm, record
 from tests.unit.test_release_role import GOOD
 
 NODE = {
@@ -24,7 +28,7 @@ WEB = {"image": "web:1", "secrets": ["token"], "configs": ["page"], "volumes": [
 @pytest.fixture
 def engine(tmp_path):
     with Swarm(str(tmp_path / "s")) as server:
-        server.kept |= {"nodes": [NODE], "version": {}}
+        server.kept |= {"nodes": [NODE], "version": {}, "swarm": {}}
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()
@@ -67,6 +71,40 @@ def test_a_first_release_with_a_volume_is_inspected_staged_and_recorded(tmp_path
     (pin,) = done.of("_stack_data")[0]["args"]["labels"]
     assert pin in done.of("docker_stack")[0]["seen"]["compose"][1]
     assert "sesame" not in done.output
+
+
+@needs_client
+def test_a_release_makes_few_calls_and_prints_nothing_of_other_stacks(tmp_path, engine):
+    container = {"Image": "blog:1", "Env": ["PASSWORD=neighbourly"]}
+    engine.keep(
+        "services",
+        {"Name": "blog", "TaskTemplate": {"ContainerSpec": container}, "EndpointSpec": {}},
+    )
+    labels = routes.labels_of("shop", [{"host": "example.org", "service": "web", "port": 80}])
+    (play,) = role(
+        "stack",
+        stack_name="shop",
+        stack_release_tag="1",
+        stack_document={"services": {"web": {"image": "web:1"}}},
+        stack_secret_key="k",
+        stack_cluster={"routes": labels, "edge": asdict(EDGE)},
+        stack_dir=str(tmp_path),
+        stack_host_info={},
+        stack_running="{{ before }}",
+        stack_locked=True,
+    )
+    lock = {f"{OURS}.stack_lock": {"stack": "shop", "state": "taken"}, "register": "before"}
+    # In check mode the lock is not taken, so no process stays behind to renew it.
+    play["tasks"].insert(0, {**lock, "check_mode": True, "failed_when": "before.releases != []"})
+    play["module_defaults"] = {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}}
+    answers = {f"{OURS}.stack_verdict": [({}, GOOD)], "community.docker.docker_stack": [({}, {})]}
+    done = Stage(tmp_path / "stage", answers).play([play], "-vvv")
+    assert done.code == 0, done.output
+    # image_info resolves the relay's image, because the edge does not run yet.
+    calls = ["stack_lock", "_release_plan", "image_info", "_release_plan", "_release_finish"]
+    assert re.findall(r"Using module file \S+/(\w+)\.py", done.output) == calls
+    assert record(engine)["compose"]["services"][relay.RELAY]["image"].endswith(DIGEST)
+    assert not re.search("neighbourly|TaskTemplate|sealed:", done.output)
 
 
 def test_the_checks_read_each_list_once(tmp_path, engine):

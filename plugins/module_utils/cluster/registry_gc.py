@@ -14,7 +14,7 @@ from ..engine.client import Engine
 from ..engine.lock import Renewal
 from ..engine.waiting import wait_until
 from ..model.api import Api
-from ..release import history
+from ..release.stored import read_records
 from . import registry_storage
 from .registry_retention import Marks, Retention
 
@@ -52,7 +52,7 @@ class LocalRegistry:
         if keep_days < 0:
             raise RegistryError(f"registry_keep_days is {keep_days}. Set it to 0 or more.")
         get = self.engine.get
-        records = history.read_records(get("/configs"))
+        records = read_records(get("/configs"))
         named = registry_storage.named_images(records, get("/services"), get("/tasks"))
         repositories, marks = registry_storage.read(self.storage), Marks.read(self.storage)
         return Retention(repositories, address, named, marks, time.time(), keep_days)

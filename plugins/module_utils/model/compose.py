@@ -16,8 +16,8 @@ from .compose_values import ComposeError as ComposeError
 from .compose_values import finite_number
 from .compose_values import seconds as seconds
 from .dialect import Notes, notes_of
+from .ignored import IGNORED
 from .references import image_name
-from .rules import IGNORED
 
 PORTS = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?")
 # docker/go-units, parseSize.

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
 from .findings import Finding, Level
+from .ignored import MISSED, REPLACED
 
 
 @dataclass(frozen=True)
@@ -30,25 +31,6 @@ def _notice(text: str) -> Rule:
     return Rule(Level.NOTICE, text)
 
 
-# `docker stack deploy` accepts and drops these options. A service may depend on those in MISSED;
-# Swarm has its own mechanism for those in REPLACED.
-MISSED = (
-    "devices",
-    "privileged",
-    "network_mode",
-    "pid",
-    "ipc",
-    "security_opt",
-    "userns_mode",
-    "cgroup_parent",
-    "mac_address",
-    "tmpfs",
-    "shm_size",
-)
-REPLACED = ("restart", "links", "external_links", "depends_on", "container_name", "domainname")
-IGNORED = (*MISSED, *REPLACED)
-# Ignoring one of these lint rules allows a service to leave that kind of mount behind.
-MOVES = {"volume-moves": "volume", "bind-moves": "bind"}
 # These rules guess what an application or a proxy does, so `strict` leaves them warnings.
 GUESSES = (
     "depends-on-missing",

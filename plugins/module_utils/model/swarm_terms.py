@@ -14,7 +14,7 @@ from .stack_schema import as_list, as_mapping, networks_of, once, unique_lists
 _BY_NAME = "Each task gets any free address: let clients use the service's name."
 _LABELS = "Label the folder for SELinux on the nodes."
 # Keys that Docker's schema accepts and its client leaves out of a service, with what to do. The
-# lint has rules of its own for those in rules.IGNORED.
+# lint has rules of its own for those in ignored.IGNORED.
 _IGNORED = {
     "cgroupns_mode": "Set default-cgroupns-mode for the engines, or take it out.",
     "ipv4_address": _BY_NAME,

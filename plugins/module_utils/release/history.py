@@ -14,9 +14,9 @@ from ..engine.client import short_name
 from ..model import compose, stopped
 from ..model.api import Api
 from ..model.held import resumed
+from ..model.ignored import IGNORED, MOVES
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
-from ..model.rules import IGNORED, MOVES
 from ..model.schedule import is_cronjob
 from .stored import IMAGE_LABEL as IMAGE_LABEL
 from .stored import RELEASE_LABEL as RELEASE_LABEL

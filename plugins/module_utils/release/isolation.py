@@ -16,7 +16,7 @@ from typing import Any
 from ..model import compose, relay, routes
 from ..model.references import familiar
 from ..model.relay import RELAY, Edge, Listener, Membership
-from . import deferred, deployable, history, timing
+from . import deferred, deployable, history, time_limits
 
 Document = Mapping[str, Any]
 DigestOf = Callable[[str], str]  # asks an image's registry, and returns "" without a response
@@ -215,7 +215,7 @@ def _step(
     return {
         "services": sorted(services),
         "job": False,
-        "seconds": timing.LEAST_SECONDS,
+        "seconds": time_limits.LEAST_SECONDS,
         "text": compose.dump(deployable.redeployable(part, replicas=replicas)),
         "made": [],
     }

@@ -14,7 +14,7 @@ from ..engine.client import Engine, stack_filter
 from ..engine.specs import rewrite, update
 from ..engine.transient import retried
 from ..model.api import Api
-from . import spread, timing, verdict
+from . import spread, time_limits, verdict
 from .services import wait
 from .snapshot import Snapshot
 from .spread import Layout, Spread
@@ -37,7 +37,7 @@ class Mover:
         self._service = engine.get(f"/services/{stack}_{name}")
         self._spec = self._service["Spec"]
         self._snapshot = Snapshot.read(engine, stack_filter(stack))
-        self._seconds = timing.restart_seconds([self._service])
+        self._seconds = time_limits.restart_seconds([self._service])
 
     def restore(self, before: Spread) -> Moved | None:
         """Return None if there is nothing to do. Raises EngineError."""

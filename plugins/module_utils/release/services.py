@@ -13,7 +13,7 @@ from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..engine.specs import update
 from ..engine.waiting import attempts
 from ..model import objects, relay
-from . import changes, events, history, timing, verdict, volumes
+from . import changes, events, history, time_limits, timing, verdict, volumes
 from .snapshot import Snapshot
 from .task_logs import read_crash_log
 
@@ -112,7 +112,7 @@ def roll_over(
     settings need), with the last lines of the log of the task that explains it.
     """
     if timeout is None:
-        timeout = timing.restart_seconds([service], len(engine.get("/nodes")))
+        timeout = time_limits.restart_seconds([service], len(engine.get("/nodes")))
     roll(engine, service["ID"])
     watch = verdict.Watch(stack=stack, wanted=[name], started=time.time())
     final: dict[str, verdict.Result] = {}

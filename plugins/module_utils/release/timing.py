@@ -5,15 +5,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ..model import compose
 from ..model.api import Api
-
-# SPARE_SECONDS covers delays outside the plan, such as image pulls or a busy manager. LEAST_SECONDS
-# is the minimum timeout of any release.
-SPARE_SECONDS, LEAST_SECONDS = 120.0, 300.0
+from .time_limits import LEAST_SECONDS, SPARE_SECONDS, batch_count
 
 
 def pace(
@@ -65,38 +62,10 @@ def seconds_needed(
         tasks = service.replicas if service.mode == "replicated" else nodes
         at_once = 0 if entry["action"] == "new" else update.parallelism
         stop = service.stop_grace_period if update.order == "stop-first" else 0.0
-        most = max(most, _batches(tasks, at_once) * (start + stop + update.delay) + update.monitor)
-    return math.ceil(max(LEAST_SECONDS, most + SPARE_SECONDS))
-
-
-def restart_seconds(services: Iterable[Api], nodes: int = 1) -> int:
-    """Like seconds_needed, but for restarting running services, given as the engine's entries.
-
-    An image's own health check is not known here: what it may take has to fit into LEAST_SECONDS.
-    """
-    most = 0.0
-    for service in services:
-        spec = service["Spec"]
-        container = spec["TaskTemplate"].get("ContainerSpec") or {}
-        check, update = container.get("Healthcheck") or {}, spec.get("UpdateConfig") or {}
-        interval, start_period, timeout = (
-            check.get(key, 0) / 1e9 for key in ("Interval", "StartPeriod", "Timeout")
+        most = max(
+            most, batch_count(tasks, at_once) * (start + stop + update.delay) + update.monitor
         )
-        start = 5.0 + start_period + interval * check.get("Retries", 0) + timeout
-        stop = 0.0
-        if update.get("Order") != "start-first":
-            stop = container.get("StopGracePeriod", 10e9) / 1e9
-        mode = spec.get("Mode") or {"Replicated": {}}
-        tasks = (mode["Replicated"] or {}).get("Replicas", 1) if "Replicated" in mode else nodes
-        batches = _batches(tasks, update.get("Parallelism", 1))
-        pause, monitor = (update.get(key, 0) / 1e9 for key in ("Delay", "Monitor"))
-        most = max(most, batches * (start + stop + pause) + monitor)
     return math.ceil(max(LEAST_SECONDS, most + SPARE_SECONDS))
-
-
-def _batches(tasks: int, at_once: int) -> int:
-    """Return the number of batches of `at_once` tasks; 0 means all tasks in one batch."""
-    return math.ceil(tasks / at_once) if at_once else 1
 
 
 def first_seconds(document: Api, entries: Mapping[str, Api]) -> int:

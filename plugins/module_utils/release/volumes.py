@@ -16,9 +16,9 @@ from typing import Any
 from ..engine.client import short_name
 from ..model import compose, compose_mounts, mounts, stopped
 from ..model.api import Api
+from ..model.ignored import MOVES
 from ..model.mounts import Mount
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
-from ..model.rules import MOVES
 
 LABEL = "node.labels."
 # Shared volumes with explicit names go into this folder, beside the stacks'. No stack has its name.

@@ -26,12 +26,12 @@ __scheduled_jobs_sources:
   - model/dialect.py
   - model/findings.py
   - model/held.py
+  - model/ignored.py
   - model/networks.py
   - model/placement.py
   - model/discovery.py
   - model/postgres_proxy.py
   - model/references.py
-  - model/rules.py
   - model/run_labels.py
   - model/schedule.py
   - model/stack_yaml.py

@@ -23,7 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import IGNORED
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ignored import IGNORED
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import StackFile
 
 LIMITS = {

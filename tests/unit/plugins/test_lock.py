@@ -19,7 +19,10 @@ from typing import Any, cast
 import pytest
 from ansible import context
 
-from ansible_collections.monsterstack.swarm.plugins.action.stack_lock import ActionModule
+from ansible_collections.monsterstack.swarm.plugins.action.stack_lock import (
+    ActionModule,
+    stack_state,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_lock
@@ -350,10 +353,10 @@ def test_check_mode_takes_nothing(swarm: Swarm) -> None:
 
 
 def test_whoever_has_it_sees_what_runs(swarm: Swarm) -> None:
-    seen = call(swarm, stack_lock.take, ANN)
+    seen = stack_state("shop", call(swarm, stack_lock.take, ANN, envelope_key="k")["sealed"], "k")
     assert (seen["secrets"], seen["running"], seen["current"]) == (["shop_pin"], {}, None)
-    assert "running" not in call(swarm, stack_lock.take, BOB)
-    assert "running" not in call(swarm, stack_lock.take, ANN, None)
+    assert "sealed" not in call(swarm, stack_lock.take, BOB)
+    assert "sealed" not in call(swarm, stack_lock.take, ANN, None)
 
 
 # How long it holds

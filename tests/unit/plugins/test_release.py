@@ -12,7 +12,11 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable, timing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    deployable,
+    time_limits,
+    timing,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history as release
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import (
     entries_of,
@@ -509,10 +513,14 @@ def test_how_long_new_tasks_of_a_running_service_may_take() -> None:
         "UpdateConfig": {"Parallelism": 2, "Delay": 3 * second, "Monitor": 30 * second},
     }
     lot = 5 + 60 + 30 + 1 + 5 + 3
-    assert timing.restart_seconds([{"Spec": body}]) == 7 * lot + 30 + timing.SPARE_SECONDS
+    assert time_limits.restart_seconds([{"Spec": body}]) == 7 * lot + 30 + time_limits.SPARE_SECONDS
     body["Mode"] = {"Global": {}}
-    assert timing.restart_seconds([{"Spec": body}], 4) == 2 * lot + 30 + timing.SPARE_SECONDS
-    assert timing.restart_seconds([{"Spec": {"TaskTemplate": {}}}]) == timing.LEAST_SECONDS
+    assert (
+        time_limits.restart_seconds([{"Spec": body}], 4) == 2 * lot + 30 + time_limits.SPARE_SECONDS
+    )
+    assert (
+        time_limits.restart_seconds([{"Spec": {"TaskTemplate": {}}}]) == time_limits.LEAST_SECONDS
+    )
 
 
 @pytest.mark.fault("B7")
@@ -576,7 +584,7 @@ def test_seconds_needed(
 ) -> None:
     overlay = {"services": {"web": {"deploy": {"update_config": pace}}}} if pace else None
     found = timing.seconds_needed(document, {"web": {"action": action}}, overlay)
-    assert found == least + timing.SPARE_SECONDS
+    assert found == least + time_limits.SPARE_SECONDS
 
 
 @pytest.mark.fault("B5")

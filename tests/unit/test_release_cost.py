@@ -1,0 +1,201 @@
+"""Limits on the module calls of a release, and on the code of ours that they ship."""
+
+from __future__ import annotations
+
+import ast
+import functools
+import json
+import shutil
+import time
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.action._release_finish import newly_retired
+from ansible_collections.monsterstack.swarm.plugins.action._release_summary import registry_hosts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
+    cluster_lint,
+    comparison,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.manager_tools import Tools
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, records
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
+    ReleaseRequest,
+    StackConfig,
+    StackState,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.manager_calls import (
+    Observation,
+    StageCall,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import lint_options
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.snapshot import Snapshot
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release_planner import Planner
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.remote_manager import RemoteManager
+from tests.unit import test_release_modules
+from tests.unit.playing import needs_client
+from tests.unit.stand_ins import PROJECT
+
+engine = test_release_modules.engine
+DOCKER = shutil.which("docker")
+# Before raising a limit, move the decision into the module's action plugin.
+KILOBYTES = {
+    "host_info": 140,
+    "stack_lock": 48,
+    "image_info": 30,
+    "_release_plan": 100,
+    "stack_verdict": 170,
+    "_release_finish": 180,
+    "_registry_expire": 65,
+}
+
+
+@functools.cache
+def imports(file):
+    """Return the files of ours that a file imports. Ansible also ships imports in functions."""
+    found = set()
+    for node in ast.walk(ast.parse(file.read_text(encoding="utf-8"))):
+        if isinstance(node, ast.ImportFrom) and node.level:
+            base = file.parents[node.level - 1].joinpath(*(node.module or "").split("."))
+            found |= {base.with_suffix(".py"), *(base / f"{one.name}.py" for one in node.names)}
+    return {path for path in found if path.is_file()}
+
+
+@pytest.mark.parametrize("module", KILOBYTES)
+def test_a_module_ships_no_more_than_its_limit(module):
+    files = list(imports(PROJECT / f"plugins/modules/{module}.py"))
+    for file in files:
+        files += imports(file) - set(files)
+    sizes = {f"{file.parent.name}/{file.name}": file.stat().st_size for file in files}
+    assert "engine/client.py" in sizes
+    assert sum(sizes.values()) <= KILOBYTES[module] * 1000, sizes
+
+
+def test_the_recorded_release_calls_each_module_once():
+    recording = json.loads((PROJECT / "tests/unit/recorded_releases/good.json").read_text())
+    names = (key.rpartition(".")[2] for call in recording["calls"] for key in call if "." in key)
+    # These are parts of _release_plan and _release_finish, whose calls test_release_modules counts.
+    merged = {"stack_release", "stack_lint", "stack_secrets", "docker_swarm_service"}
+    on_the_controller = {"availability_probe", "http_smoke"}
+    calls = Counter(name for name in names if name not in merged | on_the_controller)
+    # The task that unlocks makes no call after a good release.
+    assert calls == {"stack_lock": 2, "image_info": 1, "docker_stack": 1, "stack_verdict": 1}
+
+
+class Link:
+    """Carries the controller's calls to the fake engine as JSON, and keeps their results."""
+
+    def __init__(self, socket):
+        self.engine, self.calls = Engine(f"unix://{socket}"), []
+        self.manager = RemoteManager(self.observe)
+
+    def observe(self, call):
+        found = call.run(self.engine, Tools(self.engine, DOCKER))
+        self.calls.append(Observation(**json.loads(json.dumps(vars(found)))))
+        return self.calls[-1]
+
+    def plan(self, document, **config):
+        self.request = ReleaseRequest(StackConfig("shop", "2", **config), StackState())
+        return Planner(self.manager, self.request, {}).plan(json.dumps(document), None)
+
+
+def shop(tag):
+    return {"services": {name: {"image": f"{name}:{tag}"} for name in ("web", "mail")}}
+
+
+@pytest.fixture
+def link(tmp_path, engine):
+    """A manager that runs release 1 of the stack."""
+    made = Link(tmp_path / "s")
+    for spec in Tools(made.engine, DOCKER).rehearse("shop", json.dumps(shop(1))).values():
+        spec["TaskTemplate"]["Networks"] = []
+        engine.keep("services", spec)
+    running = history.running_state(engine.kept["services"], "shop")
+    about = {"tag": "1", "verdict": "converged", "who": "", "when": "", "secrets": []}
+    records.store(made.engine, history.make_record(1, "shop", running, shop(1), None, **about))
+    return made
+
+
+@needs_client
+def test_one_call_gives_the_plan_that_the_manager_would_make(link):
+    schedule = {"mail": {"when": "0 3 * * *"}}
+    planned = link.plan(shop(2), schedule=schedule, pipeline=3)
+    assert len(link.calls) == 1
+    options = comparison.Options("shop", json.dumps(shop(2)), volumes={}, schedule=schedule)
+    compared, summary = comparison.compare(link.engine, options, DOCKER)
+    assert sorted(compared.with_action("changed")) == ["mail", "web"]
+    assert (planned.comparison, planned.summary) == (compared, summary)
+    assert planned.lint == cluster_lint.run(link.engine, lint_options(link.request, compared))
+
+
+@needs_client
+def test_a_rollback_and_a_manual_change_take_one_more_call_each(link, engine):
+    engine.spec("shop_web")["TaskTemplate"]["ContainerSpec"]["Hostname"] = "edited"
+    planned = link.plan({}, recorded=1)
+    assert any("edited" in line for line in planned.comparison.plan["web"]["by_hand"])
+    assert len(link.calls) == 3
+
+
+@needs_client
+def test_all_pulls_share_one_call_and_the_lint_sees_them(link, engine, monkeypatch):
+    def run(words, text=None, real=commands.run):
+        if words[1] != "pull":
+            return real(words, text)
+        engine.kept[f"images/{words[-1].replace(':', '%3A')}/json"] = {
+            "Config": {"Volumes": {"/d": {}}}
+        }
+        return 0, "", ""
+
+    monkeypatch.setattr(commands, "run", run)
+    planned = link.plan({**shop(2), dialect.KEY: {"web": {}, "mail": {}}})
+    assert dialect.notes_of(planned.comparison.compose)["mail"].image.volumes == ["/d"]
+    assert link.manager.find("/images/web:2/json")
+    assert len(link.calls) == 2
+
+
+@needs_client
+@pytest.mark.usefixtures("engine")
+def test_the_manager_rejects_an_unknown_time_zone(tmp_path):
+    schedule = {"mail": {"when": "daily", "timezone": "Mars/Base"}}
+    with pytest.raises(compose.ComposeError, match="Mars/Base"):
+        Link(tmp_path / "s").plan(shop(2), schedule=schedule)
+
+
+def test_an_unreachable_engine_gets_one_request(tmp_path):
+    link = Link(tmp_path / "none")
+    with pytest.raises(EngineError):
+        link.plan({}, recorded=1)
+    assert [len(call.responses) for call in link.calls] == [1]
+
+
+@pytest.mark.usefixtures("engine")
+def test_a_snapshot_has_the_managers_time(tmp_path):
+    link, ahead = Link(tmp_path / "s"), time.time() + 3600
+    manager = RemoteManager(lambda call: replace(link.observe(call), now=ahead))
+    assert Snapshot.read(manager).now == ahead
+
+
+def test_existing_objects_need_no_call(tmp_path, engine):
+    call = StageCall("shop", True, {"config": {"a": "shop_a"}}, ["net"], {"config": {"a": "text"}})
+    link = Link(tmp_path / "s")
+    assert call.without_existing(link.manager).run(link.engine)
+    assert engine.writes == ["networks net", "configs shop_a"]
+    assert not call.without_existing(Link(tmp_path / "s").manager).has_work
+
+
+@pytest.mark.parametrize(("before", "hosts"), [([], ["m1"]), (["reg/web@1"], [])])
+def test_only_a_newly_retired_image_calls_the_registry(before, hosts):
+    response = {"retired": ["reg/web@1"], "diff": {"before": {"retired": before}}}
+    assert (
+        registry_hosts(
+            newly_retired(response), "reg", {"m1": {"volumes": ["registry_data"]}, "w1": {}}
+        )
+        == hosts
+    )
