@@ -39,7 +39,10 @@ def test_one_run_applies_several_stacks_and_one_that_fails_stops_no_other(
         ports=["${PORT}:8000"],
         configs=[{"source": "page", "target": "/srv/index.html"}],
     )
-    write(blog, services={"web": web}, configs={"page": {"file": "page.html"}})
+    # With a job, each stack is released at its own speed.
+    services = {"web": web, "migrate": {"image": image(), "command": ["python3", "-c", "pass"]}}
+    write(blog, services=services, configs={"page": {"file": "page.html"}})
+    (blog.folder / "definition.yml").write_text("stack_definition: {before: [migrate]}")
     (blog.folder / ".env").write_text(f"IMAGE={image()}\nPORT=8091\n")
 
     def play(playbook, env, **more):
