@@ -170,7 +170,10 @@ def test_an_engine_that_does_not_start_costs_the_others_nothing(tmp_path: Path) 
     facts = machine("m1", None, daemon_json=None, settings_unread=False)
     given = {
         "docker_engine_host": facts,
-        "__docker_engine_written": {"changed": True, "backup_file": "/etc/docker/old"},
+        "__docker_engine_written": {
+            "changed_files": ["/etc/docker/daemon.json"],
+            "backups": {"/etc/docker/daemon.json": "/etc/docker/old"},
+        },
     }
     play = {
         "hosts": "all",

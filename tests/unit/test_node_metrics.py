@@ -43,10 +43,10 @@ def test_a_dry_run_reports_the_missing_drop_in_and_timer(tmp_path):
     plays = role("docker_engine", docker_engine_host=facts | {"metrics_timer": False}, **inputs)
     done = Stage(tmp_path, {"monsterstack.swarm._text_files": [({}, {})]}).play(plays, "--check")
     assert done.code == 0, done.output
-    first, second = (call["args"]["files"] for call in done.of("_text_files"))
+    (written,) = (call["args"]["files"] for call in done.of("_text_files"))
     program = {f"{workarounds.FOLDER}/{name}.py" for name in ("idle_timeout", "missed_stops")}
-    assert set(first) == {workarounds.DROP_IN, workarounds.UNIT, *program}
-    assert second == FILES
+    assert set(written) == {workarounds.DROP_IN, workarounds.UNIT, *program, *FILES}
+    assert written.items() >= FILES.items()
 
 
 @pytest.mark.waits

@@ -47,8 +47,8 @@ class Plan:
     means that an engine set up by others keeps its settings, and `restarts` that a running cluster
     node gets new ones. `install`, `upgrade`, `idle` and `updates` hold a packages.Packages, a
     packages.Upgrade, an idle.Plan and an auto_updates.Plan.
-    `peer_commands` open the host's ufw or firewalld. `metrics` holds a metrics_timer.Plan, for
-    the step of that name, and `workarounds` the files that its step writes."""
+    `peer_commands` open the host's ufw or firewalld. `services` holds the Services for the steps
+    workarounds, idle and metrics."""
 
     parts: list[str]
     packages: list[str]
@@ -62,8 +62,15 @@ class Plan:
     peer_commands: list[list[str]]
     idle: dict[str, Any]
     updates: dict[str, Any]
-    metrics: dict[str, Any]
-    workarounds: dict[str, str]
+    services: dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Services:
+    """The files of the role's systemd units by path, and the commands that put them into effect."""
+
+    files: dict[str, str]
+    commands: list[list[str]]
 
 
 def make_plan(
@@ -124,9 +131,25 @@ def make_plan(
         peer_commands=peer_commands,
         idle=asdict(timeout),
         updates=asdict(updates),
-        metrics=asdict(metrics),
-        workarounds=workaround_files,
+        services=asdict(plan_services(workaround_files, timeout, metrics)),
     )
+
+
+def plan_services(
+    workaround_files: dict[str, str], timeout: idle.Plan, metrics: metrics_timer.Plan
+) -> Services:
+    """Combine the units that need work, so that systemd reloads its configuration only once."""
+    idle_files = timeout.files if timeout.work else {}
+    by_unit = {f"{idle.NAME}.service": idle_files, metrics.timer: metrics.files}
+    commands = []
+    if units := [unit for unit, files in by_unit.items() if files]:
+        commands.append(["systemctl", "enable", "--now", *units])  # This reloads systemd too.
+    elif workaround_files:
+        commands.append(["systemctl", "daemon-reload"])
+    if workaround_files:
+        commands.append(["systemctl", "restart", f"{workarounds.NAME}.service"])
+    # The workarounds come last, because a later run judges them by their files alone.
+    return Services({**idle_files, **metrics.files, **workaround_files}, commands)
 
 
 def _peer_commands(seen: Mapping[str, Any], peers: Mapping[str, Any] | None) -> list[list[str]]:

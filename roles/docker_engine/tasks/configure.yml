@@ -2,24 +2,18 @@
 - name: Configure | Validate the settings
   ansible.builtin.import_tasks: refuse.yml
 
-- name: Configure | Create /etc/docker
-  ansible.builtin.file:
-    path: /etc/docker
-    state: directory
-    mode: "0755"
-
 - name: Configure | Write daemon.json
-  ansible.builtin.copy:
-    content: "{{ __docker_engine_plan.settings | to_nice_json }}\n"
-    dest: /etc/docker/daemon.json
-    mode: "{{ '0600' if __docker_engine_secret else '0644' }}"
+  monsterstack.swarm._text_files:
+    folders: {/etc/docker: "0755"}
+    files: "{{ {} if __docker_engine_secret else __docker_engine_file }}"
+    secrets: "{{ __docker_engine_file if __docker_engine_secret else {} }}"
     backup: true
-    validate: dockerd --validate --config-file=%s
-  diff: "{{ ansible_diff_mode and not __docker_engine_secret }}"
+    validate: [dockerd, --validate, --config-file=%s]
   register: __docker_engine_written
-  # In a dry run the folder of an engine that would be installed is not there.
-  when: docker_engine_host.engine.installed or not ansible_check_mode
   vars:
+    ansible_no_target_syslog: true  # a log driver's options may hold a token
+    __docker_engine_file:
+      /etc/docker/daemon.json: "{{ __docker_engine_plan.settings | to_nice_json }}\n"
     # The address of a proxy may have a password, also that of one which goes.
     __docker_engine_secret: "{{ __docker_engine_plan.settings.proxies is defined
       or (docker_engine_host.engine.daemon_json | default({}, true)).proxies is defined }}"
@@ -33,7 +27,7 @@
 
 # What follows (joining, pulling) needs the engine as it is configured now.
 - name: Configure | Apply what changed
-  when: (__docker_engine_written is changed or docker_engine_host.engine.settings_unread) and not ansible_check_mode
+  when: (__docker_engine_written.changed_files | length > 0 or docker_engine_host.engine.settings_unread) and not ansible_check_mode
   block:
     - name: Configure | Restart the engine
       ansible.builtin.systemd_service:
@@ -47,17 +41,17 @@
   rescue:
     - name: Configure | Roll back the settings
       ansible.builtin.copy:
-        src: "{{ __docker_engine_written.backup_file }}"
+        src: "{{ __docker_engine_written.backups['/etc/docker/daemon.json'] }}"
         dest: /etc/docker/daemon.json
         remote_src: true
         mode: preserve
-      when: __docker_engine_written.backup_file is defined
+      when: __docker_engine_written.backups | length > 0
 
     - name: Configure | Remove the new daemon.json
       ansible.builtin.file:
         path: /etc/docker/daemon.json
         state: absent
-      when: docker_engine_host.engine.daemon_json is none and __docker_engine_written is changed
+      when: docker_engine_host.engine.daemon_json is none and __docker_engine_written.changed_files | length > 0
 
     - name: Configure | Start the engine with the previous settings
       monsterstack.swarm.engine_start:

@@ -8,19 +8,11 @@
       monsterstack.swarm.host_firewall:
         rules: "{{ __docker_engine_firewall_text }}"
 
-    - name: Firewall | Write the firewall's systemd unit
-      ansible.builtin.copy:
-        content: "{{ __docker_engine_firewall_unit_text }}"
-        dest: "{{ __docker_engine_firewall_unit }}"
-        mode: "0644"
-
     - name: Firewall | Enable the firewall
-      ansible.builtin.systemd_service:
-        name: monsterstack-swarm-firewall.service
-        state: started
-        enabled: true
-        daemon_reload: true
-      when: not ansible_check_mode
+      monsterstack.swarm._text_files:
+        files: "{{ {__docker_engine_firewall_unit: __docker_engine_firewall_unit_text} }}"
+        commands:
+          - [systemctl, enable, --now, monsterstack-swarm-firewall.service]  # this reloads systemd too
 
 - name: Firewall | Remove the firewall
   when: not docker_engine_firewall | bool

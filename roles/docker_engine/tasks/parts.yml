@@ -10,6 +10,7 @@
 - name: Apply the plan
   vars:
     __docker_engine_plan: "{{ __docker_engine_stored_plan }}"
+    __docker_engine_services_due: "{{ __docker_engine_plan.parts | select('in', ['workarounds', 'idle', 'metrics']) | length > 0 }}"
   block:
     - name: Validate the settings
       ansible.builtin.import_tasks: refuse.yml
@@ -31,9 +32,10 @@
       ansible.builtin.include_tasks: install.yml
       when: "'install' in __docker_engine_plan.parts"
 
-    - name: Work around bugs in Docker's overlay networks
-      ansible.builtin.include_tasks: workarounds.yml
-      when: "'workarounds' in __docker_engine_plan.parts"
+    # A node with overlay networks needs the workarounds before its engine restarts.
+    - name: Set up the workarounds, the idle timeout and the metrics on a cluster node
+      ansible.builtin.include_tasks: services.yml
+      when: __docker_engine_services_due and docker_engine_host.swarm.state != 'inactive'
 
     - name: Configure Docker Engine
       ansible.builtin.include_tasks: configure.yml
@@ -43,17 +45,13 @@
       ansible.builtin.include_tasks: kernel.yml
       when: "'kernel' in __docker_engine_plan.parts"
 
-    - name: Set the timeout of idle connections
-      ansible.builtin.include_tasks: idle.yml
-      when: "'idle' in __docker_engine_plan.parts"
+    - name: Set up the workarounds, the idle timeout and the metrics on a new node
+      ansible.builtin.include_tasks: services.yml
+      when: __docker_engine_services_due and docker_engine_host.swarm.state == 'inactive'
 
     - name: Configure automatic updates
       ansible.builtin.include_tasks: auto_updates.yml
       when: "'updates' in __docker_engine_plan.parts"
-
-    - name: Export the host's metrics
-      ansible.builtin.include_tasks: metrics.yml
-      when: "'metrics' in __docker_engine_plan.parts"
 
     - name: Configure the firewall
       ansible.builtin.include_tasks: firewall.yml

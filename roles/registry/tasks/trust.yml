@@ -1,17 +1,13 @@
 ---
-- name: Trust | Create the certificate folder
-  ansible.builtin.file:
-    path: /etc/docker/certs.d/{{ __registry_address }}
-    state: directory
-    mode: "0755"
-
 - name: Trust | Install the registry's CA certificate
-  ansible.builtin.copy:
-    content: "{{ __registry_ca_pem }}\n"
-    dest: /etc/docker/certs.d/{{ __registry_address }}/ca.crt
-    mode: "0444"  # CIS 3.8
-  # In a dry run neither the folder nor, before the first run, the CA is there.
-  when: not ansible_check_mode
+  monsterstack.swarm._text_files:
+    folders: "{{ {__registry_trusted_file | dirname: '0755'} }}"
+    # A dry run before the first run has no CA.
+    files: "{{ {} if ansible_check_mode else {__registry_trusted_file: __registry_trusted_text} }}"
+    modes: "{{ {__registry_trusted_file: '0444'} }}"  # CIS 3.8
+  vars:
+    __registry_trusted_file: /etc/docker/certs.d/{{ __registry_address }}/ca.crt
+    __registry_trusted_text: "{{ __registry_ca_pem }}\n"
 
 # The next task would correct our line where it is, also below somebody else's.
 - name: Trust | Remove an outdated entry from /etc/hosts

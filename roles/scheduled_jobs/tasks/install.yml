@@ -11,36 +11,22 @@
   ansible.builtin.meta: end_host
   when: __scheduled_jobs_stored.left_out is defined
 
-- name: Install | Create the program's folders
+- name: Install | Turn the repair of lost endpoints off
   ansible.builtin.file:
-    path: "{{ item }}"
-    state: directory
-    mode: "0755"
-  loop: "{{ __scheduled_jobs_program_files | map('dirname') | unique }}"
+    path: "{{ __scheduled_jobs_folder }}/repair-endpoints"
+    state: absent
+  when: not scheduled_jobs_repair_endpoints | bool and __scheduled_jobs_folder ~ '/repair-endpoints' in scheduled_jobs_host_info.files
 
-- name: Install | Write the program and the units
+- name: Install | Write the program and start its timer
   monsterstack.swarm._text_files:
-    files: "{{ dict((__scheduled_jobs_program_files + __scheduled_jobs_unit_files) | zip(__scheduled_jobs_texts)) }}"
+    folders: "{{ dict(__scheduled_jobs_program_files | map('dirname') | product(['0755'])) }}"
+    files: "{{ dict((__scheduled_jobs_program_files + __scheduled_jobs_unit_files) | zip(__scheduled_jobs_texts))
+      | combine({__scheduled_jobs_folder ~ '/repair-endpoints': ''} if scheduled_jobs_repair_endpoints | bool else {}) }}"
+    commands:
+      - [systemctl, enable, --now, swarm-jobs.timer]  # this reloads systemd too
   diff: false
   vars:
     ansible_no_target_syslog: true  # the journal would get the whole program
-
-- name: Install | Turn the repair of lost endpoints on or off
-  ansible.builtin.file:
-    path: "{{ __scheduled_jobs_folder }}/repair-endpoints"
-    state: "{{ 'touch' if scheduled_jobs_repair_endpoints | bool else 'absent' }}"
-    mode: "0644"
-    access_time: preserve
-    modification_time: preserve
-
-- name: Install | Start the timer
-  ansible.builtin.systemd_service:
-    name: swarm-jobs.timer
-    state: started
-    enabled: true
-    daemon_reload: true
-  # A dry run has not written the unit.
-  when: not ansible_check_mode or scheduled_jobs_host_info.job_timer is not none
 
 - name: Install | Mark the setup as complete
   monsterstack.swarm.private_file:

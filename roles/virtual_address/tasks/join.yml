@@ -15,32 +15,18 @@
   when: not ansible_check_mode and virtual_address_host_info.os.package_manager == 'dnf'
 
 # The check first: without it keepalived would take the node for one that fails.
-- name: Join | Install the health check and the rules for responses in flight
-  ansible.builtin.copy:
-    content: "{{ __virtual_address_texts[item.path] }}"
-    dest: "{{ item.path }}"
-    mode: "{{ item.mode }}"
-  loop:
-    - {path: "{{ __virtual_address_rules }}", mode: "0644"}
-    - {path: "{{ __virtual_address_unit }}", mode: "0644"}
-    - {path: "{{ __virtual_address_program }}", mode: "0644"}  # last: under an older unit its 1 would mean unhealthy
-  loop_control:
-    label: "{{ item.path }}"
-
-# Whoever takes the address out of the inventory after an interruption has all of it removed.
-- name: Join | Mark the setup as begun
-  ansible.builtin.copy:
-    content: begun
-    dest: "{{ __virtual_address_done }}"
-    mode: "0644"
-
-- name: Join | Start the health check
-  ansible.builtin.systemd_service:
-    name: edge-health.service
-    state: restarted  # an interrupted run may have left the old one running
-    enabled: true
-    daemon_reload: true
-  when: not ansible_check_mode
+# The program follows its unit, because under an older unit its 1 would mean unhealthy.
+# With the mark `begun`, a run without the address removes everything after an interruption.
+- name: Join | Install and start the health check and the rules for responses in flight
+  monsterstack.swarm._text_files:
+    files: "{{ dict(__virtual_address_paths | zip(__virtual_address_paths | map('extract', __virtual_address_texts)))
+      | combine({__virtual_address_done: 'begun'}) }}"
+    commands:
+      - [systemctl, enable, edge-health.service]  # this reloads systemd too
+      - [systemctl, restart, edge-health.service]  # an interrupted run may have left the old one running
+  vars:
+    __virtual_address_paths: ["{{ __virtual_address_rules }}", "{{ __virtual_address_unit }}", "{{ __virtual_address_program }}"]
+    ansible_no_target_syslog: true  # the journal would get the whole program
 
 # A reload without the file would take the address from its holder.
 - name: Join | Wait for the first result of the health check
@@ -52,11 +38,9 @@
 
 # keepalived itself says whether it could read the file; a running one keeps its address over a reload.
 - name: Join | Configure keepalived
-  ansible.builtin.copy:
-    content: "{{ __virtual_address_texts[__virtual_address_config] }}"
-    dest: "{{ __virtual_address_config }}"
-    mode: "0644"
-    validate: keepalived --config-test --use-file %s
+  monsterstack.swarm._text_files:
+    files: "{{ {__virtual_address_config: __virtual_address_texts[__virtual_address_config]} }}"
+    validate: [keepalived, --config-test, --use-file, "%s"]
   when: not ansible_check_mode
 
 - name: Join | Start or reload keepalived
@@ -67,8 +51,6 @@
   when: not ansible_check_mode
 
 - name: Join | Mark the setup as complete
-  ansible.builtin.copy:
-    content: "{{ __virtual_address_done_text }}"
-    dest: "{{ __virtual_address_done }}"
-    mode: "0644"
+  monsterstack.swarm._text_files:
+    files: "{{ {__virtual_address_done: __virtual_address_done_text} }}"
   when: not ansible_check_mode

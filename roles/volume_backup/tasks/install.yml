@@ -21,28 +21,20 @@
   changed_when: false
   when: not ansible_check_mode
 
-- name: Install | Create the configuration folder
-  ansible.builtin.file:
-    path: "{{ __volume_backup_folder }}/stacks"
-    state: directory
-    mode: "0700"
-
-- name: Install | Write the backup program's package
+- name: Install | Install the backup program
   monsterstack.swarm._text_files:
-    files: "{{ dict(__volume_backup_installed | zip(query('ansible.builtin.file', *__volume_backup_package, rstrip=false))) }}"
+    folders: "{{ {__volume_backup_folder ~ '/stacks': '0700'} }}"
+    files: "{{ dict(__volume_backup_installed | zip(query('ansible.builtin.file', *__volume_backup_package, rstrip=false)))
+      | combine({__volume_backup_program: __volume_backup_launcher}) }}"
+    modes: "{{ {__volume_backup_program: '0755'} }}"
   diff: false
   vars:
     ansible_no_target_syslog: true  # the journal would get the whole program
     __volume_backup_installed: "{{ [__volume_backup_library ~ '/swarm_backup/'] | product(__volume_backup_package | map('basename')) | map('join') }}"
-
-# ansible-test allows this first line only in modules, so the file lacks it.
-- name: Install | Install the backup program
-  ansible.builtin.copy:
-    content: |-
+    # ansible-test allows this first line only in modules, so the file lacks it.
+    __volume_backup_launcher: |-
       #!/usr/bin/python3
       {{ lookup('ansible.builtin.file', role_path ~ '/files/launcher.py', rstrip=false) }}
-    dest: "{{ __volume_backup_program }}"
-    mode: "0755"
 
 # A configuration that cannot open the repository never replaces one that can.
 - name: Install | Test the configuration, and create a missing repository
@@ -59,17 +51,13 @@
   when: inventory_hostname != __volume_backup_creator
 
 - name: Install | Write the systemd services
-  ansible.builtin.template:
-    src: "{{ item }}.j2"
-    dest: /etc/systemd/system/{{ item }}
-    mode: "0644"
-  loop: "{{ __volume_backup_units }}"
+  monsterstack.swarm._text_files:
+    files: "{{ dict(['/etc/systemd/system/'] | product(__volume_backup_units) | map('join')
+      | zip(query('ansible.builtin.template', *(__volume_backup_units | product(['.j2']) | map('join'))))) }}"
 
 - name: Install | Write the timers
-  ansible.builtin.template:
-    src: swarm-backup.timer.j2
-    dest: /etc/systemd/system/swarm-backup@{{ item.key }}.timer
-    mode: "0644"
+  monsterstack.swarm._text_files:
+    files: "{{ {'/etc/systemd/system/swarm-backup@' ~ item.key ~ '.timer': lookup('ansible.builtin.template', 'swarm-backup.timer.j2')} }}"
   loop: "{{ __volume_backup_plan.timers | dict2items }}"
 
 - name: Install | Start the timers that have a schedule
@@ -78,7 +66,6 @@
     jobs: "{{ __volume_backup_plan.jobs }}"
 
 - name: Install | Mark the setup as complete
-  ansible.builtin.copy:
-    content: "{{ __volume_backup_plan.digest }}"
-    dest: "{{ __volume_backup_done }}"
-    mode: "0600"
+  monsterstack.swarm.private_file:
+    path: "{{ __volume_backup_done }}"
+    text: "{{ __volume_backup_plan.digest }}"
