@@ -1,7 +1,8 @@
 """An Ansible callback that writes each task's times to the TSV file named in TASK_TIMES.
 
 `main` is the processor time of ansible-playbook itself, and `forks` that of its ended children.
-A fork that ends late counts for the next task.
+A fork that ends late counts for the next task. The file named in TASK_STARTS gets each task's name
+when the task starts.
 """
 
 from __future__ import annotations
@@ -53,6 +54,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # ansible-core has no
     def _begin(self, name: str) -> None:
         self._name, self._began = name, read_clocks()
         self._hosts = self._skipped = 0
+        with Path(os.environ.get("TASK_STARTS", os.devnull)).open("a", encoding="utf-8") as file:
+            print(name, file=file)
 
     def _write_row(self) -> None:
         spent = [f"{now - then:.2f}" for now, then in zip(read_clocks(), self._began, strict=True)]
