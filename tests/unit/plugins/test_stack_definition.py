@@ -4,6 +4,7 @@ import json
 from dataclasses import fields
 
 import pytest
+import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
@@ -21,6 +22,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.resolved_stack import ResolvedStack
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import describe
+from tests.unit.playing import PROJECT
 
 SCHEDULE = {"report": {"when": "0 3 * * *"}}
 
@@ -39,6 +41,11 @@ def test_every_key_with_a_field_in_stack_config_is_carried_there():
 
 def test_no_carried_key_is_hidden_by_a_resolved_input():
     assert not names(CarriedKeys) & names(ResolvedStack)
+
+
+def test_no_carried_key_is_hidden_by_an_input_of_the_role():
+    defaults = yaml.safe_load((PROJECT / "roles/stack/defaults/main.yml").read_text())
+    assert not {f"stack_{name}" for name in names(CarriedKeys)} & defaults.keys()
 
 
 VALUES = {
