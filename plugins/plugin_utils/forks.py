@@ -9,18 +9,14 @@ from __future__ import annotations
 
 import gc
 from contextlib import suppress
-from pathlib import Path
 
-from ansible import constants
 from ansible.plugins.loader import filter_loader, lookup_loader
 
-from . import _compat, bytecode, vocabulary
+from . import _compat, vocabulary
 
 
 def load_once() -> None:
     """Loads what most tasks use: filters, lookups, and what these import."""
-    home = constants.config.get_config_value("ANSIBLE_HOME")
-    bytecode.cache_in(Path(home, "monsterstack-bytecode"))
     gc.disable()  # imports create many objects and almost no garbage
     try:
         _load_plugins()
