@@ -52,6 +52,8 @@ minor_changes:
   - Releases - the log of the first crashed task is printed at once, with secrets masked.
   - Releases - with ``auto_tag``, a release without a tag builds the changed sources. ``release=previous`` rolls back the last release,
     also one that changed only settings.
+  - Several stacks - in ``site.yml``, a stack no longer waits for another's jobs. ``docs/multiple-stacks.md`` has the exceptions.
+  - Speed - the controller plans a release, and sends less code to the nodes. A first run and a teardown need fewer calls.
 security_fixes:
   - Builds - the vault password, the credentials and the archives no longer enter a build context.
     If an earlier image copied them, build a new tag and replace those secrets.
@@ -80,4 +82,5 @@ bugfixes:
   - Releases - a start-first service stays on as many nodes and in as many zones as before.
   - Releases - an unreachable node no longer fails a stack operation that succeeded. A whole ``site.yml`` still exits with 4.
   - Releases - no request is lost when an engine before Docker 29 misses that a task is stopping.
+  - Stacks - ``routes``, ``links``, ``config_folders`` and ``strict_env`` of ``definition.yml`` can each be one template.
   - Teardown - a rejected one keeps the maintenance page.
