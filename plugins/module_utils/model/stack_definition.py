@@ -68,7 +68,7 @@ class Definition(CarriedKeys):
     dialect: str = SWARM
     profiles: list[str] = field(default_factory=list)
     tag_variable: str = ""
-    strict_env: object = None  # any text from a template counts as true
+    strict_env: bool = False
     config_folders: list[dict[str, Any]] = field(default_factory=list)
     shared_networks: list[str] = field(default_factory=list)
     images: dict[str, str] = field(default_factory=dict)

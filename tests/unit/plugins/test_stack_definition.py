@@ -53,6 +53,7 @@ VALUES = {
     "an empty text": ("before", "", []),
     "a tuple": ("before", ("migrate",), ["migrate"]),
     "a boolean as text": ("auto_tag", "False", False),
+    "a strict environment as text": ("strict_env", "false", False),
     "secrets by name": ("secrets", {"token": "value"}, ["token"]),
     "a probe with defaults": ("probe", {}, {}),
     "unevaluated files": ("files", "{{ files }}", ["{{ files }}"]),
