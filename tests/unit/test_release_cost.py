@@ -54,6 +54,7 @@ KILOBYTES = {
     "stack_verdict": 170,
     "_release_finish": 180,
     "_registry_expire": 65,
+    "stack_absent": 100,
 }
 
 
