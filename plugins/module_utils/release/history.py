@@ -2,6 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build and interpret release records, and compare them with the running services."""
 
+# `import X as X` re-exports a name for mypy.
+# pylint: disable=useless-import-alias,unused-import
+
 from __future__ import annotations
 
 import copy
