@@ -84,7 +84,9 @@ class ActionModule(StackAction):
         if plan.finish.unlocks and following is FollowUp.NONE and name in locks.names:
             call.lock_owner = locks.owner()
 
-        response = self.call(call=encode(call)) if call.has_work else {"changed": False}
+        response: dict[str, Any] = {"changed": False}
+        if call.has_work:
+            response = self.call(call=encode(call))
         if response.get("failed"):
             return printing.told(self, response, self.variables)
         if response.pop("unlocked", False):

@@ -69,7 +69,7 @@ def test_a_secret_is_private_from_the_start_and_in_no_output(call):
     is_private = ["sh", "-c", "test $(stat -c %a %s) = 600"]
     result = call(secrets={"a/key": "sesame\n"}, validate=is_private, backup=True)
     assert "sesame" not in str(result)
-    assert result["diff"] == []
+    assert result.get("diff") == [], result
     backup = result["backups"]["a/key"]
     assert (Path(backup).read_bytes(), Path("a/key").read_bytes()) == (b"earlier", b"sesame\n")
     assert (modes()[backup], modes()["a/key"]) == (0o644, 0o600)

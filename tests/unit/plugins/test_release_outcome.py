@@ -25,7 +25,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import (
     LintResult,
-    PlanCall,
     ReleasePlan,
     file_head,
 )
@@ -353,8 +352,7 @@ def test_a_hook_after_a_bad_release_does_not_call_it_good():
 def test_every_value_of_a_release_survives_json():
     plan = planned()
     outcome = ended(plan, **FAILED).explained(plan, [], {"jobs_again": []}, BACK)
-    call = PlanCall(requested({"purpose": "lint"}), "", COMPARISON, {}, {})
-    for value in (plan, outcome, call, replace(call, comparison=None)):
+    for value in (plan, outcome, requested({"purpose": "lint"}), COMPARISON):
         data = json.loads(json.dumps(encode(value)))
         # An enum equals its text, so the representations are compared.
         assert repr(encode(value)) == repr(data)
