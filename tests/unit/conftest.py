@@ -36,7 +36,9 @@ def port(request: pytest.FixtureRequest) -> Iterator[int]:
 
 def _skip_ansible(event, arguments):
     """Skip the running test when it starts one of Ansible's programs."""
-    if event == "subprocess.Popen" and os.path.basename(arguments[0]).startswith("ansible"):
+    if event != "subprocess.Popen":
+        return
+    if os.path.basename(os.fsdecode(arguments[0])).startswith("ansible"):
         pytest.skip("it starts Ansible, which bin/test quick leaves to bin/test unit")
 
 
