@@ -40,7 +40,10 @@ class RemoteManager(RecordedEngine, Tools):
         return self._tool_calls[-1]
 
     def get(self, path: str, **query: Any) -> Any:
-        if (name := request(path, **query)) not in self.responses:
+        name = request(path, **query)
+        # A server error may have ended with a leader election, so its request is sent again.
+        if name not in self.responses or not 0 < self.responses[name]["status"] < 500:
+            self.responses.pop(name, None)
             self._requests.insert(0, name)  # the manager stops at the first server error
             self._fetch()
         return super().get(path, **query)
@@ -56,10 +59,9 @@ class RemoteManager(RecordedEngine, Tools):
         return str(self._run(Tools.schedule_problem, when, timezone))
 
     def pull(self, references: Mapping[str, bool]) -> dict[str, dict[str, Any]]:
-        # The lint must see the pulled images.
-        for name in map(image_request, references):
-            self.responses.pop(name, None)
-            self.expect(name)
+        # The lint must see the pulled images, and what other stacks have taken during the pull.
+        self.responses.clear()
+        self.expect(*map(image_request, references))
         return dict(self._run(Tools.pull, references))
 
     def _run(self, method: Callable[..., object], *args: object) -> Any:

@@ -24,6 +24,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     EngineError,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.manager_tools import Tools
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.observation import request
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, dialect
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
@@ -167,6 +168,21 @@ def test_the_manager_rejects_an_unknown_time_zone(tmp_path):
     schedule = {"mail": {"when": "daily", "timezone": "Mars/Base"}}
     with pytest.raises(compose.ComposeError, match="Mars/Base"):
         Link(tmp_path / "s").plan(shop(2), schedule=schedule)
+
+
+def test_a_prefetched_server_error_is_not_kept(tmp_path, engine):
+    manager = Link(tmp_path / "s").manager
+    manager.responses[request("/secrets")] = {"status": 503, "text": "no leader"}
+    engine.keep("secrets", {"Name": "blog_key"})
+    assert [one["Spec"]["Name"] for one in manager.get("/secrets")] == ["blog_key"]
+
+
+def test_the_cluster_is_read_again_after_a_pull(tmp_path, engine):
+    manager = Link(tmp_path / "s").manager
+    assert manager.get("/secrets") == []
+    engine.keep("secrets", {"Name": "blog_key"})
+    manager.pull({})
+    assert len(manager.get("/secrets")) == 1
 
 
 def test_an_unreachable_engine_gets_one_request(tmp_path):

@@ -49,7 +49,10 @@ def record(engine: Engine, stacks: Sequence[str], nodes: Sequence[Api]) -> Recor
         if last["status"] != 200:
             raise EngineError(last["status"], last["text"])
     now = time.time()
+    # A snapshot needs its services from after its up-to-date tasks, so they are read again.
     for name in optional:
-        if name not in responses:
-            responses[name] = last = respond(engine, name) if last["status"] == 200 else last
+        if name != request("/nodes"):
+            last = respond(engine, name) if last["status"] == 200 else last
+            if last["status"] == 200 or name not in needed:
+                responses[name] = last
     return Recording(stacks=list(stacks), responses=responses, now=now)
