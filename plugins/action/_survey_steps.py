@@ -32,6 +32,7 @@ from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
 from ..plugin_utils.independence import Traits, are_independent
 from ..plugin_utils.stack_files import DefinitionError, definition_text
+from ..plugin_utils.tags import selects
 from . import cluster_plan, credentials_plan, preflight, work_plan
 
 STEPS = (
@@ -361,8 +362,8 @@ class ActionModule(ActionBase):
         self._validate_together({one["stack"]: one["survey_fits"]["services"] for one in stacks})
         traits = [Traits(**one["survey_fits"].get("traits", {})) for one in stacks]
         independent = are_independent(traits, values["ansible_forks"], context.cluster.stopped)
-        # A dry run starts no job.
-        self._result["independent"] = independent and not flag(values, "ansible_check_mode")
+        starts_jobs = selects("stack", (), values) and not flag(values, "ansible_check_mode")
+        self._result["independent"] = independent and starts_jobs
 
     def _validate_together(self, services: dict[str, Any]) -> None:
         """Check the stacks against each other; `services` is from the step `hosts`."""

@@ -13,8 +13,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..module_utils.model import bundled, start_order
-from ..module_utils.model.routes import EDGE, full_name
+from ..module_utils.model import bundled, compose, relay, start_order
+from ..module_utils.model.routes import EDGE, full_name, hosts_of, in_edge, rules_of
 
 
 @dataclass(frozen=True)
@@ -24,6 +24,8 @@ class Traits:
     has_steps: bool = False  # jobs, or services that must be healthy before others start
     has_hooks: bool = False
     networks: Sequence[str] = ()  # their names in Swarm
+    hosts: Sequence[str] = ()  # of its routes
+    stays_in_edge: bool = False  # an application that other stacks can call in that network
 
     @classmethod
     def of(cls, inputs: Mapping[str, Any], document: Mapping[str, Any]) -> Traits:
@@ -34,19 +36,33 @@ class Traits:
         }
         is_alone = bool(bundled.find_first([inputs["folder"]]))
         has_steps = bool(inputs["before"] or start_order.waiting(document)) and not is_alone
-        return cls(has_steps, bool(inputs["hook_files"]), sorted(names))
+        try:
+            services = list(compose.parse(document).services.values())
+        except compose.ComposeError:  # the stack's release reports it
+            services = []
+        hosts = hosts_of(rule for one in services for rule in rules_of(one.labels).values())
+        is_application = bundled.describe(inputs["name"]).purpose is bundled.Purpose.APPLICATION
+        stays_in_edge = is_application and any(
+            relay.asks_for_edge(one.labels) or not rules_of(one.labels)
+            for one in services
+            if in_edge(networks).intersection(one.networks)
+        )
+        return cls(has_steps, bool(inputs["hook_files"]), sorted(names), hosts, stays_in_edge)
 
 
 def are_independent(stacks: Collection[Traits], forks: int, stopped: Collection[str]) -> bool:
     """Return whether the strategy `free` is both useful and safe for these stacks."""
     users = Counter(name for stack in stacks for name in stack.networks)
     shared = [name for name, count in users.items() if count > 1]
+    hosts = [host for stack in stacks for host in stack.hosts]
     return (
         any(stack.has_steps for stack in stacks)
         # A hook may use `pause`, `add_host` or `run_once`, which that strategy does not support.
         and not any(stack.has_hooks for stack in stacks)
         # Applications that call each other may become healthy only if they are deployed together.
         and all(bundled.describe(name).subnet_slot is not None for name in shared)
+        and not any(stack.stays_in_edge for stack in stacks)
+        and len(hosts) == len(set(hosts))
         # A smoke test occupies a fork until the edge's release ends, and a stopped edge has none.
         and forks >= len(stacks)
         and EDGE not in stopped

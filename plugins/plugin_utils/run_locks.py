@@ -62,7 +62,8 @@ class RunLocks:
     def taken(self, name: str) -> None:
         self._held.mkdir(exist_ok=True)
         (self._held / name).touch()
-        self._lost.unlink(missing_ok=True)
+        if name in (missed := self._missed()):
+            self.note_lost(missed - {name})
 
     def released(self, name: str) -> None:
         (self._held / name).unlink(missing_ok=True)
@@ -71,12 +72,14 @@ class RunLocks:
 
     def lost(self) -> bool:
         """Return whether another run has taken over one of this run's locks."""
-        try:
-            missed = self._lost.read_text(encoding="utf-8").split()
-        except OSError:
-            return False
         # A renewal also misses a lock that another stack's task is just releasing.
-        return not self.names.isdisjoint(missed)
+        return not self.names.isdisjoint(self._missed())
+
+    def _missed(self) -> set[str]:
+        try:
+            return set(self._lost.read_text(encoding="utf-8").split())
+        except OSError:
+            return set()
 
     def note_lost(self, names: set[str]) -> None:
         with contextlib.suppress(OSError):

@@ -18,9 +18,21 @@ from tests.unit.stand_ins import OURS, PROJECT, Stage
 from tests.unit.test_release_role import JOB
 
 
-def traits(name, networks=(), **given):
+def traits(name, networks=(), web=None, **given):
     inputs = {"name": name, "folder": f"{PROJECT}/stacks/{name}", "before": [], "hook_files": {}}
-    return Traits.of(inputs | given, {"networks": {one: {"external": True} for one in networks}})
+    shared = {one: {"external": True} for one in networks}
+    services = {"web": {"image": "web:1", **(web or {})}}
+    return Traits.of(inputs | given, {"networks": shared, "services": services})
+
+
+def routed(name, host, shared="false"):
+    labels = {
+        "traefik.enable": "true",
+        f"traefik.http.routers.{name}.rule": f"Host(`{host}`) && PathPrefix(`/{name}`)",
+        f"traefik.http.services.{name}.loadbalancer.server.port": "80",
+        "monsterstack.swarm.shared-edge": shared,
+    }
+    return traits(name, ["edge"], {"networks": ["edge"], "deploy": {"labels": labels}})
 
 
 SHOP = traits("shop", ["edge", "postgres", "api"], before=["migrate"])
@@ -31,6 +43,15 @@ RUNS = {
     "a hook": ([SHOP, traits("blog", hook_files={"before": "ask.yml"})], 2, [], False),
     "a shared network": ([SHOP, traits("blog", ["api"])], 2, [], False),
     "the other's network": ([SHOP, traits("blog", ["shop_default"])], 2, [], False),
+    "two hosts": ([SHOP, routed("a", "a.test"), routed("b", "b.test")], 3, [], True),
+    "one host": ([SHOP, routed("a", "a.test"), routed("b", "A.test")], 3, [], False),
+    "shared-edge": ([SHOP, routed("a", "a.test", "true")], 2, [], False),
+    "in edge without a route": (
+        [SHOP, traits("a", ["edge"], {"networks": ["edge"]})],
+        2,
+        [],
+        False,
+    ),
     "too few forks": ([SHOP, traits("edge")], 1, [], False),
     "a stopped edge": ([SHOP, traits("edge")], 2, ["edge"], False),
 }
@@ -48,6 +69,16 @@ def test_a_lock_released_during_a_renewal_stops_no_other_stack(tmp_path):
     locks.note_lost({"blog_lock"})
     assert locks.lost()
     locks.released("blog_lock")
+    assert not locks.lost()
+
+
+def test_a_lock_stays_lost_until_it_is_taken_again(tmp_path):
+    locks = RunLocks(1, tmp_path)
+    locks.taken("shop_lock")
+    locks.note_lost({"shop_lock"})
+    locks.taken("blog_lock")
+    assert locks.lost()
+    locks.taken("shop_lock")
     assert not locks.lost()
 
 

@@ -137,7 +137,12 @@ def needs_edge(stack: str, name: str, document: Document) -> bool:
         for options in _balancers(labels).values()
         if _sticky(options)
     )
-    return called or unsupported or _is_true(labels.get(SHARED)) or any(map(_DIRECT.match, labels))
+    return called or unsupported or asks_for_edge(labels)
+
+
+def asks_for_edge(labels: Mapping[str, str]) -> bool:
+    """Return whether a service's own labels keep it in `edge`."""
+    return _is_true(labels.get(SHARED)) or any(map(_DIRECT.match, labels))
 
 
 def listeners(stack: str, document: Document) -> dict[str, dict[str, Listener]]:
