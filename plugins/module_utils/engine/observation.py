@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any, TypedDict
 
 from .client import Engine, EngineError
@@ -40,11 +40,6 @@ def respond(engine: Engine, name: str) -> Response:
         return Response(status=200, text=json.dumps(engine.get(path, **query)))
     except EngineError as error:
         return Response(status=error.status, text=str(error))
-
-
-def record(engine: Engine, requests: Iterable[str]) -> dict[str, Response]:
-    """Send each request once, and return the responses by request."""
-    return {name: respond(engine, name) for name in dict.fromkeys(requests)}
 
 
 class RecordedEngine(Engine):
