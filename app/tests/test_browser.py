@@ -117,7 +117,7 @@ def greeted(chrome: Chrome, words: str) -> None:
 
 
 def focused_field(chrome: Chrome) -> WebElement:
-    """Wait for `autofocus`, which a browser applies with a frame that can follow the load event."""
+    """Wait for the focused input and return it. `autofocus` can act after the page has loaded."""
     return WebDriverWait(chrome, 30).until(
         lambda c: c.execute_script("return document.activeElement.closest('input')")
     )

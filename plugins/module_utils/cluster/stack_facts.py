@@ -27,7 +27,7 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
     services = [service for service in engine.get("/services") if not schedule.is_run(service)]
     by_stack: dict[str, list[Api]] = {}
     for entry in services:
-        stack = (entry["Spec"].get("Labels") or {}).get(host.STACK_LABEL, "")
+        stack = run_labels.labels_of(entry).get(host.STACK_LABEL, "")
         by_stack.setdefault(stack, []).append(entry)
     return {
         "stacks": service_facts(services),

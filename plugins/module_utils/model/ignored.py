@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The options that Swarm ignores, and the ignored lint rules that change a release."""
+"""Lists the Compose options that Swarm drops, and the lint rules that tie a service to its data."""
 
 from __future__ import annotations
 

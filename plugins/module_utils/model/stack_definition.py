@@ -44,7 +44,7 @@ class CarriedKeys:
 
     @classmethod
     def of(cls: type[T], written: Mapping[str, object]) -> T:
-        """Read the keys that have a field. checks/definition_keys.py reports invalid values."""
+        """Fill the fields from definition.yml's keys. checks/definition_keys.py validates them."""
         given = [key for key in fields(cls)[1:] if written.get(key.name) is not None]
         return cls(written, **{key.name: _read(key, written) for key in given})
 
@@ -116,5 +116,5 @@ def _read(key: Field[Any], written: Mapping[str, object]) -> Any:
         return value
     if isinstance(value, (list, tuple)) or (key.name in SECRET_KEYS and isinstance(value, Mapping)):
         return list(value)
-    # A template for all `files` stays as one name, so that no default file is read instead.
+    # `files: "{{ x }}"` becomes one file name, because an empty list would select the default file.
     return as_list(value) if key.name in ENV_KEYS else []

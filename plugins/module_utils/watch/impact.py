@@ -17,7 +17,7 @@ from ..model.api import Api
 from ..model.placement import Node, eligible, fit, node_from_api
 from ..model.quorum import Managers
 
-NETWORK_TYPES = ("nfs", "cifs", "ceph")  # those that the map knows
+NETWORK_TYPES = ("nfs", "cifs", "ceph")  # the stack `map` counts the same types as remote
 
 
 class Cause(Enum):
@@ -47,9 +47,8 @@ class Impact:
         self._services = {service["ID"]: service for service in topology["services"]}
         self._places: dict[str, set[str]] = {}
         for task in topology["tasks"]:
-            if (node := self.nodes.get(task.get("NodeID"))) and task["Status"][
-                "State"
-            ] == "running":
+            node = self.nodes.get(task.get("NodeID"))
+            if node and task["Status"]["State"] == "running":
                 demand = demand_of(self._services[task["ServiceID"]])
                 self._places.setdefault(task["ServiceID"], set()).add(node.node_id)
                 self.nodes[node.node_id] = replace(
