@@ -143,7 +143,8 @@ def test_stats_lists_every_task_of_a_stack(tmp_path):
     run = cluster().playbook("playbooks/stats.yml", *words)
     assert (run.code, run.changed) == (0, 0), run.output
     report = json.loads((tmp_path / "stats.json").read_text())
-    services = [f"monsterstack_{name}" for name in ("frontend", "imagebackend", "redis")]
+    names = ("edge-relay", "frontend", "imagebackend", "redis")
+    services = [f"monsterstack_{name}" for name in names]
     expected = [(name, task["Node"]) for name in services for task in cluster().tasks(name)]
     assert sorted((one["service"], one["node"]) for one in report["tasks"]) == sorted(expected)
     assert all(0 < one["memory"] < one["memory_limit"] for one in report["tasks"])
@@ -155,7 +156,8 @@ def test_the_memory_of_monitoring_is_noted():
     found = query(f"sum by (service) ({series})")
     megabytes = {one["metric"]["service"]: round(float(one["value"][1]) / 1e6) for one in found}
     note("monitoring", "memory in MB", total=sum(megabytes.values()), **megabytes)
-    assert len(megabytes) == 6
+    own = ("alertmanager", "cadvisor", "node-exporter", "prometheus", "socket", "swarm")
+    assert set(megabytes) == {f"monitoring_{name}" for name in (*own, "edge-relay")}
 
 
 def test_the_timer_reports_the_registrys_expiry():
