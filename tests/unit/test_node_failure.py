@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import standby
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import topology
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import node_loss
@@ -55,6 +55,8 @@ LOSSES = {
     "too large": (["w1"], {"Resources": {"Reservations": {"MemoryBytes": 101}}}, ["stops"]),
     "local volume": (["w1"], mounting(), ["restarts_empty"]),
     "shared volume": (["w1"], mounting(type="cifs", o="password=t0ken"), ["restarts"]),
+    "GlusterFS": (["w1"], mounting(type="glusterfs"), ["restarts"]),
+    "SMB": (["w1"], mounting(type="smb3"), ["restarts"]),
 }
 
 
@@ -104,7 +106,7 @@ def random_topology(seed):
     for one in nodes:
         one["Description"]["Resources"]["NanoCPUs"] = 3 * 10**8
     rules = ["node.role == worker", "node.labels.a != b", "node.ip == 192.0.2.0/24", "node.x != y"]
-    storage = [{}, mounting(), mounting(type="nfs4"), mounting(o="bind", device="/mnt/shared/a")]
+    storage = [{}, mounting(), mounting(type="smb3"), mounting(o="bind", device="/mnt/shared/a")]
     storage += [
         {
             "ContainerSpec": {
@@ -129,6 +131,10 @@ def random_topology(seed):
         for state in ("running", pick(["running", "starting"])):
             tasks.append(task(pick(names), service=name) | {"Status": {"State": state}})
     return topology.extract(nodes, services, tasks)
+
+
+def test_the_map_knows_the_same_network_file_systems():
+    assert model.NETWORK_TYPES == mounts.NETWORK_TYPES
 
 
 def test_the_doctor_and_the_map_make_the_same_estimate():

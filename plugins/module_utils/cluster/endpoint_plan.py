@@ -11,6 +11,7 @@ from ..engine.client import epoch
 from ..model.api import Api
 from ..model.bundled import QUORUM_SERVICES
 from ..model.modes import RUNS_ONCE
+from ..model.mounts import NETWORK_TYPES
 from ..model.placement import Node, read_constraints, satisfies
 from ..model.schedule import is_run, labels_of
 from .endpoint_node import View
@@ -158,7 +159,7 @@ def _is_local(mount: Api) -> bool:
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
     options = driver.get("Options") or {}
     is_shared = f"{options.get('device', mount['Source'])}/".startswith("/mnt/shared/")
-    is_remote = options.get("type", "").startswith(("nfs", "cifs"))
+    is_remote = options.get("type", "").startswith(NETWORK_TYPES)
     return (driver.get("Name") or "local") == "local" and not (is_shared or is_remote)
 
 

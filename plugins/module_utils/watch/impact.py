@@ -17,8 +17,6 @@ from ..model.api import Api
 from ..model.placement import Node, eligible, fit, node_from_api
 from ..model.quorum import Managers
 
-NETWORK_TYPES = ("nfs", "cifs", "ceph")  # the stack `map` counts the same types as remote
-
 
 class Cause(Enum):
     """Why a service is interrupted. The values are only for printing."""
@@ -90,7 +88,6 @@ def _read_node(listed: Api) -> Node:
 
 def _is_local(mount: mounts.Mount) -> bool:
     """Return whether a service writes to the node's own disk through this mount."""
-    # Mount.is_remote needs the option `o`, which the topology omits.
+    # Mount.is_shared needs the option `o`, which the topology omits.
     is_shared = mounts.is_within(mount.path or mount.options.get("device", ""), mounts.SHARED_ROOT)
-    is_remote = mount.driver != "local" or mount.options.get("type", "").startswith(NETWORK_TYPES)
-    return not (mount.read_only or mount.name.endswith(".sock") or is_remote or is_shared)
+    return not (mount.read_only or mount.name.endswith(".sock") or mount.is_remote or is_shared)

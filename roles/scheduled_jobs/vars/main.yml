@@ -37,6 +37,7 @@ __scheduled_jobs_sources:
   - model/stack_yaml.py
   - model/start_order.py
   - model/modes.py
+  - model/mounts.py
   - model/stopped.py
   - model/text.py
   - release/codec.py

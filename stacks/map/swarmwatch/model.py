@@ -26,6 +26,7 @@ LOCK = "monsterstack.swarm.lock"
 LEASE = "monsterstack.swarm.lease"
 LONGEST_LEASE = 7200
 SHARED_STORAGE = "/mnt/shared/"
+NETWORK_TYPES = ("nfs", "cifs", "smb", "ceph", "glusterfs", "fuse.", "lustre", "gfs2", "ocfs2")
 
 MODES = {
     "Replicated": "replicated",
@@ -202,7 +203,7 @@ def _mount(mount: Api) -> Mount | None:
     if kind == "volume":
         driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
         options = driver.get("Options") or {}
-        remote = options.get("type", "").startswith(("nfs", "cifs", "ceph"))
+        remote = options.get("type", "").startswith(NETWORK_TYPES)
         remote = remote or options.get("device", "").startswith(SHARED_STORAGE)
         shared = remote or (driver.get("Name") or "local") != "local"
         return Mount("shared" if shared else "volume", source)

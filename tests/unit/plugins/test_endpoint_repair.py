@@ -197,6 +197,15 @@ def test_a_task_is_not_moved_away_from_its_data(swarm, constraints, stopped):
     assert swarm.stopped == stopped
 
 
+def test_a_task_with_a_network_volume_may_move(swarm):
+    swarm.tasks, swarm.spec["Mode"] = {"n2": "n2"}, {"Replicated": {"Replicas": 1}}
+    options = {"DriverConfig": {"Options": {"type": "glusterfs"}}}
+    mount = {"Type": "volume", "Source": "data", "VolumeOptions": options}
+    swarm.spec["TaskTemplate"]["ContainerSpec"] = {"Mounts": [mount]}
+    swarm.check()
+    assert swarm.stopped == ["n2"]
+
+
 def test_an_idle_tick_starts_no_check(swarm):
     assert endpoint_repair.is_due(swarm, "n1")
     swarm.check()
