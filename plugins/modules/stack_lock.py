@@ -166,10 +166,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.cluster.stack_requests import records_filter
 from ..module_utils.engine import envelope, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.model.deprecation import DEPRECATED
-from ..module_utils.release.stored import RELEASE_LABEL
 
 # Seconds between two checks of a lock that may be renewed.
 PAUSE = 3.0
@@ -185,8 +185,7 @@ def take(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     stack = wanted(module)
     if not result["others"] and stack:
         mine = stack_filter(stack)
-        configs = engine.get("/configs", filters=mine)
-        records = [one for one in configs if RELEASE_LABEL in (one["Spec"].get("Labels") or {})]
+        records = engine.get("/configs", filters=records_filter(stack))
         found = [records, engine.get("/services", filters=mine), engine.get("/secrets")]
         result["sealed"] = envelope.seal(found, module.params["envelope_key"])
     return result
