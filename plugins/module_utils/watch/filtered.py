@@ -48,7 +48,7 @@ def scan(ways: Ways, targets: Sequence[str]) -> dict[str, str]:
         try:
             with socket.create_connection((place.host, place.port), CONNECT_TIMEOUT) as made:
                 return OWN if made.getsockname()[0] == made.getpeername()[0] else OPEN
-        except TimeoutError:
+        except (TimeoutError, socket.timeout):  # one class from Python 3.10 on
             return DROPPED
         except OSError:
             return REFUSED

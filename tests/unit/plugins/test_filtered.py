@@ -1,6 +1,7 @@
 """A port that is filtered for the controller, told from a service that is down."""
 
 import socket
+from unittest.mock import Mock
 
 import pytest
 
@@ -62,6 +63,13 @@ def test_a_scan_of_real_ports(monkeypatch):
             targets = [*(f"127.0.0.{last}" for last in range(1, 5)), f"https://127.0.0.2:{port}"]
             states = filtered.scan(Ways(port, {"host": "shop.example"}), targets)
     assert list(states.values()) == [OWN, OPEN, DROPPED, REFUSED, OPEN]
+
+
+def test_a_timeout_is_a_dropped_connection_on_python_3_9(monkeypatch):
+    timeout = type("timeout", (OSError,), {})  # not yet a TimeoutError in that version
+    monkeypatch.setattr(socket, "timeout", timeout)
+    monkeypatch.setattr(socket, "create_connection", Mock(side_effect=timeout))
+    assert filtered.scan(Ways(80, None), ["127.0.0.1"]) == {"127.0.0.1": DROPPED}
 
 
 def test_a_node_that_is_away_leaves_both_lists():
