@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ..cluster.job_state import Job
 from ..model.bundled import QUORUM_SERVICES
 from ..model.findings import Finding, error, warning
 from ..model.networks import task_ids
@@ -24,6 +25,8 @@ def check_discovery(case: Case, explained: Explained) -> list[Finding]:
         for host in case.hosts
     }
     ids = {task["id"] for task in case.status.get("tasks") or [] if task["state"] == "running"}
+    # A scheduled run has no clients, and may end between its listing and its probe.
+    runs = {Job(row["name"], stack="").object_name for row in case.status.get("jobs") or []}
     # If no node knows a task, the service is reported: restarting a node would not help.
     unknown = _unknown_tasks(case)
     for service, lost in unknown.items():
@@ -36,6 +39,8 @@ def check_discovery(case: Case, explained: Explained) -> list[Finding]:
             findings.append(error(name, text, "On it: systemctl restart docker."))
         for network, seen in checkup["networks"].items():
             for service, known in seen["services"].items():
+                if service in runs:
+                    continue
                 where = f"{name}/{service}"
                 hosts = {by_address.get(t["host"], t["host"]) for t in known["tasks"].values()}
                 unreachable = {h for h in hosts if explained.covers_path(name, h)}

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.job_state import Job
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
     diagnosis,
@@ -702,6 +703,18 @@ def test_the_report_is_json_and_counts() -> None:
 
 
 @pytest.mark.fault("A1")
+@pytest.mark.parametrize(("job", "errors"), [("shop_tick", 0), ("shop_other", 2)])
+def test_only_a_scheduled_run_may_end_during_the_checkup(job: str, errors: int) -> None:
+    cluster, run = Cluster(), Job("shop_tick", "shop").object_name
+    cluster.status["jobs"] = [{"name": job, "findings": []}]
+    view = cluster.checkups["w1"]["networks"][NET]
+    tasks = {f"{run}.1.t9": {"address": "10.0.1.9", "host": ADDRESSES["w1"]}}
+    view["services"][run] = {"vip": "", "published": [], "tasks": tasks}
+    view["names"][run], view["reached"]["10.0.1.9"] = "no such name", "silent"
+    found = [one.where for one in diagnosis.diagnose(cluster.case()) if one.level == "error"]
+    assert found == [f"w1/{run}"] * errors
+
+
 def test_a_node_outside_the_swarm_is_one_finding() -> None:
     """Seen after a removal from another computer: the registry's mesh port was a second one."""
     cluster = Cluster()
