@@ -60,7 +60,7 @@ def test_what_makes_another_image(tiny, tmp_path):
     assert build("4", COLOUR="blue")[1:] == ["Dockerfile", "blue", "one"]
     patch("two")
     assert build("5")[1:] == ["Dockerfile", "red", "two"]
-    assert "thing" not in manager.run("ls /var/lib/monsterstack-swarm/build")
+    assert not manager.run("find /var/lib/monsterstack-swarm/build -name Dockerfile")
 
 
 @pytest.mark.fault("C6", "C13")

@@ -79,7 +79,9 @@ def test_a_stack_file_with_its_files_comes_up_as_it_is(make_stack):
     assert rejected.code != 0, rejected.output
     assert "docker-stack.yml:18" in rejected.errors
     assert "GREETING" in rejected.errors
-    assert "m1" not in rejected.recap, "no host was contacted"
+    # The controller validates the files in the name of the first node.
+    passed = {host: counts["ok"] for host, counts in rejected.recap.items() if host != "localhost"}
+    assert passed == {"m1": 0}, "no host was contacted"
 
     registry, _slash, python = image().partition("/")
     (shop.folder / ".env").write_text(f"{values}REGISTRY={registry}\nPYTHON={python}\n")
