@@ -15,7 +15,7 @@ from ..module_utils.engine import envelope
 from ..module_utils.engine.client import EngineError
 from ..module_utils.model import objects
 from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.passwords import as_variables
 from ..module_utils.release import waiting
 from ..module_utils.release.codec import decode, encode

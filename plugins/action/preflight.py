@@ -42,6 +42,7 @@ from ..module_utils.checks.variables import (
 from ..module_utils.cluster.credentials import VARIABLES
 from ..module_utils.model import bundled, compose
 from ..module_utils.model.check_names import named, rejections, skipped
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.hosts import InventoryHost, inventory_host
@@ -151,7 +152,7 @@ class ActionModule(ActionBase):
                 findings += named("stack-names", check_objects(args["compose"], args["stack"]))
                 if args["stack"]:
                     findings += named("stack-names", check_service_names(document, args["stack"]))
-            except compose.ComposeError:
+            except ComposeError:
                 # Errors in the stack's files are already reported.
                 if not (args["errors"] or args["stack_errors"]):
                     texts = compose.problems(args["compose"])

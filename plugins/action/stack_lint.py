@@ -16,6 +16,7 @@ from ..module_utils.checks import lint, swarmkit
 from ..module_utils.checks.definition_keys import check_lint
 from ..module_utils.model import compose
 from ..module_utils.model.check_names import rejections
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.release import jobs
 from ..plugin_utils import deprecated, lint_report, printing
 from ..plugin_utils.skip_checks import skip_checks
@@ -63,7 +64,7 @@ class ActionModule(printing.Speaking):
             lasting, before = jobs.split(document, args["jobs"])
             whole = {**lasting, "services": {**lasting["services"], **before}}
             found += swarmkit.check(stack, whole, swarm.free, subnet_size=_subnet_size(task_vars))
-        except compose.ComposeError as problem:
+        except ComposeError as problem:
             text = f"the stack {stack} cannot be checked: {problem}"
             return printing.refuse(self, rejections("stack-files", [text]))
         skip = skip_checks(self._templar, task_vars)

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleActionFail
 
 from ..module_utils.engine import envelope, lock
 from ..module_utils.release import history
+from ..module_utils.release.stored import read_records
 from ..plugin_utils import _compat, deprecated, printing
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.outliving import run_module
@@ -31,7 +32,7 @@ def stack_state(stack: str, sealed: str, key: str) -> dict[str, Any]:
     """Return history.summary of the objects that the module has read."""
     configs, services, secrets = envelope.unseal(sealed, key)
     running = history.running_state(services, stack)
-    return history.summary(history.read_records(configs), running, secrets)
+    return history.summary(read_records(configs), running, secrets)
 
 
 class ActionModule(OwnedAction):

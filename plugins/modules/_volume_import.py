@@ -82,7 +82,7 @@ from ..module_utils.engine.backups import BackupError
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.volume_users import SERVICE_LABEL
 from ..module_utils.model.api import Api
-from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.release import volumes
 from ..module_utils.release.codec import decode
 

@@ -63,15 +63,17 @@ from ..module_utils.cluster import move
 from ..module_utils.engine import host
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.model import compose
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.release import deployable, history, timing, volumes
 from ..module_utils.release.records import look_at_releases
+from ..module_utils.release.stored import current_record
 
 
 def planned(engine: Engine, request: move.Request) -> dict[str, Any]:
     """Return the result's `move`. Raises MoveError, ComposeError and EngineError."""
     stack = request.stack
     records, _ids, running = look_at_releases(engine, stack)
-    record = history.current_record(records)
+    record = current_record(records)
     if not record or not record.get("compose"):
         raise move.MoveError(f"the stack {stack} has no good release. Release or adopt it first.")
     services, tasks = engine.get("/services"), engine.get("/tasks")
@@ -124,7 +126,7 @@ def main() -> None:
     request = move.Request(*(module.params[k] for k in ("stack", "volume", "to", "pins", "shared")))
     try:
         found = planned(Engine(module.params["docker_host"]), request)
-    except (move.MoveError, compose.ComposeError, EngineError) as problem:
+    except (move.MoveError, ComposeError, EngineError) as problem:
         module.fail_json(msg=f"{request.volume} is not moved: {problem}")
     module.exit_json(changed=False, move=found)
 

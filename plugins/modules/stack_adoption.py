@@ -122,10 +122,11 @@ from ..module_utils.engine.client import (
     stack_filter,
 )
 from ..module_utils.model import compose, objects
-from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.text import as_lines, headline
 from ..module_utils.release import adoption, history
 from ..module_utils.release.records import look_at_releases, store
+from ..module_utils.release.stored import current_record
 
 
 def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
@@ -133,7 +134,7 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     params = module.params
     stack, docker = params["stack"], module.get_bin_path("docker", required=True)
     records, _ids, state = look_at_releases(engine, stack)
-    if current := history.current_record(records):
+    if current := current_record(records):
         text = f"The cluster knows the stack {stack} already: release {current['number']} "
         text += f"({current['tag']}). There is nothing to adopt."
         return {"changed": False, "number": current["number"], "lines": [text]}

@@ -219,7 +219,7 @@ from ..module_utils.checks import cluster_lint, lint
 from ..module_utils.checks.definition_keys import check_lint
 from ..module_utils.engine.cached import CachedEngine
 from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
-from ..module_utils.model import compose
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.text import as_lines, headline
 
 
@@ -231,7 +231,7 @@ def main() -> None:
         module.fail_json(msg=headline(wrong), findings=as_lines(wrong))
     try:
         result = cluster_lint.run(CachedEngine(module.params["docker_host"]), module.params)
-    except (compose.ComposeError, EngineError) as problem:
+    except (ComposeError, EngineError) as problem:
         module.fail_json(msg=f"the stack {stack} cannot be checked: {problem}")
     for text in result.pop("warnings"):
         module.warn(text)

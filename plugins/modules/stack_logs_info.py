@@ -94,7 +94,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
-from ..module_utils.model.compose import ComposeError, seconds
+from ..module_utils.model.compose_values import ComposeError, seconds
 from ..module_utils.watch import logs
 
 

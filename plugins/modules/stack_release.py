@@ -426,7 +426,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.checks import comparison
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
-from ..module_utils.model.compose import ComposeError
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.release import pipelines, records, staging
 
 STATES = ["read", "recorded", "labelled", "admitted", "marked"]

@@ -29,7 +29,8 @@ from ..module_utils.cluster.context import (
     endpoint,
 )
 from ..module_utils.model import databases
-from ..module_utils.model.compose import ComposeError, parse
+from ..module_utils.model.compose import parse
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.definition import VARIABLE, inventory_variable
 from ..module_utils.model.references import parse_reference
 from ..module_utils.model.registries import OWN_PORT, image_in, read_logins

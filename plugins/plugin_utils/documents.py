@@ -10,13 +10,14 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ..module_utils.model import compose, networks, stack_file
+from ..module_utils.model.compose_values import ComposeError
 
 
 def compose_document(text: str) -> dict[str, Any]:
     """Parse a stack file. Raises AnsibleFilterError if the file is invalid."""
     try:
         return compose.load(str(text))
-    except compose.ComposeError as error:
+    except ComposeError as error:
         raise AnsibleFilterError(str(error)) from error
 
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..module_utils.model import bundled, compose, relay, start_order
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.routes import EDGE, full_name, hosts_of, in_edge, rules_of
 
 
@@ -38,7 +39,7 @@ class Traits:
         has_steps = bool(inputs["before"] or start_order.waiting(document)) and not is_alone
         try:
             services = list(compose.parse(document).services.values())
-        except compose.ComposeError:  # the stack's release reports it
+        except ComposeError:  # the stack's release reports it
             services = []
         hosts = hosts_of(rule for one in services for rule in rules_of(one.labels).values())
         is_application = bundled.describe(inputs["name"]).purpose is bundled.Purpose.APPLICATION

@@ -14,6 +14,7 @@ from ..module_utils.engine import observation
 from ..module_utils.engine.client import Engine, stack_filter
 from ..module_utils.engine.manager_tools import Tools
 from ..module_utils.model import compose, dialect
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.references import REFERENCE
 from ..module_utils.model.schedule import Schedule, ScheduleError, is_cronjob
 from ..module_utils.release import outage, pipelines
@@ -87,7 +88,7 @@ class Planner:
     def _expect_file(self, text: str) -> None:
         """Announce the questions about a stack file. The comparison reports its errors."""
         self._manager.expect_tool(Tools.stack_config, text)
-        with suppress(compose.ComposeError, ScheduleError):
+        with suppress(ComposeError, ScheduleError):
             services = compose.parse(compose.load(text)).services.values()
             self._expect_images(service.image for service in services)
             for schedule in (

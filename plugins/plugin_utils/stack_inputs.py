@@ -22,7 +22,8 @@ from ..module_utils.checks.stacks import check_pins
 from ..module_utils.checks.variables import check_overrides, check_services
 from ..module_utils.model import databases, loopback
 from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.compose import WITHHELD, ComposeError, parse
+from ..module_utils.model.compose import WITHHELD, parse
+from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.definition import FILE, VARIABLE, inventory_variable
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import PROXY

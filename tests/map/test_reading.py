@@ -8,7 +8,10 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, nodes, stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+    RELEASE_LABEL,
+    read_records,
+)
 from stacks.map.swarmwatch import model
 from stacks.map.swarmwatch.config import Config, ConfigError, Login
 from stacks.map.swarmwatch.engine import Engine, entries
@@ -22,14 +25,14 @@ def test_labels_are_those_of_the_collection():
     assert (model.LOCK, model.LEASE, model.STACK) == (lock.CLUSTER, lock.LEASE, lock.STACK)
     assert (model.LOCK, model.LONGEST_LEASE) == (lock.LABEL, lock.OLD_SECONDS)
     assert (model.MAINTENANCE, model.STOPPED) == (nodes.MAINTENANCE, stopped.LABEL)
-    assert (model.RELEASE, model.RUNS_ONCE) == (history.RELEASE_LABEL, modes.RUNS_ONCE)
+    assert (model.RELEASE, model.RUNS_ONCE) == (RELEASE_LABEL, modes.RUNS_ONCE)
 
 
 def test_recorded_releases_are_read_as_the_collection_reads_them():
     configs = json.loads((RECORDED / "releases.json").read_text())["configs"]
     ours = {(one.number, one.tag, one.verdict) for one in map(model.read_release, configs) if one}
     assert ours
-    assert ours == {(r["number"], r["tag"], r["verdict"]) for r in history.read_records(configs)}
+    assert ours == {(r["number"], r["tag"], r["verdict"]) for r in read_records(configs)}
 
 
 @pytest.mark.parametrize("size", [1, 2, 7, 1000])

@@ -11,6 +11,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     objects,
     passwords,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
     Definition,
 )
@@ -145,7 +148,7 @@ def test_dockers_client_needs_the_password_for_the_stored_file(tmp_path, monkeyp
     document = read(tmp_path, web={"environment": {"A": f"$${URL}"}}).document
     recorded = stack_client.normalised("docker", deployable.handed_over(document))[0]
     text = deployable.handed_over(recorded)
-    with pytest.raises(compose.ComposeError, match=r"environment\.A"):
+    with pytest.raises(ComposeError, match=r"environment\.A"):
         stack_client.normalised("docker", passwords.as_variables(text))
     monkeypatch.setenv("DATABASE_MAIN_PASSWORD", PASSWORD)
     for file in (passwords.as_variables(text), databases.with_passwords(text, "shop", "k")):

@@ -25,7 +25,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.manager_tools import Tools
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.observation import request
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
     ReleaseRequest,
@@ -166,7 +169,7 @@ def test_all_pulls_share_one_call_and_the_lint_sees_them(link, engine, monkeypat
 @pytest.mark.usefixtures("engine")
 def test_the_manager_rejects_an_unknown_time_zone(tmp_path):
     schedule = {"mail": {"when": "daily", "timezone": "Mars/Base"}}
-    with pytest.raises(compose.ComposeError, match="Mars/Base"):
+    with pytest.raises(ComposeError, match="Mars/Base"):
         Link(tmp_path / "s").plan(shop(2), schedule=schedule)
 
 

@@ -18,6 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import envelope, lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
 from tests.unit.plugins import test_standing
 from tests.unit.plugins.test_host_info import INFO
 from tests.unit.plugins.test_release import record, service
@@ -46,7 +47,7 @@ class Manager:
             stored("shop_eu_db_0123456789ab", {lock.STACK: "shop_eu"}),
         ]
         self.lists["/configs"] = [
-            stored("shop_release_1", {**SHOP, history.RELEASE_LABEL: "1"}, release),
+            stored("shop_release_1", {**SHOP, RELEASE_LABEL: "1"}, release),
             stored("shop_page", SHOP),
             stored("blog_lock", {lock.LABEL: "1"}),
         ]

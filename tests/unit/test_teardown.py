@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
 from tests.unit import test_deprecated
 from tests.unit.stand_ins import OURS, PROJECT, Stage
@@ -264,7 +264,7 @@ def test_a_teardown_gives_up_only_images_that_no_other_stack_needs(locked):
     }
     configs = [{"Spec": lock.new_config(locked, {})}]
     for stack, record in records.items():
-        labels = {LABEL: stack, history.RELEASE_LABEL: "1"}
+        labels = {LABEL: stack, RELEASE_LABEL: "1"}
         data = base64.b64encode(json.dumps(record).encode())
         configs.append({"Spec": {"Labels": labels, "Data": data}})
     engine: Any = SimpleNamespace(get={"/configs": configs}.get)

@@ -78,14 +78,16 @@ class Logs(PlaybookCommand):
     def _run(self, /, **params: Any) -> None:
         if not params["follow"]:
             return super()._run(**params)
-        from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+        from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose_values
 
         from .follow import Selection, follow
 
         values = Request.parse(self._command, params).values
         try:
-            seconds = compose.seconds(values["since"], "--since") if "since" in values else None
-        except compose.ComposeError as problem:
+            seconds = (
+                compose_values.seconds(values["since"], "--since") if "since" in values else None
+            )
+        except compose_values.ComposeError as problem:
             raise click.UsageError(str(problem)) from problem
         count = int(values.get("lines") or self._command.variables["lines"].usual)
         selection = Selection(values.get("service", ""), values.get("grep", ""), count, seconds)

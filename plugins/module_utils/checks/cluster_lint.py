@@ -13,7 +13,7 @@ from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..model import bundled, compose, placement, references, relay, subnets
 from ..model.findings import Finding
 from ..model.routes import are_read, claims
-from ..model.schedule import labels_of
+from ..model.run_labels import labels_of
 from ..release import volumes
 from . import data, lint, neighbours, swarmkit
 from .capacity import room_lines

@@ -19,7 +19,8 @@ from ..engine.client import Engine, short_name, stack_filter
 from ..engine.manager_tools import Tools
 from ..model import compose, dialect, dialect_images, loopback, references, relay, start_order
 from ..model.api import Api
-from ..model.schedule import is_cronjob, labels_of
+from ..model.run_labels import labels_of
+from ..model.schedule import is_cronjob
 from ..release import (
     changes,
     deferred,
@@ -42,6 +43,7 @@ from ..release.codec import decode, encode
 from ..release.comparison import Comparison
 from ..release.isolation import DigestOf, Move
 from ..release.records import look_at_releases
+from ..release.stored import Record, current_record, read_records
 from ..release.waiting import is_old_relay
 from . import data, neighbours
 
@@ -93,7 +95,7 @@ class _StackView:
     engine: Engine
     stack: str
     options: Options
-    records: list[history.Record]
+    records: list[Record]
     running: dict[str, dict[str, Any]]
     snapshot: verdict.Snapshot
     cluster: volumes.Cluster
@@ -103,7 +105,7 @@ class _StackView:
     def read(cls, engine: Engine, options: Options) -> _StackView:
         stack = options.stack
         configs = engine.get("/configs", filters=stack_filter(stack))
-        records = history.read_records(configs)
+        records = read_records(configs)
         snapshot = verdict.Snapshot.read(engine, stack_filter(stack))
         running = history.running_state(snapshot.services, stack)
         cluster = volumes.Cluster()
@@ -118,7 +120,7 @@ class _StackView:
         return cls(engine, stack, options, records, running, snapshot, cluster, texts)
 
     def defer(self, document: Api) -> deferred.Deferral:
-        last = history.current_record(self.records) if self.options.defer else None
+        last = current_record(self.records) if self.options.defer else None
         return deferred.defer(document, last, self.running, self.configs)
 
     def summary(self) -> dict[str, Any]:
@@ -177,7 +179,7 @@ def _recorded_release(
         )
     if not (kept := whole.get("compose")):
         raise NoRecordError(f"the release {number} of {stack} was recorded without its file.")
-    current = (history.current_record(view.records) or {}).get("compose")
+    current = (current_record(view.records) or {}).get("compose")
     kept = postgres_backups.kept(stack, kept, current)
     if options.volumes is not None:
         # A release from before a pin must not take the service from its data.
@@ -219,7 +221,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         given = volumes.pinned(
             stack, volumes.prepared(stack, given, volume_options, ignored), view.cluster
         )
-    good, names = history.current_record(view.records), list(options.jobs)
+    good, names = current_record(view.records), list(options.jobs)
     if options.restores:
         # A release from when today's jobs were services must not bring them back.
         today = start_order.jobs_of((good or {}).get("compose") or {})
@@ -280,7 +282,7 @@ def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:
     """Complete a translated Compose file. A recorded release is complete already."""
     if dialect.KEY not in given or view.options.restores:
         return given
-    recorded = (history.current_record(view.records) or {}).get("compose") or {}
+    recorded = (current_record(view.records) or {}).get("compose") or {}
     images = image_configs.read(view.engine, tools, given, recorded, view.options.pulls)
     return dialect_images.completed(given, images)
 
@@ -312,7 +314,7 @@ def _isolated(view: _StackView, given: Api, digest_of: DigestOf | None) -> isola
         return isolation.Isolation(relay.without_relay(given))
     services = view.engine.get("/services")
     current = isolation.Current(
-        (history.current_record(view.records) or {}).get("compose") or {"services": {}},
+        (current_record(view.records) or {}).get("compose") or {"services": {}},
         view.running,
         isolation.running_ports(stack, services),
         neighbours.linked(stack, services, view.engine.get("/networks")),
@@ -341,7 +343,7 @@ def _steps(
     kept = [name for name, entry in entries.items() if entry["action"] == "unchanged"]
     work = jobs.work_of(
         entries,
-        released=(history.current_record(view.records) or {}).get("images", ()),
+        released=(current_record(view.records) or {}).get("images", ()),
         ill=verdict.unhealthy_services(view.stack, kept, snapshot)
         if start_order.KEY in given
         else (),
@@ -354,7 +356,7 @@ def _steps(
 
 
 def _changes(view: _StackView, document: Api) -> tuple[Changes, obstacles.Obstacles]:
-    entries = changes.entries_of(document, view.running, history.current_record(view.records))
+    entries = changes.entries_of(document, view.running, current_record(view.records))
     return entries, _obstacles(view, document, entries)
 
 
@@ -381,7 +383,7 @@ def _compare_document(
     kept = [name for name, entry in entries.items() if entry["action"] in ("unchanged", "removed")]
     versions = {name: int(index) for name, index in options.before.items()}
     watch = verdict.Watch(stack, versions, started=snapshot.now)
-    good = history.current_record(view.records)
+    good = current_record(view.records)
     return Comparison(
         plan=entries,
         plan_lines=lines + changes.lines(entries) + found.lines,

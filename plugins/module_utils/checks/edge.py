@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ..model.addresses import is_ip, network_of
-from ..model.compose import seconds
+from ..model.compose_values import seconds
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.placement import eligible, read_constraints

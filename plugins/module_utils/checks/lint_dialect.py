@@ -11,7 +11,8 @@ from dataclasses import replace
 from typing import Any
 
 from ..model import compose
-from ..model.compose import Compose, ComposeError, Service
+from ..model.compose import Compose, Service
+from ..model.compose_values import ComposeError
 from ..model.dialect import ADVICE, Notes
 from ..model.dialect_files import Files, Interpolation, read_pairs
 from ..model.dialect_service import Draft, names_host, remark

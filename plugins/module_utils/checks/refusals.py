@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ..cluster.restores import SNAPSHOT_ID, last_second
-from ..model.compose import ComposeError, seconds
+from ..model.compose_values import ComposeError, seconds
 from ..model.definition import FILE
 from ..model.routes import is_network
 from ..model.stack_definition import Definition

@@ -19,7 +19,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..engine.versions import is_untested
-from ..model import compose
+from ..model import compose, compose_values
 from ..model.compose import Service
 from ..model.findings import Finding, Level
 from ..model.placement import Node, eligible, read_constraints
@@ -149,7 +149,10 @@ def _spec(service: Service, body: Body) -> Problems:
         yield "its max_failure_ratio is above 1", "Write a share, such as 0.1 for 10 %."
     health = body["healthcheck"] if service.healthcheck else {}
     for key in ("interval", "timeout", "start_period", "start_interval"):
-        if not health.get("disable") and 0 < compose.seconds(health.get(key) or 0, key) < 0.001:
+        if (
+            not health.get("disable")
+            and 0 < compose_values.seconds(health.get(key) or 0, key) < 0.001
+        ):
             yield f"the {key} of its health check is below 1ms", "Write a longer time."
     # check_ports finds those in mode ingress.
     ports = [

@@ -20,7 +20,7 @@ from ..engine.commands import run
 from ..engine.frames import demultiplex
 from ..model.api import Api
 from ..model.placement import Node
-from ..model.schedule import RUN_NUMBER, RUN_OF
+from ..model.run_labels import RUN_NUMBER, RUN_OF
 from . import endpoint_node, job_runs
 from .endpoint_node import Stop, View
 

@@ -13,7 +13,8 @@ from ..model.bundled import QUORUM_SERVICES
 from ..model.modes import RUNS_ONCE
 from ..model.mounts import NETWORK_TYPES
 from ..model.placement import Node, read_constraints, satisfies
-from ..model.schedule import is_run, labels_of
+from ..model.run_labels import labels_of
+from ..model.schedule import is_run
 from .endpoint_node import View
 from .endpoint_state import REPAIRS_KEPT, Outcome, Repair
 

@@ -13,7 +13,7 @@ from enum import Enum
 from ..engine.client import Engine
 from ..engine.specs import update_if_unchanged
 from ..model.api import Api
-from ..model.schedule import labels_of
+from ..model.run_labels import labels_of
 from ..release.codec import decode, encode
 from .job_state import ConflictError
 

@@ -16,7 +16,8 @@ from pathlib import Path
 from ..engine.client import Engine, EngineError
 from ..engine.next_run import next_run
 from ..model.api import Api
-from ..model.schedule import RUN_NUMBER, ScheduleError, labels_of
+from ..model.run_labels import RUN_NUMBER, labels_of
+from ..model.schedule import ScheduleError
 from . import endpoint_calls, endpoint_repair, job_runs
 from .endpoint_state import SWITCH
 from .job_state import ConflictError, Job, Result, read_jobs, save

@@ -20,10 +20,12 @@ from ..engine.next_run import next_run
 from ..engine.specs import update_if_unchanged
 from ..model import stopped
 from ..model.api import Api
-from ..model.schedule import LABEL, RUN_OF, Schedule, has_swarm_cronjob, labels_of
+from ..model.run_labels import RUN_OF, labels_of
+from ..model.schedule import LABEL, Schedule, has_swarm_cronjob
 from ..model.text import sha256
 from ..release import history
 from ..release.codec import decode, encode
+from ..release.stored import RELEASE_LABEL, current_record, read_records
 
 STATE = "monsterstack.swarm.job.state"
 RUNS_KEPT = 5
@@ -182,11 +184,11 @@ def _released_job(service: Api, configs: Sequence[Api]) -> Job | None:
         return None
     job = Job(service["Spec"]["Name"], labels_of(service).get(lock.STACK, ""))
     own = {
-        labels_of(config).get(history.RELEASE_LABEL): config
+        labels_of(config).get(RELEASE_LABEL): config
         for config in configs
         if labels_of(config).get(lock.STACK) == job.stack
     }
-    record = history.current_record(history.read_records(own.values())) or {}
+    record = current_record(read_records(own.values())) or {}
     name = short_name(job.stack, job.name)
     body = (record.get("compose") or {}).get("services", {}).get(name, {})
     job.schedule = Schedule.from_spec({"Labels": body.get("deploy", {}).get("labels")})

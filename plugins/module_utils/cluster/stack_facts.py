@@ -17,6 +17,7 @@ from ..model.api import Api
 from ..release import history, standby
 from ..release.ports import published
 from ..release.services import standing
+from ..release.stored import read_records
 from ..release.waiting import service_facts
 from .stack_requests import records_filter
 
@@ -47,7 +48,7 @@ def _summarise_releases(
     engine: Engine, stack: str, secrets: Sequence[Api], nodes: Sequence[Api], tasks: Sequence[Api]
 ) -> dict[str, Any]:
     """Return a stack's release history and current state."""
-    records = history.read_records(engine.get("/configs", filters=records_filter(stack)))
+    records = read_records(engine.get("/configs", filters=records_filter(stack)))
     running = history.running_state(engine.get("/services", filters=stack_filter(stack)), stack)
     names = [secret["Spec"]["Name"] for secret in secrets]
     return {

@@ -8,7 +8,7 @@ import re
 from typing import Any
 
 from ..model import compose
-from ..model.compose import ComposeError
+from ..model.compose_values import ComposeError
 from ..model.redaction import redacted
 from . import commands
 

@@ -2,9 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parse a compose file into typed services, in long or short syntax."""
 
-# `import X as X` re-exports a name for mypy.
-# pylint: disable=useless-import-alias,unused-import
-
 from __future__ import annotations
 
 import ipaddress
@@ -15,9 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import stack_yaml, start_order
-from .compose_values import ComposeError as ComposeError
-from .compose_values import finite_number
-from .compose_values import seconds as seconds
+from .compose_values import ComposeError, finite_number, seconds
 from .dialect import Notes, notes_of
 from .ignored import IGNORED
 from .references import image_name

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import compose, go_templates
-from .compose import ComposeError
+from .compose_values import ComposeError
 from .dialect_service import DROPPED, Draft, is_on
 from .dotenv import DotEnv, Filler, read_dotenv
 from .findings import Finding, error, warning

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .compose import ComposeError
+from .compose_values import ComposeError
 from .dialect_service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, remark, section
 from .findings import Finding
 from .stack_schema import as_list

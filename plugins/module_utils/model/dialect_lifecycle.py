@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from . import compose, mounts
+from . import compose, compose_values, mounts
 from .compose import Service
 from .dialect_service import Draft, is_on, section
 from .references import image_name
@@ -33,7 +33,7 @@ def allow_slow_start(draft: Draft) -> None:
     if is_on(check.pop("disable", None)) or check.get("test") == ["NONE"]:
         draft.body["healthcheck"] = {"disable": True}
         return
-    given = compose.seconds(check.get("start_period") or 0, "healthcheck.start_period")
+    given = compose_values.seconds(check.get("start_period") or 0, "healthcheck.start_period")
     is_meant = given and as_mapping(draft.body.get("deploy")).get("update_config")
     if not check:
         del draft.body["healthcheck"]

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from . import compose
-from .compose import ComposeError
+from .compose_values import ComposeError
 from .dialect_service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, section
 from .stack_schema import as_list, as_mapping
 from .text import sha256

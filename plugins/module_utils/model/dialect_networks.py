@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from . import compose
-from .compose import ComposeError
+from .compose_values import ComposeError
 from .dialect_keys import OF_NETWORKS, drop
 from .dialect_service import (
     DIFFERS,

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import compose
-from .compose import ComposeError
+from .compose_values import ComposeError
 from .dialect import Notes
 from .findings import Finding
 from .rules import RULES

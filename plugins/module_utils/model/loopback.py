@@ -17,6 +17,7 @@ from typing import Any
 from . import compose
 from .api import Api
 from .compose import WITHHELD, Port
+from .compose_values import ComposeError
 from .interpolation import FormatError, Values
 
 # A text without a match has no loopback port, and need not be parsed.
@@ -108,7 +109,7 @@ def applied(document: Api, found: Sequence[LoopbackPort]) -> dict[str, Any]:
             if item.service == name and not item.is_open:
                 if _long(item.port) not in ports:
                     text = f"its port {item.entry} cannot be kept off the network"
-                    raise compose.ComposeError(f"service {name}: {text}; take it out of `ports`.")
+                    raise ComposeError(f"service {name}: {text}; take it out of `ports`.")
                 ports.remove(_long(item.port))
                 withheld.setdefault(name, []).append(item.entry)
         body = {key: value for key, value in services[name].items() if key != "ports"}

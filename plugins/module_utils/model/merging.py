@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from . import compose
+from .compose_values import ComposeError
 from .findings import Finding, warning
 from .stack_schema import as_list, as_mapping, networks_of, pairs
 
@@ -139,7 +140,7 @@ def _single_ports(entry: Any) -> list[Any]:
     """Split an entry of `ports` with a published range into one entry per port."""
     try:
         ports = list(compose.ports_of(entry, ""))
-    except compose.ComposeError:
+    except ComposeError:
         return [entry]  # reported with the merged file
     if len(ports) < 2 or isinstance(entry, Mapping) or not ports[0].published:
         return [entry]

@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from . import compose, discovery, routes
+from . import compose_values, discovery, routes
 
 Document = Mapping[str, Any]
 Labels = Mapping[str, str]
@@ -63,7 +63,7 @@ class Edge:
         if not all(values.get(name) for name in names):
             return None
         image, nodes, refresh, dial, headers = (values[name] for name in names)
-        connect = compose.seconds(int(dial) if dial.isdecimal() else dial)
+        connect = compose_values.seconds(int(dial) if dial.isdecimal() else dial)
         return cls(image, nodes, int(refresh), connect, int(headers), encrypted)
 
 

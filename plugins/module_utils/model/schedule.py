@@ -2,9 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A service's schedule, the labels of scheduled jobs, and the translation of cron expressions."""
 
-# `import X as X` re-exports a name for mypy.
-# pylint: disable=useless-import-alias,unused-import
-
 from __future__ import annotations
 
 import json
@@ -16,9 +13,7 @@ from typing import Any, NamedTuple
 from . import compose_values
 from .api import Api
 from .references import image_name
-from .run_labels import RUN_NUMBER as RUN_NUMBER
-from .run_labels import RUN_OF as RUN_OF
-from .run_labels import labels_of as labels_of
+from .run_labels import RUN_OF, labels_of
 
 LABEL = "monsterstack.swarm.schedule"  # on a scheduled service: its Schedule as JSON
 CRONJOB = "swarm.cronjob."  # the prefix of swarm-cronjob's labels

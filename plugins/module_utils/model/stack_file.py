@@ -15,6 +15,7 @@ from typing import Any
 
 from . import builds, compose, start_order, swarm_terms
 from .completion import completed
+from .compose_values import ComposeError
 from .dialect import ADVICE
 from .findings import Finding, Level, error, warning
 from .interpolation import read_env_file
@@ -126,7 +127,7 @@ def _load(files: Mapping[str, str], found: list[Finding]) -> Iterator[tuple[str,
     for name, text in files.items():
         try:
             yield name, compose.load(text)
-        except compose.ComposeError as problem:
+        except ComposeError as problem:
             found.append(error(name, str(problem), "Correct it."))
 
 

@@ -16,7 +16,7 @@ from . import dialect_lifecycle as lifecycle
 from . import dialect_mounts as mounts
 from . import dialect_networks as networks
 from . import includes
-from .compose import ComposeError
+from .compose_values import ComposeError
 from .dialect import Notes
 from .dialect_files import Files, Interpolation, as_texts, read_pairs, split_commands
 from .dialect_images import usual_folders

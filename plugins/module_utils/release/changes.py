@@ -9,16 +9,10 @@ from typing import Any, Literal, TypedDict
 
 from ..model import compose
 from ..model.api import Api
+from ..model.compose_values import ComposeError
 from ..model.schedule import is_cronjob
-from .history import (
-    Record,
-    config_hashes,
-    configurations,
-    drift,
-    recorded_hashes,
-    same_image,
-    short_image,
-)
+from .history import config_hashes, configurations, drift, recorded_hashes, same_image, short_image
+from .stored import Record
 
 # Mappings whose entries are named one by one.
 NAMED = ("environment", "labels", "deploy.labels", "networks", "sysctls", "ulimits")
@@ -129,7 +123,7 @@ def _settings_by_name(body: Api, definitions: Api) -> dict[str, list[Any]]:
 def _changes_since(record: Record | None, document: Api) -> dict[str, list[str]]:
     try:
         return changed_settings((record or {}).get("compose") or {}, document)
-    except compose.ComposeError:  # no file was recorded, or one that Docker refused
+    except ComposeError:  # no file was recorded, or one that Docker refused
         return {}
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from ..engine.client import Engine, stack_filter
 from ..model import objects
 from . import history
+from .stored import read_records
 
 
 def remove_service(engine: Engine, name: str) -> bool:
@@ -30,7 +31,7 @@ def prune(
     for kind in kinds:
         mine, kept = engine.get(f"/{kind}s", filters=stack_filter(stack)), set(keep)
         if kind == "config":
-            kept |= history.recorded_configs(history.read_records(mine))
+            kept |= history.recorded_configs(read_records(mine))
         old = objects.obsolete(mine, objects.used_names(services, kind), kind, kept)
         for object_id in () if dry else old:
             engine.delete(f"/{kind}s/{object_id}")

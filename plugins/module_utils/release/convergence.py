@@ -12,9 +12,9 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from ..model.api import Api
+from ..model.task_presence import GONE
 from . import replicas
 from .snapshot import (
-    GONE,
     Snapshot,
     changed_at,
     created_at,

@@ -17,6 +17,7 @@ from typing import Any
 
 from ..model import deferrals
 from . import history
+from .stored import Record
 
 Document = Mapping[str, Any]
 
@@ -46,7 +47,7 @@ class Deferral:
 
 def defer(
     document: Document,
-    record: history.Record | None,
+    record: Record | None,
     running: Mapping[str, Document],
     configs: Mapping[str, str] | None = None,
 ) -> Deferral:

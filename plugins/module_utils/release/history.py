@@ -2,9 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build and interpret release records, and compare them with the running services."""
 
-# `import X as X` re-exports a name for mypy.
-# pylint: disable=useless-import-alias,unused-import
-
 from __future__ import annotations
 
 import copy
@@ -16,16 +13,13 @@ from typing import Any
 from ..engine.client import short_name
 from ..model import compose, stopped
 from ..model.api import Api
+from ..model.compose_values import ComposeError
 from ..model.held import resumed
 from ..model.ignored import IGNORED, MOVES
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..model.schedule import is_cronjob
-from .stored import IMAGE_LABEL as IMAGE_LABEL
-from .stored import RELEASE_LABEL as RELEASE_LABEL
-from .stored import Record as Record
-from .stored import current_record as current_record
-from .stored import read_records as read_records
+from .stored import IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = ("number", "when", "who", "compose", "behind", "undo", "retired", "given_sha256")
@@ -167,7 +161,7 @@ def recorded_hashes(record: Record | None) -> dict[str, str]:
     try:
         # A service without a stored hash gets none, so that it is deployed again.
         return {n: h for n, h in config_hashes(stored).items() if n in known} if stored else known
-    except compose.ComposeError:  # the record is of a file that Docker rejected
+    except ComposeError:  # the record is of a file that Docker rejected
         return known
 
 

@@ -13,10 +13,11 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from ..model import compose, deferrals, dialect, start_order
-from ..model.compose import ComposeError
+from ..model.compose_values import ComposeError
 from ..model.modes import RUNS_ONCE
 from ..model.references import familiar, parse_reference
 from . import deployable, history, sequence, timing
+from .stored import Record
 
 Document = Mapping[str, Any]
 
@@ -117,7 +118,7 @@ def _job_hash(document: Document, name: str) -> str:
     return history.sha256([familiar(image.name), image.tag, what, definitions["configs"]])
 
 
-def _has_done(record: history.Record, document: Document) -> bool:
+def _has_done(record: Record, document: Document) -> bool:
     """Whether a release had the jobs of a document's DONE, as jobs or still as services."""
     stored = record["compose"]
     served = set(record.get("images", ())) & set(stored["services"])
@@ -127,7 +128,7 @@ def _has_done(record: history.Record, document: Document) -> bool:
     )
 
 
-def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[history.Record]) -> bool:
+def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[Record]) -> bool:
     """Whether no good release had these images and this configuration; `jobs` are split's.
 
     Replicas and secret values are ignored, so scaling, rotating a secret and rolling back are not
@@ -284,9 +285,7 @@ def _networks(stack: str, document: Document, services: Iterable[Mapping[str, An
     )
 
 
-def unrecorded(
-    running: Mapping[str, Any], document: Document, good: history.Record | None
-) -> list[str]:
+def unrecorded(running: Mapping[str, Any], document: Document, good: Record | None) -> list[str]:
     """Jobs that an interrupted release left: neither the file nor the last good release has them.
     They must not be stopped half-way."""
     known = {*document["services"], *(good or {}).get("images", ())}

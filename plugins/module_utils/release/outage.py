@@ -19,10 +19,11 @@ from ..model.api import Api
 from ..model.held import Hold, held_document
 from ..model.placement import Demand, Node, eligible, node_from_api, read_constraints
 from ..model.schedule import is_cronjob
+from ..model.task_presence import GONE
 from . import deployable
 from .comparison import Comparison
 from .replicas import demand_of, down_nodes
-from .snapshot import GONE, state_of
+from .snapshot import state_of
 
 
 @dataclass(frozen=True)

@@ -13,18 +13,18 @@ from typing import Any
 from ..engine.client import Engine, EngineError, stack_filter
 from ..model import objects
 from . import history
-from .stored import retired
+from .stored import RELEASE_LABEL, Record, read_records, retired
 
 
 def look_at_releases(
     engine: Engine, stack: str
-) -> tuple[list[history.Record], dict[str, str], dict[str, dict[str, Any]]]:
+) -> tuple[list[Record], dict[str, str], dict[str, dict[str, Any]]]:
     """Return (records newest first, config ids by name, the running services' state)."""
     mine = stack_filter(stack)
     configs = engine.get("/configs", filters=mine)
     ids = {config["Spec"]["Name"]: config["ID"] for config in configs}
     services = engine.get("/services", filters=mine)
-    return history.read_records(configs), ids, history.running_state(services, stack)
+    return read_records(configs), ids, history.running_state(services, stack)
 
 
 def config_name(stack: str, number: int) -> str:
@@ -33,10 +33,10 @@ def config_name(stack: str, number: int) -> str:
     return name if len(name) <= objects.NAME_LIMIT else f"{stack}_r{number}"
 
 
-def store(engine: Engine, record: history.Record) -> None:
+def store(engine: Engine, record: Record) -> None:
     """Store a record. Its unique name prevents duplicate release numbers. Raises EngineError."""
     stack, number = record["stack"], record["number"]
-    labels = {"com.docker.stack.namespace": stack, history.RELEASE_LABEL: str(number)}
+    labels = {"com.docker.stack.namespace": stack, RELEASE_LABEL: str(number)}
     data = base64.b64encode(json.dumps(record).encode()).decode()
     try:
         engine.post(
@@ -101,11 +101,11 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
     }
 
 
-def named_images(engine: Engine, new: history.Record, old: list[str]) -> list[str]:
+def named_images(engine: Engine, new: Record, old: list[str]) -> list[str]:
     """The images of all services, and of the recorded releases of all stacks without those of `old`
     (names of configs)."""
     configs = [one for one in engine.get("/configs") if one["Spec"]["Name"] not in old]
-    records = [new, *history.read_records(configs)]
+    records = [new, *read_records(configs)]
     specs = [service["Spec"]["TaskTemplate"] for service in engine.get("/services")]
     running = [(spec.get("ContainerSpec") or {}).get("Image", "") for spec in specs]
     return running + [image for record in records for image in record["images"].values()]

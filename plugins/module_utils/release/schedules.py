@@ -17,6 +17,7 @@ from ..engine.manager_tools import schedule_problem
 from ..engine.next_run import validate
 from ..model import compose, start_order
 from ..model.api import Api
+from ..model.compose_values import ComposeError
 from ..model.findings import Finding, error
 from ..model.schedule import LABEL, Schedule, ScheduleError, has_swarm_cronjob, is_cronjob
 from ..model.text import did_you_mean
@@ -70,7 +71,7 @@ def scheduled(
             if why := problem_of(schedule.when, schedule.timezone):
                 raise ScheduleError(why)
         except ScheduleError as problem:
-            raise compose.ComposeError(f"the schedule of {name}: {problem}") from None
+            raise ComposeError(f"the schedule of {name}: {problem}") from None
         is_off = preview and str(entry.get("previews")).lower() != "true"
         labels[name] = {**services[name].labels, LABEL: replace(schedule, preview=is_off).label()}
     result = without_replicas(document, labels)

@@ -13,8 +13,9 @@ from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..engine.specs import update
 from ..engine.waiting import attempts
 from ..model import objects, relay
-from . import changes, events, history, time_limits, timing, verdict, volumes
+from . import changes, events, time_limits, timing, verdict, volumes
 from .snapshot import Snapshot
+from .stored import Record, current_record
 from .task_logs import read_crash_log
 
 PAUSE = 1.0  # the longest pause between two polls, in seconds
@@ -27,7 +28,7 @@ class ServiceError(Exception):
 def standing(
     engine: Engine,
     stack: str,
-    records: Sequence[history.Record],
+    records: Sequence[Record],
     running: Mapping[str, Any],
     secrets: Iterable[str],
 ) -> dict[str, Any] | None:
@@ -35,7 +36,7 @@ def standing(
 
     Returns None if a full comparison is needed. `secrets` are the names of all secrets in Swarm.
     """
-    good = history.current_record(records)
+    good = current_record(records)
     if not good or not good.get("compose") or not good.get("given_sha256"):
         return None
     existing, used = set(secrets), set(good["secrets"])

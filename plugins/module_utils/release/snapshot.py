@@ -2,9 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reads services, tasks and nodes from a manager, and interprets their fields."""
 
-# `import X as X` re-exports a name for mypy.
-# pylint: disable=useless-import-alias,unused-import
-
 from __future__ import annotations
 
 import time
@@ -16,7 +13,6 @@ from ..engine.client import Engine, epoch, short_name
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.nodes import node_name
-from ..model.task_presence import GONE as GONE
 
 # Task states. "shutdown", "remove" and "orphaned" are the orchestrator's doing, so not failures.
 FAILED = ("failed", "rejected")

@@ -16,7 +16,8 @@ from typing import Any
 
 from ..model.api import Api
 from ..model.placement import eligible, node_from_api, read_constraints
-from .snapshot import GONE, Snapshot
+from ..model.task_presence import GONE
+from .snapshot import Snapshot
 
 NODE_LABEL = "node.labels."
 # The pause after the one task that an eviction moves, in nanoseconds. The spec is restored then.

@@ -14,17 +14,18 @@ from ..model import placement
 from ..model.api import Api
 from ..model.references import parse_reference
 from . import history
+from .stored import Record, current_record, read_records
 
 
 def by_hostname(
-    records: Sequence[history.Record], nodes: Sequence[Api], tasks: Sequence[Api]
+    records: Sequence[Record], nodes: Sequence[Api], tasks: Sequence[Api]
 ) -> dict[str, list[str]]:
     """Return the images of a stack's current and previous release that each node may have to run.
 
     Images are `name@digest`, the current ones first. Those that a node runs now are left out.
     A drained node counts, because it takes tasks again later.
     """
-    releases = (history.current_record(records), history.previous_record(records))
+    releases = (current_record(records), history.previous_record(records))
     candidates = [entry for record in releases if record for entry in _constrained_images(record)]
     running = {
         (task.get("NodeID"), _without_tag(task["Spec"]["ContainerSpec"].get("Image", "")))
@@ -47,7 +48,7 @@ def by_hostname(
 
 def read(engine: Engine, stack: str) -> dict[str, list[str]]:
     """Return `by_hostname` for a stack as it runs now. Raises EngineError."""
-    records = history.read_records(engine.get("/configs", filters=stack_filter(stack)))
+    records = read_records(engine.get("/configs", filters=stack_filter(stack)))
     tasks = engine.get("/tasks", filters=stack_filter(stack))
     return by_hostname(records, engine.get("/nodes"), tasks)
 
@@ -67,7 +68,7 @@ def missing(
     return {name: images for name, images in lacking.items() if images}
 
 
-def _constrained_images(record: history.Record) -> Iterator[tuple[str, list[placement.Constraint]]]:
+def _constrained_images(record: Record) -> Iterator[tuple[str, list[placement.Constraint]]]:
     """Yield the image and the constraints of each service whose image has a digest."""
     services = (record.get("compose") or {}).get("services") or {}
     for name, image in record["images"].items():

@@ -13,8 +13,8 @@ from ..engine.client import epoch
 from ..model.api import Api
 from ..model.placement import mebibytes
 from ..model.redaction import redacted
+from ..model.task_presence import GONE
 from .snapshot import (
-    GONE,
     changed_at,
     created_at,
     environment_of,

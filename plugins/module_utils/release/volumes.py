@@ -16,6 +16,7 @@ from typing import Any
 from ..engine.client import short_name
 from ..model import compose, compose_mounts, mounts, stopped
 from ..model.api import Api
+from ..model.compose_values import ComposeError
 from ..model.ignored import MOVES
 from ..model.mounts import Mount
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
@@ -148,7 +149,7 @@ def shared(stack: str, key: str, body: Api) -> dict[str, Any]:
     if is_shared(body):
         return dict(body)
     if body.get("external") or body.get("driver_opts") or body.get("driver", "local") != "local":
-        raise compose.ComposeError(
+        raise ComposeError(
             f"definition.yml makes the volume {key} shared, and the stack file says itself where "
             "it is. Take out `shared`, or its `external`, `driver` and `driver_opts`."
         )

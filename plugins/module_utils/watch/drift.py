@@ -22,11 +22,13 @@ from ..engine.client import Engine, short_name
 from ..engine.host import STACK_LABEL
 from ..model import compose, mounts, relay, stopped
 from ..model.api import Api
+from ..model.compose_values import ComposeError
 from ..model.findings import Finding, warning
 from ..release import deployable, history, isolation, spec_diff
+from ..release.stored import IMAGE_LABEL, Record, current_record, read_records
 
 # Returns the Specs of a record's stack file by full name, or none if that fails.
-Rehearse = Callable[[history.Record], Mapping[str, Api]]
+Rehearse = Callable[[Record], Mapping[str, Api]]
 
 CHECK = "service-drift"
 MOST_SHOWN = 8  # differences per printed line; the result lists all
@@ -104,14 +106,12 @@ def look(engine: Engine, docker: str | None) -> list[Drift]:
     # Read services first: a release that changed one then either holds its lock or has a record.
     services = engine.get("/services")
     busy = {one.stack for one in lock.find_all(engine) if one.end > time.time()}
-    records = [
-        one for one in history.read_records(engine.get("/configs")) if one["stack"] not in busy
-    ]
+    records = [one for one in read_records(engine.get("/configs")) if one["stack"] not in busy]
     networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
     return find(services, records, networks, functools.partial(_rehearsed, engine, docker))
 
 
-def _rehearsed(engine: Engine, docker: str | None, record: history.Record) -> Mapping[str, Api]:
+def _rehearsed(engine: Engine, docker: str | None, record: Record) -> Mapping[str, Api]:
     document = record.get("compose")
     if not (docker and document):
         return {}
@@ -122,13 +122,13 @@ def _rehearsed(engine: Engine, docker: str | None, record: history.Record) -> Ma
     text = compose.dump(deployable.redeployable(document))
     try:
         return rehearsal.rehearsed(docker, engine, record["stack"], text, gone)
-    except compose.ComposeError:  # its message may quote an environment
+    except ComposeError:  # its message may quote an environment
         return {}
 
 
 def find(
     services: Sequence[Api],
-    records: Sequence[history.Record],
+    records: Sequence[Record],
     networks: Mapping[str, str],
     rehearse: Rehearse,
 ) -> list[Drift]:
@@ -139,7 +139,7 @@ def find(
     found: list[Drift] = []
     for stack in sorted({record["stack"] for record in records}):
         own = [record for record in records if record["stack"] == stack]
-        if good := history.current_record(own):
+        if good := current_record(own):
             mine = [one for one in services if _labels(one).get(STACK_LABEL) == stack]
             wanted = functools.lru_cache(maxsize=1)(
                 functools.partial(rehearse, _relayed(good, mine))
@@ -149,7 +149,7 @@ def find(
     return found
 
 
-def _relayed(good: history.Record, services: Sequence[Api]) -> history.Record:
+def _relayed(good: Record, services: Sequence[Api]) -> Record:
     """Return the record with the routes that a bad release has led to the stack's new relay."""
     stack, document = good["stack"], good.get("compose")
     if not (document and (ports := isolation.running_ports(stack, services))):
@@ -168,8 +168,8 @@ def _labels(service: Api) -> Api:
 class _Release:
     """A stack's last good release, and the `failed` ones after it."""
 
-    good: history.Record
-    failed: Sequence[history.Record]
+    good: Record
+    failed: Sequence[Record]
     networks: Mapping[str, str]
     wanted: Callable[[], Mapping[str, Api]]
 
@@ -190,7 +190,7 @@ class _Release:
             spec = restores.released(stopped.started(service["Spec"]))
             (state,) = history.running_state([{**service, "Spec": spec}], stack).values()
             # Unlike `docker service update`, `docker stack deploy` writes the image to this label.
-            deployed = _labels(service).get(history.IMAGE_LABEL) == state["image"]
+            deployed = _labels(service).get(IMAGE_LABEL) == state["image"]
             left = [one["when"] for one in self.failed if deployed and _matches(one, name, state)]
             if left and service["UpdatedAt"][:19] <= left[0][:19]:
                 continue  # a bad release that was not rolled back
@@ -229,7 +229,7 @@ def _difference(key: str, recorded: object, running: object) -> str:
     return f"{key}: {recorded} in the release, {running} in the cluster"
 
 
-def _matches(record: history.Record, name: str, state: Api) -> bool:
+def _matches(record: Record, name: str, state: Api) -> bool:
     return name in record["images"] and not history.drift(name, state, record)
 
 

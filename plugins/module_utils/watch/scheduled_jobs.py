@@ -13,7 +13,8 @@ from ..cluster.job_state import Job, Result, Run
 from ..engine.lock import STACK
 from ..model.api import Api
 from ..model.findings import Finding, error, warning
-from ..model.schedule import LABEL, ScheduleError, has_swarm_cronjob, is_cronjob, labels_of
+from ..model.run_labels import labels_of
+from ..model.schedule import LABEL, ScheduleError, has_swarm_cronjob, is_cronjob
 from ..model.text import table_lines
 from ..release.codec import encode
 

@@ -18,6 +18,7 @@ from ..model.references import parse_reference
 from ..model.stopped import is_stopped
 from ..release import deferred, history, restarts
 from ..release.replicas import WORK_SECONDS
+from ..release.stored import RELEASE_LABEL, read_records
 
 # The variable in which the playbooks register each manager's swarm_info.
 REGISTERED = "__swarm_status"
@@ -147,7 +148,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
         "image": reference.name,
         "tag": reference.tag,
         "digest": reference.digest,
-        "release": labels.get(history.RELEASE_LABEL, ""),
+        "release": labels.get(RELEASE_LABEL, ""),
         "hosts": routes.hosts_of(rules) + routes.wildcards_of(rules),
         "mode": next(iter(mode)).lower(),
         "stopped": is_stopped(spec),
@@ -228,7 +229,7 @@ def summarise_network(network: Api) -> dict[str, Any]:
 def summarise_releases(configs: Iterable[Api]) -> dict[str, list[dict[str, Any]]]:
     """Return the recorded releases of each stack, newest first."""
     stacks: dict[str, list[dict[str, Any]]] = {}
-    for record in history.read_records(configs):
+    for record in read_records(configs):
         summary = {key: record[key] for key in history.SUMMARY}
         stacks.setdefault(record["stack"], []).append(summary)
     return dict(sorted(stacks.items()))

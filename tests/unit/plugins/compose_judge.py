@@ -17,6 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import l
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     compose,
+    compose_values,
     go_templates,
     stack_file,
     start_order,
@@ -161,7 +162,7 @@ class _Service:
 
     def healthcheck(self, value):
         both = [dict(value), dict(self.body.get("healthcheck", {}))]
-        theirs, ours = (compose.seconds(check.pop("start_period", 0)) for check in both)
+        theirs, ours = (compose_values.seconds(check.pop("start_period", 0)) for check in both)
         return both[0] == both[1] and ours >= theirs
 
     def restart(self, value):

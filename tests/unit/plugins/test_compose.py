@@ -6,14 +6,19 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+    compose,
+    compose_values,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
-    ComposeError,
     Healthcheck,
     Port,
     Restart,
     Rollout,
     Volume,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
 )
 
 SECONDS = {
@@ -28,7 +33,7 @@ SECONDS = {
 
 @pytest.mark.parametrize(("text", "value"), SECONDS.values(), ids=SECONDS)
 def test_seconds(text: Any, value: float) -> None:
-    assert compose.seconds(text) == pytest.approx(value)
+    assert compose_values.seconds(text) == pytest.approx(value)
 
 
 SIZES = {
@@ -355,7 +360,7 @@ def test_what_is_no_compose_file(text: str) -> None:
     ids=["environment", "secret"],
 )
 def test_a_refusal_quotes_no_password(document: dict[str, Any]) -> None:
-    with pytest.raises(compose.ComposeError, match="a text was found") as refusal:
+    with pytest.raises(ComposeError, match="a text was found") as refusal:
         compose.parse(document)
     assert "hunter2" not in str(refusal.value)
 

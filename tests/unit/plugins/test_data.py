@@ -13,6 +13,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     compose_mounts,
     mounts,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
@@ -141,7 +144,7 @@ def test_an_earlier_release_gets_only_pins_that_exist():
 def test_a_shared_volume_is_a_folder_below_the_mount_point():
     body = arranged(file(), cluster(), SHARED)["volumes"]["data"]
     assert body == {"name": "s_data-shared", **bound("/mnt/shared/s/data")}
-    with pytest.raises(compose.ComposeError, match="volume data"):
+    with pytest.raises(ComposeError, match="volume data"):
         arranged(file(body=NFS), cluster(), SHARED)
 
 

@@ -12,6 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import c
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import deferrals
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
 
 PIDS, CPUS = "deploy.resources.limits.pids", "deploy.resources.limits.cpus"
 PATHS = [PIDS, CPUS, "healthcheck", "configs.main", "configs.extra"]
@@ -107,7 +108,7 @@ def test_the_comparison_defers_unless_the_run_updates(defer, action):
     about = {"tag": "1", "verdict": "converged", "who": "", "when": "", "secrets": []}
     running = history.running_state(services, "shop")
     record = json.dumps(history.make_record(1, "shop", running, old, None, **about))
-    stored = {"Labels": {history.RELEASE_LABEL: "1"}, "Data": base64.b64encode(record.encode())}
+    stored = {"Labels": {RELEASE_LABEL: "1"}, "Data": base64.b64encode(record.encode())}
     answers = {"/services": services, "/configs": [{"Spec": stored}]}
     engine = SimpleNamespace(get=lambda path, **_query: answers.get(path, []))
 

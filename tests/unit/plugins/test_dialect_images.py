@@ -16,6 +16,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     routes,
     stack_file,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
+)
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import ROUTES, read, web
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import (
     Cluster,
@@ -116,7 +119,7 @@ def test_a_volume_of_the_image_stays_through_a_dry_run_a_release_and_a_rollback(
 
 @needs_client
 def test_an_image_that_cannot_be_read_is_not_released(manager):
-    with pytest.raises(compose.ComposeError, match="denied"):
+    with pytest.raises(ComposeError, match="denied"):
         manager.plan("private:1")
 
 

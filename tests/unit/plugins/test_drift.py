@@ -15,6 +15,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, relay, stopped
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+    IMAGE_LABEL,
+    read_records,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
     diagnosis,
     drift,
@@ -44,7 +48,7 @@ class Stack:
             for one in RECORDED["services"]
             if one["Spec"]["Name"].startswith(STACK)
         }
-        self.records = [r for r in history.read_records(RECORDED["configs"]) if r["stack"] == STACK]
+        self.records = [r for r in read_records(RECORDED["configs"]) if r["stack"] == STACK]
         self.wanted = {spec["Name"]: spec for name, spec in WRITTEN.items() if name != "_"}
         self.rehearsals = 0
 
@@ -73,7 +77,7 @@ class Stack:
 
     def deploy(self, image):
         self.set("~/Image", image)
-        self.set(f"Labels/{history.IMAGE_LABEL}", image)
+        self.set(f"Labels/{IMAGE_LABEL}", image)
 
     def fail_release(self, updated):
         """Records what runs as a bad release."""
@@ -230,7 +234,7 @@ def test_the_relay_that_a_rollback_keeps_is_no_drift():
                 "Spec": {
                     "Name": f"shop_{name}",
                     "Labels": relay.labels_of(body)
-                    | {"com.docker.stack.namespace": "shop", history.IMAGE_LABEL: body["image"]},
+                    | {"com.docker.stack.namespace": "shop", IMAGE_LABEL: body["image"]},
                     "TaskTemplate": {"ContainerSpec": {"Image": body["image"]}},
                 },
             }

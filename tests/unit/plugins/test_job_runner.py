@@ -25,6 +25,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.schedule 
     Schedule,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, records
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+    current_record,
+    read_records,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import scheduled_jobs
 from ansible_collections.monsterstack.swarm.plugins.modules import _scheduled_jobs
 from tests.unit.playing import PROJECT
@@ -286,7 +290,7 @@ def test_the_role_installs_all_that_the_program_imports(tmp_path):
 )
 def test_another_engine_after_an_election_is_no_edit(swarm, released, reported, is_same):
     swarm.release("mail:2", Resources=released)
-    record = history.current_record(history.read_records(swarm.get("/configs")))
+    record = current_record(read_records(swarm.get("/configs")))
     swarm.service["Spec"]["TaskTemplate"]["Resources"] = reported
     swarm.service["Version"] = {"Index": next(swarm.versions)}
     swarm.tick(10)

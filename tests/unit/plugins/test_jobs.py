@@ -9,7 +9,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     history,
     jobs,

@@ -22,7 +22,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes
     entries_of,
     lines,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import retired
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+    RELEASE_LABEL,
+    Record,
+    current_record,
+    read_records,
+    retired,
+)
 
 A, B = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 
@@ -66,7 +72,7 @@ def changed(*path: str, value: Any) -> dict[str, Any]:
     return document
 
 
-def record(**more: Any) -> release.Record:
+def record(**more: Any) -> Record:
     running = release.running_state([service()], "shop")
     given: dict[str, Any] = {"tag": "1", "verdict": "converged", "who": "ann", "when": "now"}
     made = release.make_record(1, "shop", running, COMPOSE, None, secrets=["shop_db_1"], **given)
@@ -250,7 +256,7 @@ def test_a_record_tells_what_runs_and_borrows_the_rest() -> None:
 
 
 FAILED = {"verdict": "rolled_back", "number": 2}
-KNOWN: dict[str, tuple[release.Record, list[release.Record], int | None]] = {
+KNOWN: dict[str, tuple[Record, list[Record], int | None]] = {
     "the first": (record(), [], None),
     "the same by another at another time": (
         record(number=2, who="bob", when="later"),
@@ -266,23 +272,23 @@ KNOWN: dict[str, tuple[release.Record, list[release.Record], int | None]] = {
 
 
 @pytest.mark.parametrize(("new", "records", "number"), KNOWN.values(), ids=KNOWN)
-def test_known_as(new: release.Record, records: list[release.Record], number: int | None) -> None:
+def test_known_as(new: Record, records: list[Record], number: int | None) -> None:
     assert (release.known_as(new, records) or {}).get("number") == number
 
 
 def test_records_are_read_newest_first_and_the_current_one_converged() -> None:
     def config(number: int, verdict: str) -> dict[str, Any]:
         data = json.dumps(record(number=number, verdict=verdict)).encode()
-        labels = {release.RELEASE_LABEL: str(number)}
+        labels = {RELEASE_LABEL: str(number)}
         return {"Spec": {"Labels": labels, "Data": base64.b64encode(data).decode()}}
 
     foreign = {"Spec": {"Labels": {}, "Data": "eA=="}}
-    records = release.read_records(
+    records = read_records(
         [config(2, "converged"), foreign, config(10, "rolled_back"), config(9, "converged")]
     )
     assert [entry["number"] for entry in records] == [10, 9, 2]
-    assert (release.current_record(records) or {})["number"] == 9
-    assert release.current_record([]) is None
+    assert (current_record(records) or {})["number"] == 9
+    assert current_record([]) is None
 
 
 PRUNE: dict[str, tuple[list[tuple[int, str]], int, list[int]]] = {
@@ -339,7 +345,7 @@ def test_a_public_record_has_no_compose_file() -> None:
 TAGGED = {**record(), "number": 1, "tag": "1", "images": {"web": f"reg:5000/web:1@{A}"}}
 
 
-def history(*rows: tuple[str, str]) -> list[release.Record]:
+def history(*rows: tuple[str, str]) -> list[Record]:
     """Records, oldest first given as (tag, verdict), newest first returned."""
     records = [
         {**TAGGED, "number": n, "tag": tag, "verdict": verdict, "images": {"web": f"web:{tag}@{A}"}}
@@ -388,7 +394,7 @@ def test_where_a_rollback_leads(
     records = history(*rows)
     if told:
         # Written one after the other, as releases are; those of earlier versions do not tell it.
-        written: list[release.Record] = []
+        written: list[Record] = []
         for record in reversed(records):
             written.insert(0, release.placed(record, written))
         records = written
@@ -407,7 +413,7 @@ def test_a_rollback_leads_to_an_earlier_config() -> None:
 
 @pytest.mark.fault("B2")
 def test_forgetting_old_releases_makes_no_way_forward() -> None:
-    written: list[release.Record] = []
+    written: list[Record] = []
     for record in reversed(history(("1", GOOD), ("2", GOOD), ("1", GOOD))):
         written.insert(0, release.placed(record, written))
     assert release.previous_record(written[:2]) is None
@@ -685,19 +691,19 @@ def test_a_canary_of_what_runs_on_every_node() -> None:
 RECORDED = json.loads((Path(__file__).parent / "recorded" / "releases.json").read_text())
 
 
-def recorded(stack: str) -> tuple[list[release.Record], dict[str, dict[str, Any]]]:
+def recorded(stack: str) -> tuple[list[Record], dict[str, dict[str, Any]]]:
     """A stack as a cluster of release 0.1.0's first code had it: its releases and what ran."""
     label = "com.docker.stack.namespace"
     configs = [c for c in RECORDED["configs"] if c["Spec"]["Labels"].get(label) == stack]
     services = [s for s in RECORDED["services"] if s["Spec"]["Labels"].get(label) == stack]
-    return release.read_records(configs), release.running_state(services, stack)
+    return read_records(configs), release.running_state(services, stack)
 
 
 @pytest.mark.parametrize(("stack", "numbers"), [("monsterstack", [1]), ("tiny", [4, 3, 2, 1])])
 def test_releases_of_earlier_versions_are_read(stack: str, numbers: list[int]) -> None:
     records, running = recorded(stack)
     assert [record["number"] for record in records] == numbers
-    current = release.current_record(records)
+    current = current_record(records)
     assert current is not None
     assert current["number"] == numbers[0]
     again = deployable.redeployable(current["compose"])

@@ -10,7 +10,9 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison, refusals
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.next_run import next_run
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import ComposeError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+    ComposeError,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.schedule import (
     LABEL,
     Schedule,

@@ -22,6 +22,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     restarts,
     sequence,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
 from tests.unit.playing import needs_client
 
 HEALTHY = {"condition": "service_healthy"}
@@ -288,7 +289,7 @@ class Cluster:
         self.docker, self.records, self.services = shutil.which("docker"), [], []
 
     def get(self, path, **_query):
-        labels = {history.RELEASE_LABEL: "1"}
+        labels = {RELEASE_LABEL: "1"}
         data = (base64.b64encode(json.dumps(one).encode()) for one in self.records)
         status = {"State": "running", "Timestamp": "2020-01-01T00:00:00Z"}
         task = {"Slot": 1, "NodeID": "n", "DesiredState": "running", "Status": status}

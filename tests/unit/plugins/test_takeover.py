@@ -18,6 +18,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import h
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, logins
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import entries_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+    current_record,
+    read_records,
+)
 
 STACK = "monsterstack"
 
@@ -35,7 +39,7 @@ def of_stack(old: dict[str, Any], kind: str) -> list[dict[str, Any]]:
 
 
 def test_its_releases_are_understood(old: dict[str, Any]) -> None:
-    records = history.read_records(of_stack(old, "configs"))
+    records = read_records(of_stack(old, "configs"))
     assert [(one["number"], one["tag"], one["verdict"]) for one in records] == [
         (1, "1.0", "converged")
     ]
@@ -51,8 +55,8 @@ def test_its_releases_are_understood(old: dict[str, Any]) -> None:
 
 
 def test_its_release_deployed_again_changes_nothing(old: dict[str, Any]) -> None:
-    records = history.read_records(of_stack(old, "configs"))
-    record = history.current_record(records)
+    records = read_records(of_stack(old, "configs"))
+    record = current_record(records)
     assert record
     running = history.running_state(of_stack(old, "services"), STACK)
     plan = entries_of(record["compose"], running, record)
@@ -98,7 +102,7 @@ def test_its_compose_file_is_the_release(old: dict[str, Any]) -> None:
     yaml = pytest.importorskip("yaml")
     text = old["files"]["/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml"]
     services = compose.parse(yaml.safe_load(text)).services
-    [record] = history.read_records(of_stack(old, "configs"))
+    [record] = read_records(of_stack(old, "configs"))
     assert {name: service.image for name, service in services.items()} == record["images"]
 
 

@@ -16,7 +16,8 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import rehearsal
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
 
 PROJECT = Path(__file__).resolve().parents[3]
 RELEASED = "1f23ccce"
@@ -166,7 +167,7 @@ class Swarm:
         about = {"tag": "1", "verdict": "converged", "who": "", "when": "", "secrets": secrets}
         running = records.running_state(self.services, name)
         record = records.make_record(number, name, running, found.compose, None, **about)
-        self.store(f"release{number}", json.dumps(record).encode(), {history.RELEASE_LABEL: ""})
+        self.store(f"release{number}", json.dumps(record).encode(), {RELEASE_LABEL: ""})
         return found
 
     def tasks(self):
