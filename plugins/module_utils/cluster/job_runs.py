@@ -25,6 +25,7 @@ from .job_state import ConflictError, Job, Result, Run, create_config, image_of,
 LOGINS = Path("/usr/local/lib/swarm-jobs/logins.json")
 ENDED = ("complete", "shutdown", "failed", "rejected", "remove", "orphaned")
 CREATE_SECONDS = 100  # the time that a manager has to create the service of a run that it claimed
+CANCEL_ATTEMPTS = 5
 LOG_LINES, LOG_BYTES = 200, 32768
 
 
@@ -145,17 +146,24 @@ def cancel(engine: Engine, services: Sequence[Api], names: Collection[str]) -> d
     runs = {
         item["ID"]: name for item in services if (name := labels_of(item).get(RUN_OF, "")) in names
     }
+    # Each manager's timer can change a job's state between the reading and the saving.
+    for _attempt in range(CANCEL_ATTEMPTS if runs else 0):
+        with suppress(ConflictError):
+            _record_cancellation(engine, names)
+            break
+    for service_id in runs:
+        delete(engine, f"/services/{service_id}")
+    return runs
+
+
+def _record_cancellation(engine: Engine, names: Collection[str]) -> None:
     now = time.time()
-    for job in read_jobs(engine, now) if runs else ():
+    for job in read_jobs(engine, now):
         if job.name in names and job.run_service and (run := job.state.active):
             evaluate(job, engine.get("/tasks"), engine.get("/nodes"), now)
             if job.state.active:
                 run.result, run.ended = Result.CANCELLED, int(now)
-            with suppress(ConflictError):
-                finish(engine, job, run)
-    for service_id in runs:
-        delete(engine, f"/services/{service_id}")
-    return runs
+            finish(engine, job, run)
 
 
 def delete(engine: Engine, path: str) -> None:

@@ -702,7 +702,6 @@ def test_the_report_is_json_and_counts() -> None:
     )
 
 
-@pytest.mark.fault("A1")
 @pytest.mark.parametrize(("job", "errors"), [("shop_tick", 0), ("shop_other", 2)])
 def test_only_a_scheduled_run_may_end_during_the_checkup(job: str, errors: int) -> None:
     cluster, run = Cluster(), Job("shop_tick", "shop").object_name
@@ -715,6 +714,7 @@ def test_only_a_scheduled_run_may_end_during_the_checkup(job: str, errors: int) 
     assert found == [f"w1/{run}"] * errors
 
 
+@pytest.mark.fault("A1")
 def test_a_node_outside_the_swarm_is_one_finding() -> None:
     """Seen after a removal from another computer: the registry's mesh port was a second one."""
     cluster = Cluster()

@@ -221,6 +221,18 @@ def test_a_stop_cancels_the_run_and_a_start_catches_up_on_none(swarm):
     assert swarm.results() == ["cancelled", "running"]
 
 
+def test_a_run_is_cancelled_while_the_timer_counts_a_skipped_time(swarm):
+    def log_during_a_tick(*_request):
+        swarm.tick(20)
+        yield b"sent\n"
+
+    swarm.tick(10)
+    swarm.stream = log_during_a_tick
+    job_runs.cancel(swarm, swarm.get("/services"), ["shop_mail"])
+    swarm.tick(21)
+    assert (swarm.results(), swarm.job().state.runs[0].skipped) == (["cancelled"], 1)
+
+
 @pytest.mark.parametrize("option", ["preview", "from_labels"])
 def test_previews_and_the_jobs_of_swarm_cronjob_do_not_run(option):
     swarm = Swarm(Schedule("@every 10m", **{option: True}))
