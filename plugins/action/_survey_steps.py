@@ -24,6 +24,7 @@ from ..module_utils.model import bundled, registries
 from ..module_utils.model.check_names import rejections
 from ..module_utils.model.definition import FILE, inventory_variable
 from ..module_utils.model.findings import Finding, error
+from ..module_utils.model.references import login_key
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
@@ -361,9 +362,21 @@ class ActionModule(ActionBase):
         stacks = list(map(values.of_host, values["ansible_play_hosts"]))
         self._validate_together({one["stack"]: one["survey_fits"]["services"] for one in stacks})
         traits = [Traits(**one["survey_fits"].get("traits", {})) for one in stacks]
-        independent = are_independent(traits, values["ansible_forks"], context.cluster.stopped)
+        independent = are_independent(
+            traits, values["ansible_forks"], context.cluster.stopped, self._lacks_login()
+        )
         starts_jobs = selects("stack", (), values) and not flag(values, "ansible_check_mode")
         self._result["independent"] = independent and starts_jobs
+
+    def _lacks_login(self) -> bool:
+        """Return whether a release would be the first to log the manager in at a registry."""
+        context, hosts = self._context, self._context.hosts
+        if not hosts.plan["exists"]:
+            return False  # the role registry logs in before the releases
+        others = registries.read_logins(context.values.get("registries") or [])[0]
+        addresses = [context.run.registry, *(one["address"] for one in others)]
+        logged_in = hosts.facts(hosts.plan["primary"]).get("logged_in", ())
+        return any(login_key(address) not in logged_in for address in addresses)
 
     def _validate_together(self, services: dict[str, Any]) -> None:
         """Check the stacks against each other; `services` is from the step `hosts`."""

@@ -334,6 +334,12 @@ job_timer:
   returned: always
   type: bool
   version_added: 0.2.0
+logged_in:
+  description: The registries that have an entry in the user's C(~/.docker/config.json).
+  returned: always
+  type: list
+  elements: str
+  version_added: 1.0.0
 has_schedules:
   description: Whether a service of any stack is a scheduled job.
   returned: with O(services=true) on a manager
@@ -394,6 +400,7 @@ from ..module_utils.engine import (
     backups,
     commands,
     docker_rules,
+    dockerd,
     envelope,
     host,
     host_parsers,
@@ -526,6 +533,13 @@ def job_timer_runs() -> bool | None:
     return commands.run(["systemctl", "is-active", JOB_TIMER.name])[0] == 0
 
 
+def logged_in() -> list[str]:
+    """Return the registries in the Docker client's configuration, without their logins."""
+    config = dockerd.parse_daemon_json(read(Path("~/.docker/config.json").expanduser()))[0]
+    logins = (config or {}).get("auths")
+    return sorted(logins) if isinstance(logins, dict) else []
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -593,6 +607,7 @@ def main() -> None:
         backups=backups.look(),
         metrics_timer=metrics_timer.is_enabled(),
         job_timer=job_timer_runs(),
+        logged_in=logged_in(),
         files=file_hashes(),
         exposed=exposed(),
         hosts=host_parsers.parse_hosts(read("/etc/hosts") or ""),

@@ -27,6 +27,7 @@ class Traits:
     networks: Sequence[str] = ()  # their names in Swarm
     hosts: Sequence[str] = ()  # of its routes
     stays_in_edge: bool = False  # an application that other stacks can call in that network
+    needs_login: bool = False
 
     @classmethod
     def of(cls, inputs: Mapping[str, Any], document: Mapping[str, Any]) -> Traits:
@@ -48,10 +49,13 @@ class Traits:
             for one in services
             if in_edge(networks).intersection(one.networks)
         )
-        return cls(has_steps, bool(inputs["hook_files"]), sorted(names), hosts, stays_in_edge)
+        has_hooks, needs_login = bool(inputs["hook_files"]), bool(inputs.get("needs_login"))
+        return cls(has_steps, has_hooks, sorted(names), hosts, stays_in_edge, needs_login)
 
 
-def are_independent(stacks: Collection[Traits], forks: int, stopped: Collection[str]) -> bool:
+def are_independent(
+    stacks: Collection[Traits], forks: int, stopped: Collection[str], lacks_login: bool = False
+) -> bool:
     """Return whether the strategy `free` is both useful and safe for these stacks."""
     users = Counter(name for stack in stacks for name in stack.networks)
     shared = [name for name, count in users.items() if count > 1]
@@ -67,4 +71,6 @@ def are_independent(stacks: Collection[Traits], forks: int, stopped: Collection[
         # A smoke test occupies a fork until the edge's release ends, and a stopped edge has none.
         and forks >= len(stacks)
         and EDGE not in stopped
+        # docker_login rewrites config.json in place, and `throttle` does not span two includes.
+        and not (lacks_login and any(stack.needs_login for stack in stacks))
     )

@@ -1,6 +1,7 @@
 """In one site.yml, a stack waits for the edge, and not for another stack's jobs."""
 
 import json
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
@@ -154,3 +155,25 @@ def test_a_stack_waits_for_the_edge_and_for_no_other_job(tmp_path, monkeypatch):
     checks = [one for one in done.calls if one["module"].endswith(("_verdict", "http_smoke"))]
     order = [call["host"].removeprefix("stack ") for call in checks]
     assert order == ["blog", "edge", "blog", "shop", "shop"], done.output
+
+
+@pytest.mark.parametrize("others", [[], ["https://index.docker.io/v1/"]], ids=["missing", "stored"])
+def test_stacks_are_released_together_while_a_login_is_missing(tmp_path, monkeypatch, others):
+    facts = partial(recordings.info, logged_in=["registry.test:5443", *others])
+    monkeypatch.setattr(recordings, "info", facts)
+    text = json.dumps({"services": {name: {"image": "web:1"} for name in ("web", "migrate")}})
+    (tmp_path / "stacks/blog").mkdir(parents=True)
+    (tmp_path / "stacks/blog/stack.yml").write_text(text)
+    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    survey["vars"] = {**recordings.AS_SITE[0]["vars"], "survey_stacks": True}
+    check = {"that": f"survey_together.independent == {bool(others)}"}
+    each_stack["tasks"].append({"ansible.builtin.assert": check})
+    done = recordings.release(
+        tmp_path,
+        [survey, each_stack],
+        files={"stack.yml": text, "definition.yml": "stack_definition: {before: [migrate]}"},
+        stacks=["shop", "blog"],
+        registry_host="registry.test",
+        registries=[{"address": "docker.io", "username": "ann", "password": "secret"}],
+    )
+    assert done.code == 0, done.output
