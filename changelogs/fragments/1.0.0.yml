@@ -72,6 +72,7 @@ bugfixes:
   - Docker 29.8 - preflight no longer rejects a stack's own ports, and accepts nftables where Docker does.
   - Edge - an application's 502 and 504 reach the client unchanged, and the request is not repeated. Its security headers are kept.
   - Hosts - Rocky Linux and AlmaLinux 10 get ``kernel-modules-extra`` only if they need it, and keepalived's check uses a path that SELinux allows.
+  - Hosts - ``site.yml`` starts the virtual IP's services and the timers of backups, jobs and metrics if they are stopped or disabled.
   - Monitoring - Grafana accepts a password with ``$``, Portainer always finds its agents, and ``NodeDown`` stays on during a leader election.
   - Networks - a node no longer rejects an overlay network's tasks after a restart of Docker.
   - Networks - idle TCP connections last for 3 hours instead of 15 minutes. ``docker_engine_idle_timeout`` sets the time.

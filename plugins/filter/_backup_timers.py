@@ -11,7 +11,7 @@ version_added: 0.1.0
 author: The monsterstack.swarm contributors (@monsterstack)
 description:
   - Validates the inputs of the role C(volume_backup), and compares them with a host's files.
-positional: _input, host, wanted
+positional: _input, host, wanted, stopped
 options:
   _input:
     description: The C(files) of P(monsterstack.swarm.host_info#module).
@@ -25,6 +25,10 @@ options:
     description: The role's inputs.
     type: dict
     required: true
+  stopped:
+    description: The C(stopped_units) of P(monsterstack.swarm.host_info#module).
+    type: list
+    elements: str
 """
 
 RETURN = r"""
@@ -34,14 +38,16 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from ..module_utils.cluster import backup_timers
 
 
-def plan(files: Mapping[str, str], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
-    return backup_timers.plan(host, files, backup_timers.Wanted(**wanted))
+def plan(
+    files: Mapping[str, str], host: str, wanted: Mapping[str, Any], stopped: Collection[str] = ()
+) -> dict[str, Any]:
+    return backup_timers.plan(host, files, backup_timers.Wanted(**wanted), stopped)
 
 
 class FilterModule:

@@ -334,6 +334,12 @@ job_timer:
   returned: always
   type: bool
   version_added: 0.2.0
+stopped_units:
+  description: The installed services and timers of the roles that are stopped, failed or disabled.
+  returned: always
+  type: list
+  elements: str
+  version_added: 1.0.0
 logged_in:
   description: The registries that have an entry in the user's C(~/.docker/config.json).
   returned: always
@@ -423,6 +429,15 @@ HOSTS_TEMPLATES = {
 }
 FIREWALL_UNIT = Path("/etc/systemd/system/monsterstack-swarm-firewall.service")
 JOB_TIMER = Path("/etc/systemd/system/swarm-jobs.timer")
+# The idle timeout and the firewall have their own facts.
+UNITS = (
+    "edge-health.service",
+    "keepalived.service",
+    JOB_TIMER.name,
+    f"{metrics_timer.NAME}.timer",
+    f"{workarounds.NAME}.service",
+    *(backups.unit(job, "timer") for job in backups.JOBS),
+)
 # The files that the roles keep on a host, apart from daemon.json.
 WRITTEN_BY_ROLES = (
     "/etc/docker/certs.d/*/ca.crt",
@@ -533,6 +548,20 @@ def job_timer_runs() -> bool | None:
     return commands.run(["systemctl", "is-active", JOB_TIMER.name])[0] == 0
 
 
+def stopped_units() -> list[str]:
+    """Return those of UNITS that are installed, but do not run now or after a reboot."""
+    wanted = "--property=Id,LoadState,ActiveState,UnitFileState"
+    output = commands.run(["systemctl", "show", wanted, *UNITS])[1]
+    return [
+        unit["Id"]
+        for unit in map(dockerd.parse_unit, output.split("\n\n"))
+        if unit.get("LoadState") == "loaded"
+        and (
+            unit["ActiveState"] in ("inactive", "failed") or unit.get("UnitFileState") == "disabled"
+        )
+    ]
+
+
 def logged_in() -> list[str]:
     """Return the registries in the Docker client's configuration, without their logins."""
     config = dockerd.parse_daemon_json(read(Path("~/.docker/config.json").expanduser()))[0]
@@ -607,6 +636,7 @@ def main() -> None:
         backups=backups.look(),
         metrics_timer=metrics_timer.is_enabled(),
         job_timer=job_timer_runs(),
+        stopped_units=stopped_units(),
         logged_in=logged_in(),
         files=file_hashes(),
         exposed=exposed(),

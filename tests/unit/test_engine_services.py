@@ -7,6 +7,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     idle,
     metrics_timer,
 )
+from ansible_collections.monsterstack.swarm.plugins.modules import host_info
 
 IDLE, TIMER = "monsterstack-swarm-idle-timeout.service", "swarm-metrics.timer"
 RESTART = "restart swarm-missed-stops.service"
@@ -28,3 +29,20 @@ def test_only_outdated_units_are_written_and_started(due, commands):
     )
     assert list(services.files) == due.split()
     assert services.commands == [["systemctl", *command.split()] for command in commands]
+
+
+def test_stopped_failed_and_disabled_units_are_reported(monkeypatch):
+    units = [
+        ("running", "loaded", "active", "static"),
+        ("restarting", "loaded", "activating", "enabled"),
+        ("missing", "not-found", "inactive", ""),
+        ("stopped", "loaded", "inactive", "static"),
+        ("failed", "loaded", "failed", "enabled"),
+        ("disabled", "loaded", "active", "disabled"),
+    ]
+    block = "Id={}\nLoadState={}\nActiveState={}\nUnitFileState={}\n"
+    output = "\n".join(block.format(*unit) for unit in units)
+    monkeypatch.setattr(host_info.commands, "run", lambda _command: (0, output, ""))
+    assert host_info.stopped_units() == ["stopped", "failed", "disabled"]
+    output = ""  # without systemd
+    assert host_info.stopped_units() == []

@@ -65,3 +65,19 @@ def test_only_changed_files_are_written_and_only_with_systemd():
     assert workarounds.plan(seen, {"a.py": "1"}) == {}
     assert workarounds.plan(seen, {"a.py": "2"}) == {f"{workarounds.FOLDER}/a.py": "2"}
     assert workarounds.plan({"metrics_timer": None, "files": {}}, {"a.py": "1"}) == {}
+
+
+@pytest.mark.parametrize(
+    ("behind", "running", "starts"),
+    [(1, True, True), (0, True, False), (1, False, False)],
+    ids=["old engine", "fixed engine", "stopped engine"],
+)
+def test_a_stopped_service_is_started_where_it_has_work(program, behind, running, starts):
+    texts = workarounds.plan({"metrics_timer": False, "files": {}}, {"a.py": "1"})
+    seen = {
+        "metrics_timer": True,
+        "files": {path: sha256(text) for path, text in texts.items()},
+        "engine": {"running": running, "version": f"{program.FIXED_IN - behind}.1.5+dfsg1"},
+        "stopped_units": ["swarm-missed-stops.service"],
+    }
+    assert list(workarounds.plan(seen, {"a.py": "1"})) == ([workarounds.UNIT] if starts else [])

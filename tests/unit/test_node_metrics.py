@@ -37,6 +37,11 @@ def test_only_a_missing_or_outdated_timer_is_installed(enabled, files, has_work)
     assert bool(metrics_timer.plan({"metrics_timer": enabled, "files": files}).files) is has_work
 
 
+def test_a_stopped_timer_is_started():
+    seen = {"metrics_timer": True, "files": HASHES, "stopped_units": ["swarm-metrics.timer"]}
+    assert metrics_timer.plan(seen).files
+
+
 def test_a_dry_run_reports_the_missing_drop_in_and_timer(tmp_path):
     facts = machine("m1", "c1", daemon_json="{}", files={}, python_libraries={}, commands={})
     inputs = {"docker_engine_idle_timeout": 0, "docker_engine_firewall_data_port": 4789}

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..engine.backups import unit
 from ..model import mounts
 from ..model.text import sha256
 
@@ -89,10 +90,12 @@ def problems(wanted: Wanted) -> list[str]:
     return [f"volume_backup_{name}: {text}" for name, text in found.items()]
 
 
-def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
+def plan(
+    host: str, there: Mapping[str, str], wanted: Wanted, stopped: Collection[str] = ()
+) -> dict[str, Any]:
     """Return the role's work on a node; `there` has the SHA-256 of its files by path.
 
-    The result's `config` holds the repository's password.
+    `stopped` names its stopped units. The result's `config` holds the repository's password.
     """
     if refusals := problems(wanted):
         return {"work": False, "refusals": refusals}
@@ -125,6 +128,8 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
     }
     digest = sha256(_as_json([config, timers, wanted.timeout, sorted(wanted.sources)]))
     outdated = there.get(DONE) != sha256(digest) or there.get(CONFIG) != sha256(config)
+    jobs = [job for job, schedule in timers.items() if schedule]
+    outdated |= any(unit(job, "timer") in stopped for job in jobs)
     # A file for each stack, because a run may be about one stack alone. No file means no commands.
     texts = {name: _as_json(entries) for name, entries in wanted.stacks.items()}
     stacks = {
@@ -137,7 +142,7 @@ def plan(host: str, there: Mapping[str, str], wanted: Wanted) -> dict[str, Any]:
         "outdated": outdated,
         "config": config,
         "timers": timers,
-        "jobs": [job for job, schedule in timers.items() if schedule],
+        "jobs": jobs,
         "digest": digest,
         "stacks": stacks,
     }

@@ -148,7 +148,7 @@ def plan_services(
         commands.append(["systemctl", "daemon-reload"])
     if workaround_files:
         commands.append(["systemctl", "restart", f"{workarounds.NAME}.service"])
-    # The workarounds come last, because a later run judges them by their files alone.
+    # The workarounds come last, because a later run cannot tell which version of them runs.
     return Services({**idle_files, **metrics.files, **workaround_files}, commands)
 
 

@@ -75,4 +75,5 @@ def plan(seen: Api) -> Plan:
     files[f"{UNITS}/{NAME}.service"] = _HEADER + _SERVICE.format(folder=FOLDER, python=python)
     files[f"{UNITS}/{NAME}.timer"] = _HEADER + _TIMER
     is_written = all(seen["files"].get(path) == sha256(text) for path, text in files.items())
-    return Plan() if is_written and seen["metrics_timer"] else Plan(files)
+    runs = seen["metrics_timer"] and f"{NAME}.timer" not in seen.get("stopped_units", ())
+    return Plan() if is_written and runs else Plan(files)

@@ -15,6 +15,7 @@ FOLDER = f"/usr/local/lib/{NAME}"
 UNIT = f"/etc/systemd/system/{NAME}.service"
 DROP_IN = "/etc/systemd/system/docker.service.d/swarm-workarounds.conf"
 WRITTEN = (f"{FOLDER}/*.py", UNIT, DROP_IN)
+FIXED_IN = 29  # From this version of Docker on, the service ends at once.
 # Docker moves an overlay's link to the host's namespace before it deletes it. An engine that exits
 # between those steps leaves the link behind, and the next one rejects every task in that network
 # with "error creating vxlan interface: file exists". A link in use is in its network's namespace.
@@ -52,11 +53,20 @@ CapabilityBoundingSet=CAP_SYS_ADMIN CAP_NET_ADMIN CAP_DAC_READ_SEARCH
 def plan(seen: Api, sources: Mapping[str, str]) -> dict[str, str]:
     """Return the contents of the files that are missing or outdated on a host, by path.
 
-    `seen` is host_info's result. `sources` has the service's Python files, by name.
+    `seen` is host_info's result. `sources` has the service's Python files, by name. A stopped
+    service's unit counts as outdated, so that the role starts it.
     """
     if not sources or seen.get("metrics_timer") is None:  # That fact is None without systemd.
         return {}
     python = lasting_python(seen.get("python_path", ""))
     files = {f"{FOLDER}/{name}": text for name, text in sources.items()}
     files |= {UNIT: _UNIT_TEXT.format(python=python, folder=FOLDER), DROP_IN: _DROP_IN_TEXT}
-    return {path: text for path, text in files.items() if seen["files"].get(path) != sha256(text)}
+    found = {**seen["files"], UNIT: None} if _needs_start(seen) else seen["files"]
+    return {path: text for path, text in files.items() if found.get(path) != sha256(text)}
+
+
+def _needs_start(seen: Api) -> bool:
+    if f"{NAME}.service" not in seen.get("stopped_units", ()) or not seen["engine"]["running"]:
+        return False  # A stopped engine starts the service with itself.
+    major = str(seen["engine"]["version"]).partition(".")[0]
+    return major.isdecimal() and int(major) < FIXED_IN

@@ -29,7 +29,8 @@ __volume_backup_wanted:
   sources: "{{ query('ansible.builtin.file', *(__volume_backup_package
     + query('ansible.builtin.fileglob', role_path ~ '/templates/*', role_path ~ '/files/*.py'))) }}"
 # module_utils/cluster/backup_timers.py
-__volume_backup_plan: "{{ volume_backup_host_info.files | monsterstack.swarm._backup_timers(inventory_hostname, __volume_backup_wanted) }}"
+__volume_backup_plan: "{{ volume_backup_host_info.files | monsterstack.swarm._backup_timers(inventory_hostname, __volume_backup_wanted,
+  volume_backup_host_info.stopped_units | default([])) }}"
 
 # For monsterstack.swarm.work_plan. The plan is looked up, so that it costs nothing without a repository.
 volume_backup_needs: "{{ lookup('ansible.builtin.vars', '__volume_backup_plan') if volume_backup_repository

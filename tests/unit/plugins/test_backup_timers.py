@@ -52,6 +52,13 @@ def test_an_interrupted_or_edited_installation_is_repeated(lost):
     assert plan(installed() | {lost: sha256("")})["outdated"]
 
 
+@pytest.mark.parametrize(("job", "outdated"), [("backup", True), ("drill", False)])
+def test_a_stopped_timer_is_started_only_if_it_has_a_schedule(job, outdated):
+    stopped = [f"swarm-backup@{job}.timer"]
+    found = backup_timers.plan("m1", installed(), backup_timers.Wanted(**GOOD), stopped)
+    assert found["outdated"] is outdated
+
+
 def test_the_first_node_alone_prunes_and_goes_first():
     first, second = plan(), plan(host="w1")
     assert (first["jobs"], second["jobs"]) == (["backup", "prune"], ["backup"])
