@@ -67,6 +67,11 @@ options:
     description: Whether the stack is a further instance of another one.
     type: bool
     default: false
+  is_restore:
+    description: Whether the run restored an archive, so that a stack without a record is not new.
+    type: bool
+    default: false
+    version_added: 1.0.0
   dry:
     description: Whether this is a dry run, of which no line may say that something was released.
     type: bool

@@ -98,12 +98,14 @@ def release_summary(
     passwords: Mapping[str, str] | None = None,
     differs: bool = True,
     scheduled: Container[str] = (),
+    is_restore: bool = False,
 ) -> list[str]:
     """Return a run's last lines: services with placement and digests, addresses, and kept values. A
     dry run describes what runs now. `deployed` means that the run changed and listed services.
     `files` is stack_inputs' result for a plain stack file, whose port need not serve HTTP.
     `passwords` says where each secret of the stack's links is stored. `differs` means that a dry
-    run found changes, and `scheduled` names the services that run on a schedule."""
+    run found changes, and `scheduled` names the services that run on a schedule. `is_restore`
+    means that the run restored an archive."""
     files, nodes = files or {}, list(nodes)
     zones: dict[str, str] = {}
     addresses: list[str] = []
@@ -119,6 +121,8 @@ def release_summary(
         good = (running.get("current") or {}).get("tag")
         now = f"the last good release is {good}" if good else "there is no good release yet"
         ended = f"dry run, {'the stack' if differs else 'nothing'} would change; {now}"
+    elif is_restore and not running.get("current"):
+        ended = f"{result['verdict']} (tag {tag}, deployed after the restore)"
     else:
         ended = f"{result['verdict']} ({_changes(running, tag, asked, deployed)})"
     lines = [f"stack {stack}, release {tag}: {ended}"]

@@ -14,6 +14,7 @@
         or (stack_plan.work.prepare.databases | default(false) and stack_provided.changed | default(false)) }}"
       scheduled: "{{ stack_plan.request.config.schedule | default({}) | list }}"
       is_instance: "{{ __instance }}"
+      is_restore: "{{ archive_opened is defined }}"
     images: "{{ stack_plan.request.config.images if stack_plan is defined else images_resolved | default(__inputs.known) }}"
     sources: "{{ images_sources_dir if __release_builds else '' }}"
     waiting: "{{ stack_plan.waiting | default([]) }}"

@@ -110,6 +110,11 @@ def test_release_summary(current: dict[str, Any] | None, asked: bool, text: str)
     assert lines[-1] == "on every node: http://192.0.2.1:80/  http://w1:80/"
 
 
+def test_a_restored_stack_without_a_record_is_not_called_new() -> None:
+    lines = release_summary(RESULT, "shop", "1.0", False, {}, HOSTS, HOSTS, 80, {}, is_restore=True)
+    assert "first release" not in lines[0]
+
+
 @pytest.mark.fault("B1")
 def test_release_summary_says_that_services_were_put_right() -> None:
     """Seen: another run had changed them half-way, and this one said that it had kept what runs."""
