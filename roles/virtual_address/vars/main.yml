@@ -62,7 +62,7 @@ __virtual_address_there: "{{ virtual_address_host_info.files }}"
 __virtual_address_differs: "{{ lookup('ansible.builtin.vars', '__virtual_address_outdated') if __virtual_address_member
   else __virtual_address_done in __virtual_address_there }}"
 __virtual_address_outdated: "{{ __virtual_address_there[__virtual_address_done] | default('') != __virtual_address_done_text | hash('sha256')
-  or virtual_address_host_info.stopped_units | default([]) | intersect(['edge-health.service', 'keepalived.service']) | length > 0
+  or virtual_address_host_info.stopped_units | default([]) | select('in', ['edge-health.service', 'keepalived.service']) | length > 0
   or __virtual_address_there[__virtual_address_config] | default('') != __virtual_address_texts[__virtual_address_config] | hash('sha256') }}"
 
 # For monsterstack.swarm.work_plan. The rest is looked up, because it reads all nodes.
