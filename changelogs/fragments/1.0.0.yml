@@ -73,6 +73,7 @@ bugfixes:
   - Edge - an application's 502 and 504 reach the client unchanged, and the request is not repeated. Its security headers are kept.
   - Hosts - Rocky Linux and AlmaLinux 10 get ``kernel-modules-extra`` only if they need it, and keepalived's check uses a path that SELinux allows.
   - Hosts - ``site.yml`` starts the virtual IP's services and the timers of backups, jobs and metrics if they are stopped or disabled.
+  - Hosts - on Python 3.9, a port that a firewall filters between the nodes no longer fails a smoke test.
   - Monitoring - Grafana accepts a password with ``$``, Portainer always finds its agents, and ``NodeDown`` stays on during a leader election.
   - Networks - a node no longer rejects an overlay network's tasks after a restart of Docker.
   - Networks - idle TCP connections last for 3 hours instead of 15 minutes. ``docker_engine_idle_timeout`` sets the time.
@@ -83,5 +84,6 @@ bugfixes:
   - Releases - a start-first service stays on as many nodes and in as many zones as before.
   - Releases - an unreachable node no longer fails a stack operation that succeeded. A whole ``site.yml`` still exits with 4.
   - Releases - no request is lost when an engine before Docker 29 misses that a task is stopping.
+  - Scheduled jobs - the doctor reports no error for a run that ends during its checks, or that a stop of the stack cancelled.
   - Stacks - ``routes``, ``links``, ``config_folders`` and ``strict_env`` of ``definition.yml`` can each be one template.
   - Teardown - a rejected one keeps the maintenance page.
