@@ -564,7 +564,7 @@ def stopped_units() -> list[str]:
 
 def logged_in() -> list[str]:
     """Return the registries in the Docker client's configuration, without their logins."""
-    config = dockerd.parse_daemon_json(read(Path("~/.docker/config.json").expanduser()))[0]
+    config = dockerd.parse_daemon_json(read(Path.home() / ".docker/config.json"))[0]
     logins = (config or {}).get("auths")
     return sorted(logins) if isinstance(logins, dict) else []
 
