@@ -369,7 +369,7 @@ class ActionModule(ActionBase):
         self._result["independent"] = independent and starts_jobs
 
     def _lacks_login(self) -> bool:
-        """Return whether a release would be the first to log the manager in at a registry."""
+        """Return whether the deploying manager still needs `docker login` for any registry."""
         context, hosts = self._context, self._context.hosts
         if not hosts.plan["exists"]:
             return False  # the role registry logs in before the releases

@@ -429,7 +429,8 @@ HOSTS_TEMPLATES = {
 }
 FIREWALL_UNIT = Path("/etc/systemd/system/monsterstack-swarm-firewall.service")
 JOB_TIMER = Path("/etc/systemd/system/swarm-jobs.timer")
-# The idle timeout and the firewall have their own facts.
+# The systemd units that site.yml starts again if they are stopped. The units of the idle timeout
+# and the firewall are not listed, because other facts report their state.
 UNITS = (
     "edge-health.service",
     "keepalived.service",
@@ -549,7 +550,7 @@ def job_timer_runs() -> bool | None:
 
 
 def stopped_units() -> list[str]:
-    """Return those of UNITS that are installed, but do not run now or after a reboot."""
+    """Return the names of the installed UNITS that are stopped, failed or disabled."""
     wanted = "--property=Id,LoadState,ActiveState,UnitFileState"
     output = commands.run(["systemctl", "show", wanted, *UNITS])[1]
     return [
@@ -563,7 +564,7 @@ def stopped_units() -> list[str]:
 
 
 def logged_in() -> list[str]:
-    """Return the registries in the Docker client's configuration, without their logins."""
+    """Return the addresses of the registries that this user is logged in to."""
     config = dockerd.parse_daemon_json(read(Path.home() / ".docker/config.json"))[0]
     logins = (config or {}).get("auths")
     return sorted(logins) if isinstance(logins, dict) else []

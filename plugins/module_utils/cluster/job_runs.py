@@ -146,7 +146,7 @@ def cancel(engine: Engine, services: Sequence[Api], names: Collection[str]) -> d
     runs = {
         item["ID"]: name for item in services if (name := labels_of(item).get(RUN_OF, "")) in names
     }
-    # Each manager's timer can change a job's state between the reading and the saving.
+    # Retry after a conflict, because the managers' timers write the same job state.
     for _attempt in range(CANCEL_ATTEMPTS if runs else 0):
         with suppress(ConflictError):
             _record_cancellation(engine, names)

@@ -148,7 +148,8 @@ def plan_services(
         commands.append(["systemctl", "daemon-reload"])
     if workaround_files:
         commands.append(["systemctl", "restart", f"{workarounds.NAME}.service"])
-    # The workarounds come last, because a later run cannot tell which version of them runs.
+    # Write the workarounds' files last. If a run is interrupted between writing them and the
+    # restart, the next run sees current files and leaves the old program running.
     return Services({**idle_files, **metrics.files, **workaround_files}, commands)
 
 

@@ -25,7 +25,7 @@ def check_discovery(case: Case, explained: Explained) -> list[Finding]:
         for host in case.hosts
     }
     ids = {task["id"] for task in case.status.get("tasks") or [] if task["state"] == "running"}
-    # A scheduled run has no clients, and may end between its listing and its probe.
+    # Skip the runs of scheduled jobs: no client calls them, and they may exit during this check.
     runs = {Job(row["name"], stack="").object_name for row in case.status.get("jobs") or []}
     # If no node knows a task, the service is reported: restarting a node would not help.
     unknown = _unknown_tasks(case)

@@ -88,6 +88,6 @@ def _read_node(listed: Api) -> Node:
 
 def _is_local(mount: mounts.Mount) -> bool:
     """Return whether a service writes to the node's own disk through this mount."""
-    # Mount.is_shared needs the option `o`, which the topology omits.
+    # The topology omits a volume's mount flags (`o: bind`), so only its path shows shared storage.
     is_shared = mounts.is_within(mount.path or mount.options.get("device", ""), mounts.SHARED_ROOT)
     return not (mount.read_only or mount.name.endswith(".sock") or mount.is_remote or is_shared)
