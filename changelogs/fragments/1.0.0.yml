@@ -73,6 +73,8 @@ bugfixes:
   - Edge - an application's 502 and 504 reach the client unchanged, and the request is not repeated. Its security headers are kept.
   - Hosts - Rocky Linux and AlmaLinux 10 get ``kernel-modules-extra`` only if they need it, and keepalived's check uses a path that SELinux allows.
   - Hosts - ``site.yml`` starts the virtual IP's services and the timers of backups, jobs and metrics if they are stopped or disabled.
+  - Hosts - after the loss of a node or a network outage, NFS no longer blocks files and folders for 90 s. ``site.yml`` turns the server's
+    delegations off with ``fs.leases-enable = 0``.
   - Hosts - on Python 3.9, a port that a firewall filters between the nodes no longer fails a smoke test.
   - Monitoring - Grafana accepts a password with ``$``, Portainer always finds its agents, and ``NodeDown`` stays on during a leader election.
   - Networks - a node no longer rejects an overlay network's tasks after a restart of Docker.

@@ -448,6 +448,7 @@ WRITTEN_BY_ROLES = (
     "/etc/monsterstack-swarm-firewall.nft",
     "/etc/monsterstack-swarm-registry",
     "/etc/monsterstack-swarm-storage*",
+    "/etc/sysctl.d/60-monsterstack-swarm-nfs.conf",
     "/etc/systemd/system/mnt-shared.*mount",
     "/etc/swarm-backup/config.json",
     "/etc/swarm-backup/installed",

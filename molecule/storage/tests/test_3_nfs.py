@@ -2,8 +2,6 @@
 
 import contextlib
 
-import pytest
-
 from tests.machines.cluster import cluster, note, until
 from tests.machines.storage import FILL, LISTING, lose_power, pins, service
 
@@ -20,15 +18,6 @@ def dead_server():
         yield
     finally:
         cluster().managers[0].run(f"iptables -D {rule}")
-
-
-@pytest.fixture
-def writable_again():
-    """After an outage the server can hold writes back for a lease of 90 s, counted from the first
-    one. The next test must not meet that."""
-    yield
-    for node in cluster().nodes:
-        node.run("f=$(mktemp -p /mnt/shared) && rm $f", seconds=300)
 
 
 def test_the_folder_is_exported_to_the_nodes_alone():
@@ -55,7 +44,19 @@ def test_a_volume_moves_to_nfs_and_survives_the_loss_of_its_node(make_stack):
     note("storage", "power loss with NFS", seconds=lose_power(stack))
 
 
-@pytest.mark.usefixtures("writable_again")
+def test_an_unreachable_node_blocks_no_file_that_it_has_used(undo):
+    server, (lost, other) = cluster().managers[0], cluster().workers
+    folder = "/mnt/shared/used"
+    lost.run(f"mkdir {folder} && cd {folder} && echo a >file && cat file && ls -l")
+    undo(lost.run, f"rm -r {folder}")
+    rule = f"INPUT -s {lost.address} -p tcp --dport 2049 -j DROP"
+    server.run(f"iptables -I {rule}")
+    undo(server.run, f"iptables -D {rule}")
+    # The limit is half of the server's lease time, for which a delegation would block.
+    write = f"cd {folder} && echo b >>file && touch new && cat file"
+    assert other.run(f"timeout --signal=KILL 45 sh -c '{write}'").split() == ["a", "b"]
+
+
 def test_a_dead_server_rejects_releases_and_hangs_nothing(make_stack):
     stack, server = make_stack("dead"), cluster().managers[0]
     server.run("mkdir -p /srv/shared/dead/own")

@@ -16,9 +16,11 @@ from ..model.text import sha256
 MOUNT = "/etc/systemd/system/mnt-shared.mount"
 AUTOMOUNT = "/etc/systemd/system/mnt-shared.automount"
 EXPORTS = "/etc/exports.d/monsterstack-swarm.exports"
+SYSCTL = "/etc/sysctl.d/60-monsterstack-swarm-nfs.conf"
 # SOURCE is written first and DONE last, so an interrupted run is repeated.
 SOURCE = "/etc/monsterstack-swarm-storage-source"
 DONE = "/etc/monsterstack-swarm-storage"
+WRITTEN = (MOUNT, AUTOMOUNT, EXPORTS, SYSCTL, DONE, SOURCE)
 HEAD = "# Written by monsterstack.swarm: edits are lost with its next run.\n"
 # (client package, server package) by storage type and package manager.
 PACKAGES = {
@@ -94,6 +96,9 @@ def files(host: str, wanted: Wanted) -> dict[str, str]:
         # Docker changes the owner of a new volume as root.
         rules = (f"{one}(rw,sync,no_subtree_check,no_root_squash)" for one in wanted.nodes.values())
         found[EXPORTS] = f"{HEAD}{wanted.path} {' '.join(rules)}\n"
+        # Without leases the server grants no delegations. An unreachable node cannot return one,
+        # which blocks that file or folder for all other nodes for 90 s or more.
+        found[SYSCTL] = f"{HEAD}fs.leases-enable = 0\n"
     if not wanted.kind or host not in wanted.nodes:
         return found
     others = ":".join(wanted.addresses[1:])
@@ -122,9 +127,7 @@ def plan(host: str, seen: Mapping[str, Any], wanted: Wanted) -> dict[str, Any]:
     source = f"{wanted.kind} {wanted.source}" if wanted.kind else ""
     done = sha256(json.dumps([texts, wanted.addresses, sorted(wanted.nodes.values())]))
     every = {**texts, SOURCE: source, DONE: done} if wanted.kind else {}
-    obsolete = [
-        p for p in (MOUNT, AUTOMOUNT, EXPORTS, DONE, SOURCE) if p in there and p not in every
-    ]
+    obsolete = [path for path in WRITTEN if path in there and path not in every]
     moves = SOURCE in there and there[SOURCE] != sha256(source)
     used = [name for name in seen.get("volumes") or () if name.endswith(SHARED)]
     if moves and used and not wanted.force:

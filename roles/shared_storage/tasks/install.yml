@@ -23,7 +23,7 @@
 - name: Install | Install the packages
   ansible.builtin.import_tasks: packages.yml
 
-- name: Install | Write the mount units and exports
+- name: Install | Write the mount units and the server's settings
   ansible.builtin.copy:
     content: "{{ item.value }}"
     dest: "{{ item.key }}"

@@ -50,5 +50,5 @@
   ansible.builtin.command:  # the module file would set the mode of a folder that exists
     argv: [mkdir, -p, "{{ item }}"]
     creates: "{{ item }}"
-  loop: "{{ [shared_storage_path] + (['/etc/exports.d'] if shared_storage_type == 'nfs' else []) }}"
+  loop: "{{ [shared_storage_path] + (['/etc/exports.d', '/etc/sysctl.d'] if shared_storage_type == 'nfs' else []) }}"
   when: __shared_storage_plan.serves

@@ -3,12 +3,14 @@
 import hashlib
 import threading
 from dataclasses import replace
+from fnmatch import fnmatch
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import storage
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall, peer_rules
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_probe
+from ansible_collections.monsterstack.swarm.plugins.modules import host_info
 
 NODES = {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}
 NFS = storage.Wanted("nfs", ["m1"], nodes=NODES)
@@ -66,7 +68,21 @@ def test_the_storage_does_not_change_under_its_volumes(after):
     unused = storage.plan("m1", installed("m1", NFS, ["s_data"]), after)
     for plan in (forced, unused):
         assert (plan["refusals"], plan["unmounts"]) == ([], True)
-        assert (storage.EXPORTS in plan["obsolete"]) == (after.kind != "nfs")
+        for path in (storage.EXPORTS, storage.SYSCTL):
+            assert (path in plan["obsolete"]) == (after.kind != "nfs")
+
+
+@pytest.mark.parametrize(("host", "work"), [("m1", True), ("w1", False)])
+def test_only_the_server_turns_delegations_off_and_nothing_is_unmounted(host, work):
+    seen = installed(host, NFS, ["s_data-shared"])
+    seen["files"].pop(storage.SYSCTL, None)
+    plan = storage.plan(host, seen, NFS)
+    assert (plan["work"], plan["unmounts"], plan["refusals"]) == (work, False, [])
+
+
+@pytest.mark.parametrize("path", storage.WRITTEN)
+def test_host_info_reports_each_written_file(path):
+    assert any(fnmatch(path, pattern) for pattern in host_info.WRITTEN_BY_ROLES)
 
 
 @pytest.mark.parametrize(
