@@ -1,4 +1,4 @@
 ---
-# Monitoring, the map, stats.yml and Portainer: what they show, what they reject, and which failures reach a receiver.
+# Monitoring, the map, stats.yml and Portainer behind the edge: what they show, and to whom.
 scenario:
   test_sequence: [destroy, syntax, create, converge, verify, destroy]

@@ -1,8 +1,8 @@
 ---
-# Three managers, so that a quorum can be at risk and be lost.
+# On three managers, the idle tasks of these five stacks would use up two slow cores.
 managers:
   hosts:
     m1: {ansible_host: 198.18.30.11, zone: a}
-    m2: {ansible_host: 198.18.30.12, zone: b}
-    # Prometheus is kept away from the registry and from the manager that Ansible works through.
-    m3: {ansible_host: 198.18.30.13, zone: c, node_labels: {monitoring.data: "true"}}
+workers:
+  hosts:
+    w1: {ansible_host: 198.18.30.12, zone: b, node_labels: {monitoring.data: "true"}}

@@ -1,0 +1,5 @@
+---
+lab_name: alerts
+lab_subnet: 198.18.35.0/24
+lab_mirror: 198.18.35.1:5000
+lab_memory: 1600

@@ -1,0 +1,2 @@
+---
+stacks: [monsterstack, monitoring, map]
