@@ -1,4 +1,4 @@
-"""The interfaces of the scenario monitoring as a client sees them, and a receiver of its alerts."""
+"""The interfaces of the monitoring stacks as a client sees them, and a receiver of alerts."""
 
 from __future__ import annotations
 
@@ -16,6 +16,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
+
+import pytest
 
 from tests.machines.cluster import Node, Run, cluster, until
 
@@ -49,9 +51,8 @@ def has_edge() -> bool:
 
 
 def play(playbook: str, *flags: str, **variables: Any) -> Run:
-    """Runs a playbook for the cluster without the edge and Portainer."""
-    given = {"stacks": ["monsterstack", "monitoring", "map"], **variables}
-    return cluster().playbook(playbook, *flags, "-e", json.dumps(given))
+    """Run a playbook with extra variables."""
+    return cluster().playbook(playbook, *flags, "-e", json.dumps(variables))
 
 
 def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, bytes]:
@@ -63,8 +64,8 @@ def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, byte
     if login:
         headers["Authorization"] = "Basic " + base64.b64encode(f"admin:{login}".encode()).decode()
     with contextlib.closing(http.client.HTTPConnection(host)) as connection:
-        port = 443 if has_edge() else PORTS[name]
-        connection.sock = socket.create_connection((home().address, port), timeout=20)
+        node, port = (cluster().managers[0], 443) if has_edge() else (home(), PORTS[name])
+        connection.sock = socket.create_connection((node.address, port), timeout=20)
         if has_edge():
             context = ssl.create_default_context(cafile=cluster().credentials / "edge_ca.pem")
             connection.sock = context.wrap_socket(connection.sock, server_hostname=host)
@@ -147,3 +148,18 @@ def receiver() -> Iterator[Inbox]:
             yield inbox
         finally:
             server.shutdown()
+
+
+@pytest.fixture(scope="session")
+def listening():
+    with receiver() as received:
+        yield received
+
+
+@pytest.fixture(autouse=True)
+def inbox(listening):
+    """What the receiver gets during the test."""
+    wait_until_healthy()
+    listening.alerts.clear()
+    listening.heartbeats = 0
+    return listening

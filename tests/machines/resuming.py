@@ -14,6 +14,7 @@ INDEPENDENT = (
     "default",
     "diagnostics",
     "edge",
+    "monitoring",
     "postgres",
     "release",
     "rented",

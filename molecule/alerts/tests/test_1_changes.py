@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.machines.cluster import cluster, until
 from tests.machines.monitoring import play
 
-pytestmark = pytest.mark.usefixtures("without_edge")
 
-
-def test_without_the_edge_the_summary_leads_through_a_tunnel(without_edge):
-    assert "http://localhost:9090/" in without_edge.output
-    assert "-L 9090:127.0.0.1:9090" in without_edge.output
+def test_without_the_edge_the_summary_leads_through_a_tunnel():
+    run = play("site.yml", stack="monitoring")
+    assert (run.code, run.changed) == (0, 0), run.output
+    assert "http://localhost:9090/" in run.output
+    assert "-L 9090:127.0.0.1:9090" in run.output
     # The far end of that tunnel.
     ask = "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:9090/api/v1/rules"
     until(lambda: cluster().managers[0].run(ask) == "401", 60, "a login at the published port")

@@ -4,12 +4,8 @@ from __future__ import annotations
 
 import time
 
-import pytest
-
 from tests.machines.cluster import cluster, note, until
 from tests.machines.monitoring import nodes_on_the_map, others, play, query, wait_until_healthy
-
-pytestmark = pytest.mark.usefixtures("without_edge")
 
 
 def test_a_good_release_and_a_maintenance_raise_no_alert(inbox):

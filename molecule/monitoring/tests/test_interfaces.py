@@ -11,8 +11,6 @@ from tests.machines.cluster import cluster, everything_said_on, note, open_ports
 from tests.machines.dashboards import queries
 from tests.machines.monitoring import DOMAIN, api, get, home, nodes_on_the_map, password, query
 
-pytestmark = pytest.mark.usefixtures("with_edge")
-
 PASSWORDS = {
     "grafana": ("grafana_password", "monitoring"),
     "prometheus": ("prometheus_password", "monitoring"),
@@ -39,13 +37,14 @@ def test_the_stand_in_found_what_the_real_program_needs(name):
 
 def test_with_the_edge_no_port_is_published():
     ports = [443, 2375, 3000, 8080, 8090, 9000, 9001, 9090, 9093, 9100]
-    assert asyncio.run(open_ports(home().address, ports, 5)) == {443}
+    found = {one.name: asyncio.run(open_ports(one.address, ports, 5)) for one in cluster().nodes}
+    assert found == {"m1": {443}, "w1": set()}
 
 
 def test_a_second_run_changes_nothing_and_prints_the_links_without_a_password():
     run = cluster().playbook("site.yml")
     assert (run.code, run.changed) == (0, 0), run.output
-    said = run.output + everything_said_on(home())
+    said = run.output + "".join(map(everything_said_on, cluster().nodes))
     for name, secret in PASSWORDS.items():
         (line,) = [one for one in run.output.splitlines() if f"https://{name}.{DOMAIN}/" in one]
         assert line.endswith(str(cluster().secret(*secret)))
@@ -87,8 +86,8 @@ def test_each_task_is_one_target():
 
     for service in ("monsterstack_frontend", "monsterstack_imagebackend"):
         assert nodes(service=service) == sorted(one["Node"] for one in cluster().tasks(service))
-    for job in ("edge", "node", "cadvisor"):
-        assert nodes(job=job) == ["m1", "m2", "m3"]
+    assert nodes(job="edge") == ["m1"]
+    assert nodes(job="node") == nodes(job="cadvisor") == ["m1", "w1"]
 
 
 def test_each_task_has_its_cpu_and_memory():
