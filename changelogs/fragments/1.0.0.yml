@@ -83,6 +83,7 @@ bugfixes:
     Proxies then find a primary that Swarm's DNS lacks, replicas catch up after repeated failovers,
     and restores accept more schemas and are not cut off after 30 minutes.
   - Releases - a job before a release no longer runs several times after a change of the leader.
+  - Releases - a busy manager that creates a service after the request has timed out no longer fails the release with ``already exists``.
   - Releases - a start-first service stays on as many nodes and in as many zones as before.
   - Releases - an unreachable node no longer fails a stack operation that succeeded. A whole ``site.yml`` still exits with 4.
   - Releases - no request is lost when an engine before Docker 29 misses that a task is stopping.

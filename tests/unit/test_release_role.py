@@ -303,6 +303,15 @@ def test_a_leader_that_changes_is_waited_for(tmp_path: Path) -> None:
     assert recorded(done) == ["converged"]
 
 
+def test_a_service_that_is_created_after_its_timeout_fails_no_release(tmp_path):
+    errors = ["code = DeadlineExceeded", "code = AlreadyExists: service shop_web already exists"]
+    attempts = [({}, {"failed": True, "rc": 1, "msg": "failed", "stderr": one}) for one in errors]
+    done = released(tmp_path, {"community.docker.docker_stack": [*attempts, ({}, {})]})
+    assert done.code == 0, done.output
+    assert len(done.of("docker_stack")) == 3
+    assert recorded(done) == ["converged"]
+
+
 LOST = "Expecting value: line 1 column 1 (char 0)"
 
 

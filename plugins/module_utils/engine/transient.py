@@ -1,12 +1,17 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Recognise and retry the transient errors of a leader election or a concurrent write."""
+"""Recognise and retry the transient errors of a leader election or a concurrent write.
+
+A write that timed out can still succeed, after the next attempt has listed the objects. That
+attempt then finds the name taken or the object gone, so both are transient after the first attempt.
+"""
 
 from __future__ import annotations
 
 import re
 import time
 from collections.abc import Callable, Mapping
+from http import HTTPStatus
 from typing import Any, TypeVar
 
 from .client import EngineError
@@ -17,17 +22,19 @@ PATTERN = re.compile(
     "code = (Unavailable|DeadlineExceeded|Canceled)|[Ll]eader|proposal dropped|out of sequence|"
     "deadline exceeded|transport is closing|connection reset|Is the docker daemon running"
 )
+LATE_WRITE = (HTTPStatus.CONFLICT, HTTPStatus.NOT_FOUND)
 RETRIES = 6
 PAUSE = 5.0  # seconds
 
 
 def retried(work: Callable[[], T]) -> T:
     """The result of `work`, which is repeated after a transient error. Raises EngineError."""
-    for _attempt in range(RETRIES):
+    for attempt in range(RETRIES):
         try:
             return work()
         except EngineError as error:
-            if not PATTERN.search(str(error)):
+            is_late_write = attempt > 0 and error.status in LATE_WRITE
+            if not (is_late_write or PATTERN.search(str(error))):
                 raise
         time.sleep(PAUSE)
     return work()
@@ -46,4 +53,7 @@ def is_transient(result: Mapping[str, Any]) -> bool:
     """Whether docker_stack failed in a way that is worth another attempt."""
     if not result.get("failed"):
         return False
-    return not is_rejection(result) or bool(PATTERN.search(result["stderr"]))
+    if not is_rejection(result):
+        return True
+    is_late_write = result.get("attempts", 1) > 1 and "already exists" in result["stderr"]
+    return is_late_write or bool(PATTERN.search(result["stderr"]))
