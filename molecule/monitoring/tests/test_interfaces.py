@@ -91,9 +91,15 @@ def test_each_task_is_one_target():
 
 
 def test_each_task_has_its_cpu_and_memory():
-    tasks = query("sum(swarm_node_tasks_running)")[0]["value"][1]
-    for name in ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes"):
-        assert query(f'count(count by (task) ({name}{{task!=""}} > 0))')[0]["value"][1] == tasks
+    def counts_agree():
+        tasks = query("sum(swarm_node_tasks_running)")[0]["value"][1]
+        for name in ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes"):
+            (measured,) = query(f'count(count by (task) ({name}{{task!=""}} > 0))')
+            assert measured["value"][1] == tasks
+        return True
+
+    # The exporters are scraped at different times, so one may still report a removed task.
+    until(counts_agree, 60, "metrics for exactly the running tasks")
 
 
 def test_every_query_of_the_dashboards_returns_data():
