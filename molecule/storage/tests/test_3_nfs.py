@@ -10,9 +10,9 @@ SHARED = {"data": {"shared": True}}
 
 
 @contextlib.contextmanager
-def dead_server():
-    """Its packets vanish, as those to a machine without power do."""
-    rule = "INPUT -p tcp --dport 2049 -j DROP"
+def dead_server(source="0.0.0.0/0"):
+    """Drop the packets from `source` to the NFS server, as a machine without power would."""
+    rule = f"INPUT -s {source} -p tcp --dport 2049 -j DROP"
     cluster().managers[0].run(f"iptables -I {rule}")
     try:
         yield
@@ -45,16 +45,14 @@ def test_a_volume_moves_to_nfs_and_survives_the_loss_of_its_node(make_stack):
 
 
 def test_an_unreachable_node_blocks_no_file_that_it_has_used(undo):
-    server, (lost, other) = cluster().managers[0], cluster().workers
+    lost, other = cluster().workers
     folder = "/mnt/shared/used"
     lost.run(f"mkdir {folder} && cd {folder} && echo a >file && cat file && ls -l")
     undo(lost.run, f"rm -r {folder}")
-    rule = f"INPUT -s {lost.address} -p tcp --dport 2049 -j DROP"
-    server.run(f"iptables -I {rule}")
-    undo(server.run, f"iptables -D {rule}")
-    # The limit is half of the server's lease time, for which a delegation would block.
     write = f"cd {folder} && echo b >>file && touch new && cat file"
-    assert other.run(f"timeout --signal=KILL 45 sh -c '{write}'").split() == ["a", "b"]
+    with dead_server(lost.address):
+        # An NFS delegation would block this write for 90 s.
+        assert other.run(f"timeout --signal=KILL 45 sh -c '{write}'").split() == ["a", "b"]
 
 
 def test_a_dead_server_rejects_releases_and_hangs_nothing(make_stack):
