@@ -16,7 +16,7 @@ monitoring_env:
   RETENTION: "{{ own_retention | default('15d') }}"
   RULES_DIR: "{{ own_rules | default(hostvars.m1.inventory_dir ~ '/../../monitoring/rules') }}"
   DASHBOARDS_DIR: "{{ own_dashboards | default(hostvars.m1.inventory_dir ~ '/../../monitoring/dashboards') }}"
-# The tests listen there, on the controller.
+# The tests' webhook receiver listens at the controller's address.
 own_receiver: http://{{ lab_subnet | replace('.0/24', '.254') }}:9099
 monitoring_receivers:
   webhook_configs: [{url: "{{ own_receiver }}/alerts"}]

@@ -96,8 +96,8 @@ def files(host: str, wanted: Wanted) -> dict[str, str]:
         # Docker changes the owner of a new volume as root.
         rules = (f"{one}(rw,sync,no_subtree_check,no_root_squash)" for one in wanted.nodes.values())
         found[EXPORTS] = f"{HEAD}{wanted.path} {' '.join(rules)}\n"
-        # Without leases the server grants no delegations. An unreachable node cannot return one,
-        # which blocks that file or folder for all other nodes for 90 s or more.
+        # Turn off NFS delegations, which let a node cache a file or folder. If that node becomes
+        # unreachable, the other nodes must wait 90 s or more before they can write there.
         found[SYSCTL] = f"{HEAD}fs.leases-enable = 0\n"
     if not wanted.kind or host not in wanted.nodes:
         return found

@@ -1,10 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Recognise and retry the transient errors of a leader election or a concurrent write.
-
-A write that timed out can still succeed, after the next attempt has listed the objects. That
-attempt then finds the name taken or the object gone, so both are transient after the first attempt.
-"""
+"""Retry Docker requests that fail temporarily, such as during a leader election."""
 
 from __future__ import annotations
 
@@ -22,6 +18,8 @@ PATTERN = re.compile(
     "code = (Unavailable|DeadlineExceeded|Canceled)|[Ll]eader|proposal dropped|out of sequence|"
     "deadline exceeded|transport is closing|connection reset|Is the docker daemon running"
 )
+# Swarm can still create or delete an object after that request has timed out. The retry then fails
+# with "already exists" or "not found", and one more attempt sees the new state.
 LATE_WRITE = (HTTPStatus.CONFLICT, HTTPStatus.NOT_FOUND)
 RETRIES = 6
 PAUSE = 5.0  # seconds

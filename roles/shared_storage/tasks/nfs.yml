@@ -1,6 +1,6 @@
 ---
 - name: NFS | Turn delegations off
-  ansible.builtin.command: /lib/systemd/systemd-sysctl --prefix=/fs/leases-enable  # applies the files as a boot does
+  ansible.builtin.command: /lib/systemd/systemd-sysctl --prefix=/fs/leases-enable  # reads the value from /etc/sysctl.d
   changed_when: true
 
 - name: NFS | Start the NFS server
