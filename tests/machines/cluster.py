@@ -137,7 +137,8 @@ class Cluster:
     def lab(self, *words: str) -> None:
         """Runs bin/lab for these machines; fails the test if it fails."""
         lab = [str(PROJECT / "bin/lab"), "-i", str(self.inventory), *words]
-        done = subprocess.run(lab, capture_output=True, text=True, timeout=300, check=False)
+        seconds = 1800 if words[0] == "mirror" else 300  # `mirror` builds images that no cache has
+        done = subprocess.run(lab, capture_output=True, text=True, timeout=seconds, check=False)
         assert done.returncode == 0, f"{words}\n{done.stdout}{done.stderr}"
 
     def empty(self) -> None:
