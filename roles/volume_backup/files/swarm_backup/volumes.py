@@ -15,6 +15,8 @@ from .system import STATE, Json, load, seconds_of, write
 
 # The stack of each volume and host folder: a stopped stack has no container that would tell.
 KNOWN = STATE / "known.json"
+# One node backs up a volume of these types. Every node backs up its own volume of any other type,
+# which may hold different data on each.
 NETWORK_TYPES = ("nfs", "nfs4", "cifs", "smb3", "ceph")
 SHARED_ROOT = "/mnt/shared"
 REGISTRY_VOLUME = "registry_data"  # archives have it
