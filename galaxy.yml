@@ -25,7 +25,7 @@ dependencies:
 repository: https://example.org/monsterstack/swarm
 # The archive holds what the playbooks need. It holds neither the lab and the tests, nor anything that a user has added to the clone.
 build_ignore: [
-  "*__pycache__*", app/tests, docs/_tools, imagebackend/tests,
+  "*__pycache__*", app/tests, changelogs/.plugin-cache.yaml, docs/_tools, imagebackend/tests,
   # Private files inside the directories that are packed. Only the bundled stacks' own .env files are public.
   "*/backups", "*/credentials", "[ei]*credentials.yml", "*/secrets", "*/vault*", "*/.vault*", "*/known_hosts", "*/artifacts", "*/.venv", "*/vendor",
   "*.key", "*.pem", "*.age", "*.tar.gz", "*/id_rsa*", "*/id_ecdsa*", "*/id_ed25519*", "*/host_vars", examples/project/collections,

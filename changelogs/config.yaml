@@ -3,6 +3,7 @@ title: monsterstack.swarm
 add_plugin_period: true
 changes_file: changelog.yaml
 changes_format: combined
+changelog_nice_yaml: true
 output:
   - file: CHANGELOG.md
     format: md
