@@ -90,6 +90,8 @@ def is_checked(item):
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
     """On a broken cluster a test fails at once, before any fixture waits for it."""
+    if "CLUSTER_INVENTORY" in os.environ and containment.is_down(cluster().managers[0].address):
+        pytest.exit(containment.DOWN)
     culprit = item.config.stash.get(CULPRIT, "")
     if not is_checked(item):
         item.config.stash[CULPRIT] = culprit or ""

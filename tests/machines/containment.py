@@ -1,12 +1,17 @@
-"""Keep a client that outlives its lab off this computer's default route."""
+"""Keep a client that outlives its lab off this computer's default route.
+
+As a program, it fails if the lab of the given address is down.
+"""
 
 import errno
 import ipaddress
 import socket
+import sys
 from pathlib import Path
 
 LABS = ipaddress.ip_network("198.18.0.0/15")
 ROUTES = Path("/proc/net/route")
+DOWN = "The lab is down. Run `molecule destroy` for its scenario, then converge or create it again."
 
 
 def would_leave(host, routes):
@@ -22,9 +27,18 @@ def would_leave(host, routes):
     )
 
 
+def is_down(host):
+    """Return whether this is the address of a lab that has been removed."""
+    return ROUTES.exists() and would_leave(host, ROUTES.read_text())
+
+
 def audit(event, arguments):
     """An audit hook, so that it covers every client in the process."""
     if event != "socket.connect" or not isinstance(peer := arguments[1], tuple):
         return
-    if ROUTES.exists() and would_leave(peer[0], ROUTES.read_text()):
+    if is_down(peer[0]):
         raise OSError(errno.ENETUNREACH, f"the lab of {peer[0]} is down")
+
+
+if __name__ == "__main__":
+    sys.exit(DOWN if is_down(sys.argv[1]) else 0)

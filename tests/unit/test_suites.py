@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.machines import health, sampling
+from tests.machines import containment, health, sampling
 from tests.unit.playing import PROJECT
 
 CASES = [(f"{group}{number}", group, 2) for group in "ab" for number in range(7)]
@@ -110,6 +110,33 @@ def test_only_an_independent_suite_resumes_after_its_passed_tests(run_suite):
     assert run_suite("rented", **resuming) == (0, ["bad", "untidy"])
     assert run_suite("rented", **resuming) == (0, [])
     assert run_suite("pipeline", **resuming) == run_suite("pipeline", **resuming) == (0, every)
+
+
+@pytest.fixture
+def removed_lab(tmp_path):
+    """Return an inventory in the labs' address range that no lab has a route for."""
+    file = tmp_path / "hosts.yml"
+    file.write_text("managers: {hosts: {m1: {ansible_host: 198.19.255.11}}}")
+    return file
+
+
+@pytest.mark.waits
+def test_no_test_starts_on_a_removed_lab(run_suite, removed_lab, tmp_path):
+    variables = {"SEED": "all", "PASSED_TESTS": "passed.txt", "CLUSTER_INVENTORY": str(removed_lab)}
+    assert run_suite("rented", **variables)[0] == pytest.ExitCode.INTERRUPTED
+    assert not (tmp_path / "passed.txt").exists()
+
+
+@pytest.mark.waits
+def test_converge_contacts_no_node_of_a_removed_lab(removed_lab, tmp_path):
+    ssh = tmp_path / "ssh"
+    ssh.write_text('#!/bin/sh\ntouch "$0.called"\nexit 255\n')
+    ssh.chmod(0o755)
+    playbook = ("ansible-playbook", "-i", removed_lab, "molecule/shared/converge.yml")
+    done = run(*playbook, ANSIBLE_SSH_EXECUTABLE=str(ssh), LC_ALL="C.UTF-8")
+    assert done.returncode != 0
+    assert containment.DOWN in " ".join(done.stdout.split()), done.stdout + done.stderr
+    assert not ssh.with_suffix(".called").exists()
 
 
 def row(name, manager="", status="Ready", availability="Active"):
