@@ -63,10 +63,18 @@ class Node:
         except json.JSONDecodeError:
             return [json.loads(line) for line in text.splitlines()]
 
+    def in_namespaces(self, patterns: str, command: str) -> str:
+        """Return a command's output in each of these network namespaces; `$n` is its name.
+
+        Docker unmounts the namespace of a removed network, and leaves its file for a while.
+        """
+        each = f"nsenter --net=$n {command} || ! mountpoint -q $n || exit 1"
+        return self.run(f"cd /run/docker/netns && for n in {patterns}; do {each}; done")
+
     def overlay_mtus(self) -> list[int]:
         """The MTU of each overlay network that is set up on this node."""
-        each = "for n in /run/docker/netns/1-*; do nsenter --net=$n ip -o l show type vxlan; done"
-        return [int(size) for size in re.findall(r" mtu (\d+) ", self.run(each))]
+        links = self.in_namespaces("1-*", "ip -o l show type vxlan")
+        return [int(size) for size in re.findall(r" mtu (\d+) ", links)]
 
     def get(self, path: str, port: int = PAGE_PORT) -> tuple[int, dict[str, str], bytes]:
         """Status, headers (lower case) and body of a GET from the controller."""

@@ -38,16 +38,14 @@ print(json.dumps({name: works(link) for name, link in links.items()}))
 """
 # IP_VS_SO_GET_TIMEOUT gives the timeouts of TCP, FIN and UDP.
 READ = (
-    "import socket, struct; print(struct.unpack('3i', socket.socket().getsockopt(0, 1158, 12))[0])"
+    "import socket, struct, sys;"
+    " print(sys.argv[1], struct.unpack('3i', socket.socket().getsockopt(0, 1158, 12))[0])"
 )
 
 
 def timeouts(node):
     """The kernel's TCP timeout in each of a node's load balancers, by namespace."""
-    each = f'echo $n $(nsenter --net=$n python3 -ISc "{READ}")'
-    listed = node.run(
-        f"cd /run/docker/netns; for n in ingress_sbox lb_*; do [ ! -e $n ] || {each}; done"
-    )
+    listed = node.in_namespaces("ingress_sbox lb_*", f'python3 -ISc "{READ}" $n')
     return {name: int(seconds) for name, seconds in map(str.split, listed.splitlines())}
 
 
