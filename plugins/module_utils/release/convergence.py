@@ -31,6 +31,8 @@ from .task_failure import error_of, last_failure
 
 # A task's age is ignored if its node's clock is more seconds than this ahead of the manager's.
 CLOCK_SKEW = 5.0
+# Swarm gives the capacity of a stopped task to a pending one within so many seconds.
+SCHEDULER_DELAY = 2.0
 ALL_RUN = "all tasks run"
 
 
@@ -151,7 +153,8 @@ class _Evaluation:
         if self.replicas.as_desired and not self.to_replace and self.state != "updating":
             return self._at_full_strength()
         if note := self._outage_note():
-            return self._at_full_strength(note)
+            result = self._at_full_strength(note)
+            return replace(result, final=False) if self._capacity_is_being_freed() else result
         if self.replicas.no_node_reason:
             return self._unscheduled(self.replicas.no_node_reason, placeless=True)
         stays_short = self.replicas.has_missing and self.state != "updating"
@@ -182,6 +185,16 @@ class _Evaluation:
         names = ", ".join(f"{self.service['Spec']['Name']}.{slot}" for slot in sorted(waiting))
         verb = "is" if len(nodes) == 1 else "are"
         return f"missing until {' and '.join(nodes)} {verb} back: {names}; the other tasks run"
+
+    def _capacity_is_being_freed(self) -> bool:
+        """Return whether a task stops or has just stopped. It keeps its reservations until then."""
+        now = self.snapshot.now
+        return any(
+            state_of(task) not in GONE or -CLOCK_SKEW <= now - changed_at(task) < SCHEDULER_DELAY
+            for task in self.snapshot.tasks
+            if task.get("DesiredState") in ("shutdown", "remove")
+            if task.get("NodeID") in self.snapshot.ready_nodes
+        )
 
     def _at_full_strength(self, state: str = ALL_RUN) -> Result:
         evidence = self.evidence

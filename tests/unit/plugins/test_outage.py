@@ -1,5 +1,8 @@
 """The capacity check, the plan and the verdict of a release while the worker w2 is down."""
 
+from dataclasses import replace
+from datetime import UTC, datetime
+
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import capacity, lint
@@ -139,6 +142,30 @@ def test_the_verdict_names_the_missing_replica_but_a_drain_still_waits():
     assert (result.converged, result.final, result.running, result.desired) == (True, True, 2, 3)
     assert "shop_web.3" in result.message
     assert not convergence.evaluate_strength(now.services[0], now, 0).converged
+
+
+# Another task's desired state, state, node and age, and whether the verdict is final beside it.
+OTHER_TASKS = {
+    "replaced and stopping": ("shutdown", "running", "w1", 60, False),
+    "scaled away and stopping": ("remove", "running", "w1", 60, False),
+    "just stopped": ("shutdown", "shutdown", "w1", 1, False),
+    "stopped earlier": ("shutdown", "shutdown", "w1", 3, True),
+    "stopped by a clock that is far ahead": ("shutdown", "shutdown", "w1", -600, True),
+    "on the dead node": ("shutdown", "running", "w2", 60, True),
+    "running": ("running", "running", "w1", 1, True),
+}
+
+
+@pytest.mark.parametrize(
+    ("desired", "state", "where", "age", "final"), OTHER_TASKS.values(), ids=OTHER_TASKS
+)
+def test_the_verdict_waits_for_the_capacity_of_a_stopping_task(desired, state, where, age, final):
+    now = snapshot()
+    status = {"State": state, "Timestamp": f"{datetime.fromtimestamp(now.now - age, UTC):%FT%TZ}"}
+    other = {"ID": "x", "ServiceID": "db", "DesiredState": desired, "NodeID": where}
+    now = replace(now, tasks=[*now.tasks, other | {"Status": status}])
+    result = verdict.Watch("shop").evaluate(now)["web"]
+    assert (result.converged, result.final) == (True, final)
 
 
 UNEXCUSED = {
