@@ -10,7 +10,7 @@ from ansible.module_utils.urls import open_url
 
 from tests.machines import health, postgres
 from tests.machines.cluster import cluster, extra, until
-from tests.machines.released import released
+from tests.machines.released import inventory_without, released
 from tests.machines.rollouts import versions
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("upgrade")]
@@ -173,7 +173,8 @@ def test_a_version_is_taken_over_with_its_edge_and_its_data(tmp_path, version):
 @pytest.mark.sampled(1, "versions")
 @pytest.mark.fault("C13")
 def test_the_first_version_is_taken_over(tmp_path):
-    old = released(FIRST, tmp_path / "old")
+    # That version rejects an inventory with a variable that it does not know.
+    old = released(FIRST, tmp_path / "old", inventory_without("docker_engine_source", tmp_path))
     cluster().empty()
     old("ansible-playbook", "site.yml")
     # A lock whose owner is gone: the process that took it has ended.
