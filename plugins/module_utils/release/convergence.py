@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from ..model.api import Api
-from ..model.task_presence import GONE
+from ..model.task_presence import GONE, is_there
 from . import replicas
 from .snapshot import (
     Snapshot,
@@ -31,7 +31,7 @@ from .task_failure import error_of, last_failure
 
 # A task's age is ignored if its node's clock is more seconds than this ahead of the manager's.
 CLOCK_SKEW = 5.0
-# Swarm gives the capacity of a stopped task to a pending one within so many seconds.
+# The seconds that Swarm's scheduler gets to assign a pending task after another task has stopped.
 SCHEDULER_DELAY = 2.0
 ALL_RUN = "all tasks run"
 
@@ -187,10 +187,14 @@ class _Evaluation:
         return f"missing until {' and '.join(nodes)} {verb} back: {names}; the other tasks run"
 
     def _capacity_is_being_freed(self) -> bool:
-        """Return whether a task stops or has just stopped. It keeps its reservations until then."""
+        """Return whether any task of the stack is stopping, or has just stopped.
+
+        A task holds its CPU and memory reservations until it has stopped. A pending replica may be
+        waiting for those, and not for the node that is down.
+        """
         now = self.snapshot.now
         return any(
-            state_of(task) not in GONE or -CLOCK_SKEW <= now - changed_at(task) < SCHEDULER_DELAY
+            is_there(task) or -CLOCK_SKEW <= now - changed_at(task) < SCHEDULER_DELAY
             for task in self.snapshot.tasks
             if task.get("DesiredState") in ("shutdown", "remove")
             if task.get("NodeID") in self.snapshot.ready_nodes
