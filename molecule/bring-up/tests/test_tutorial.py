@@ -25,6 +25,13 @@ def frontend():
     return cluster().service("tutorial_frontend")["TaskTemplate"]["ContainerSpec"]["Image"]
 
 
+def running_replicas(service):
+    """Count slots. A slot gets two tasks if its old one fails during a start-first update."""
+    tasks = cluster().tasks(service)
+    assert all(task["CurrentState"].startswith("Running") for task in tasks), tasks
+    return len({task["Name"] for task in tasks})
+
+
 def test_the_tutorials_stack_file_comes_up_and_is_released(tmp_path):
     cluster().empty()
     stack, second = Stack(tmp_path, "tutorial"), Stack(tmp_path, "second")
@@ -43,7 +50,7 @@ def test_the_tutorials_stack_file_comes_up_and_is_released(tmp_path):
     for node in cluster().nodes:
         page = node.get("/", port=5000)[2].decode()
         assert page.startswith("<title>Monster Name</title> monster student"), page
-    assert {name: len(cluster().tasks(f"tutorial_{name}")) for name in REPLICAS} == REPLICAS
+    assert {name: running_replicas(f"tutorial_{name}") for name in REPLICAS} == REPLICAS
     assert stack.succeed().changed == 0
 
     stack.succeed("playbooks/lint.yml", report=str(tmp_path / "lint.json"))
