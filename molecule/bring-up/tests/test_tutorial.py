@@ -26,7 +26,10 @@ def frontend():
 
 
 def running_replicas(service):
-    """Count slots. A slot gets two tasks if its old one fails during a start-first update."""
+    """Return how many replicas run, counting tasks with the same name (`web.1`) once.
+
+    Swarm starts two tasks for a replica whose old task fails during a start-first update.
+    """
     tasks = cluster().tasks(service)
     assert all(task["CurrentState"].startswith("Running") for task in tasks), tasks
     return len({task["Name"] for task in tasks})

@@ -31,7 +31,7 @@ from .task_failure import error_of, last_failure
 
 # A task's age is ignored if its node's clock is more seconds than this ahead of the manager's.
 CLOCK_SKEW = 5.0
-# The seconds that Swarm's scheduler gets to assign a pending task after another task has stopped.
+# After a task has stopped, a release waits this many seconds for Swarm to schedule a pending one.
 SCHEDULER_DELAY = 2.0
 ALL_RUN = "all tasks run"
 
