@@ -35,6 +35,7 @@ from ansible.utils.display import Display
 from ..module_utils.model.text import as_lines
 from ..plugin_utils import _compat, failures, heartbeat, left_out, phases, printing, progress
 from ..plugin_utils.advice import as_typed
+from ..plugin_utils.closed_pipe import discard_output_once_closed
 from ..plugin_utils.subcommand_advice import reworded
 from ..plugin_utils.subcommands import Invocation
 
@@ -170,3 +171,7 @@ class CallbackModule(Base):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
     CALLBACK_NAME = "monsterstack.swarm.concise"
+
+    def __init__(self) -> None:
+        super().__init__()
+        discard_output_once_closed()

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import json
+import os
 import re
+import subprocess
 
+import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phases import Phases
@@ -135,3 +138,23 @@ def test_a_command_in_a_warning_gets_the_inventory(tmp_path):
     done, lines = play(tmp_path, tasks, modules={"_volume_restore": module})
     (warning,) = (line for line in lines if "Run: " in line)
     assert re.search(r"doctor\S* -i \S*inventory/mine", warning), done.output
+
+
+@pytest.mark.parametrize("options", [[], ["-v"]], ids=["concise", "verbose"])
+def test_a_run_goes_on_when_its_reader_has_gone(tmp_path, options):
+    # The lines fill Python's buffer, and come from a task's process.
+    tasks = [
+        {f"{OURS}.say": {"lines": ["x" * 100] * 1000}},
+        {"file": {"path": str(tmp_path / "ended"), "state": "touch"}},
+    ]
+    playbook = tmp_path / "play.yml"
+    playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    pipeline = 'timeout -s KILL 50 ansible-playbook -i localhost, -c local "$@" 2>&1 | head -c 1'
+    done = subprocess.run(
+        ["bash", "-o", "pipefail", "-c", pipeline, "bash", playbook, *options],
+        cwd=PROJECT,
+        env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": CONCISE},
+        stdout=subprocess.DEVNULL,
+        check=False,
+    )
+    assert (done.returncode, (tmp_path / "ended").exists()) == (0, True)
