@@ -150,14 +150,15 @@ def release_summary(
             f"  {name} {has} {entry['replicas']} replicas by scale.yml, until the configured "
             f"count ({entry['instead_of']}) changes"
         )
-    if not cluster.get("workers"):
+    is_plain = bool(files.get("files"))  # only a template's placement depends on the cluster
+    if not (is_plain or cluster.get("workers")):
         lines.append("  no workers: services for workers run on the managers")
-    if not cluster.get("zones"):
+    if not (is_plain or cluster.get("zones")):
         lines.append("  no zones: tasks are spread over nodes, not over zones")
     if files.get("passed_over"):
         used, other = (", ".join(files[key]) for key in ("files", "passed_over"))
         lines.append(f"  made from {used}; not read: {other}")
-    if files.get("files") and files.get("recorded") and not dry:
+    if is_plain and files.get("recorded") and not dry:
         lines.append(
             "  if the bad change is in the stack's files, revert it there too: the next site.yml "
             "releases them"
@@ -166,9 +167,10 @@ def release_summary(
     if hosts := (result.get("ports") or {}).get(str(port)):
         where = "on the nodes with a task"
         addresses = [address for host, address in zip(hostnames, addresses) if host in hosts]
-    if port and files.get("files") and not (files.get("probe") or files.get("smoke")):
+    is_untested = is_plain and not (files.get("probe") or files.get("smoke"))
+    serves = bool(port)
+    if port and is_untested:
         lines.append(f"port {port} {where}: {'  '.join(addresses)}")
-        lines.append("  no request was tested: add `smoke` to definition.yml")
     elif port:
         lines.append(f"{where}: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses))
     if files.get("links") and nodes:
@@ -176,4 +178,7 @@ def release_summary(
     elif files.get("routes") and files.get("hosts"):
         origins = (f"https://{host}" for host in dict.fromkeys(files["hosts"]))
         lines.append(f"through the edge: {'  '.join(origins)}")
+        serves = True
+    if serves and is_untested:
+        lines.append("  no request was tested: add `smoke` to definition.yml")
     return lines

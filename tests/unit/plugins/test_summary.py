@@ -172,6 +172,32 @@ def test_release_summary_says_what_one_machine_lacks() -> None:
     assert any("no zones" in line for line in lines)
 
 
+def test_a_plain_stack_file_gets_no_line_about_workers_or_zones():
+    cluster, files = {"workers": False, "zones": False}, {"files": ["compose.yml"]}
+    lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 0, cluster, files=files)
+    assert not [line for line in lines if "workers" in line or "zones" in line]
+
+
+ROUTED = {"routes": {"web": {"a": "b"}}, "hosts": ["a.example"]}
+
+
+@pytest.mark.parametrize(
+    ("port", "more", "count"),
+    [
+        (80, {}, 1),
+        (0, ROUTED, 1),
+        (80, ROUTED, 1),
+        (0, {**ROUTED, "smoke": [{"path": "/"}]}, 0),
+        (0, {}, 0),
+    ],
+    ids=["port", "route", "both", "smoke test", "neither"],
+)
+def test_a_served_stack_without_checks_is_told_to_add_smoke_tests(port, more, count):
+    files = {"files": ["compose.yml"], **more}
+    lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], port, {}, files=files)
+    assert sum("`smoke`" in line for line in lines) == count
+
+
 def test_release_summary_says_what_was_scaled() -> None:
     scale = {"web": {"replicas": 6, "instead_of": 3}}
     cluster = {"workers": True, "zones": True}
