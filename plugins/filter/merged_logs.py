@@ -50,6 +50,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..module_utils.watch import logs
+from ..plugin_utils.advice import as_typed
 
 
 def merged_logs(
@@ -60,7 +61,9 @@ def merged_logs(
 ) -> list[str]:
     told = {name: hostvars[name].get(logs.REGISTERED) for name in nodes}
     answers = {name: one if one and "lines" in one else None for name, one in told.items()}
-    return logs.merged(answers, int(lines), service)
+    rows = logs.merged(answers, int(lines), service)
+    # Commands in the containers' own lines stay as they are.
+    return [as_typed(row) if row == logs.JOB_ADVICE else row for row in rows]
 
 
 class FilterModule:

@@ -26,6 +26,7 @@ TERMINAL = re.compile(r"\x1b(\[[0-9;?]*[ -/]*[@-~]|\][^\x07\x1b]*(\x07|\x1b\\)|[
 STAMP = re.compile(rb"(\d{4}-\d\d-\d\dT\S+?)(Z|[+-]\d\d:\d\d) ")
 # The number of the stream that carries the engine's own errors.
 SYSTEM = 3
+JOB_ADVICE = "For a scheduled job: ansible-playbook playbooks/jobs.yml -e do=logs -e job=NAME"
 
 Line = dict[str, str]
 
@@ -88,9 +89,7 @@ def merged(
     services = sorted({name for result in responses.values() for name in result["services"]})
     if service and service not in services:
         rows = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
-        rows.append(
-            "For a scheduled job: ansible-playbook playbooks/jobs.yml -e do=logs -e job=NAME"
-        )
+        rows.append(JOB_ADVICE)
     elif not lines:
         rows = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
     notes = [f"{name}: {note}" for name, result in responses.items() for note in result["notes"]]

@@ -7,11 +7,13 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.filter.merged_logs import merged_logs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import (
     demultiplex,
     frames,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import logs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import Invocation
 
 
 def frame(stream: int, text: bytes) -> bytes:
@@ -140,3 +142,14 @@ MERGED: dict[str, tuple[dict[str, Any], int, str, list[str]]] = {
 @pytest.mark.parametrize(("nodes", "count", "service", "lines"), MERGED.values(), ids=MERGED)
 def test_merged(nodes: dict[str, Any], count: int, service: str, lines: list[str]) -> None:
     assert logs.merged(nodes, count, service) == lines
+
+
+def test_the_command_gets_a_subcommand_as_advice_and_logs_stay_unchanged(monkeypatch):
+    for name, value in Invocation().environment().items():
+        monkeypatch.setenv(name, value)
+    line = {**W1["lines"][0], "text": logs.JOB_ADVICE}
+    hosts = {"w1": {logs.REGISTERED: {**W1, "lines": [line]}}}
+    assert any(
+        row.endswith("monsterstack jobs logs NAME") for row in merged_logs(hosts, hosts, 9, "wbe")
+    )
+    assert merged_logs(hosts, hosts)[0].endswith(f"| {logs.JOB_ADVICE}")
