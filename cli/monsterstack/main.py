@@ -118,7 +118,8 @@ def application() -> click.Group:
         aliases={Path(command.playbook).stem: command.name for command in commands},
         name=PROGRAM,
         params=[version_option],
-        help=f"Runs your stack files on a Docker Swarm. Start with '{PROGRAM} init shop'.",
+        help=f"Runs your stack files on a Docker Swarm. Start with '{PROGRAM} init . --host "
+        f"USER@ADDRESS' beside your Compose file, or with '{PROGRAM} init shop' for an example.",
         context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},
     )
 

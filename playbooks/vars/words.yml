@@ -93,7 +93,9 @@ of_all_stacks:
 # reads      true if it only reads, or `reads_if` a variable has one of these values ("" is unset); it prints no recap
 commands:
   site.yml: {name: apply}
-  rolling_update.yml: {name: deploy}
+  rolling_update.yml:
+    name: deploy
+    explains: {tag: "the version to release; by default the running one, or with auto_tag a hash of the sources"}
   rollback.yml:
     help: undoes the last release, or returns to a recorded one
     optional: [release]
@@ -281,7 +283,7 @@ words:
   force:
     kind: bool
     default: false
-    help: turns errors of host, placement and lint checks into warnings; takes over a held lock; deletes databases that are in use
+    help: turns errors of host, placement and lint checks into warnings; takes over a held lock; for the stack postgres, deletes databases in use
     playbooks:
       [adopt.yml, backup.yml, lint.yml, locks.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
