@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.watch import filtered, smoke
 from ..plugin_utils import _compat, deprecated, edge_wait, filtered_ports
+from ..plugin_utils.advice import as_typed
 from ..plugin_utils.printing import UNPRINTED, machine, told
 
 PAUSE = 2.0  # seconds between two scans while a port is closed from inside too
@@ -38,7 +39,7 @@ class ActionModule(ActionBase):
         else:
             result = self._execute_module(module_args=dict(args), task_vars=task_vars)
         if result.get("findings") and _compat.is_rescued(self._task):  # the rescue reports them
-            return {**result, UNPRINTED: True}
+            return {**result, "findings": list(map(as_typed, result["findings"])), UNPRINTED: True}
         return told(self, result, task_vars)
 
     def _from_here(self, args: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

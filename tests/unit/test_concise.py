@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 import os
 import re
+import socket
 import subprocess
 
 import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phases import Phases
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import Invocation
 from tests.unit.playing import CONCISE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
@@ -158,3 +160,17 @@ def test_a_run_goes_on_when_its_reader_has_gone(tmp_path, options):
         check=False,
     )
     assert (done.returncode, (tmp_path / "ended").exists()) == (0, True)
+
+
+def test_a_rescued_smoke_test_gives_its_advice_once(tmp_path, monkeypatch):
+    for name, value in Invocation().environment().items():
+        monkeypatch.setenv(name, value)
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        smoke = {"addresses": ["127.0.0.1"], "port": closed.getsockname()[1], "timeout": 1}
+        smoke |= {"asked_from": "controller", "checks": [{"name": "page", "path": "/"}]}
+        block = [{f"{OURS}.http_smoke": smoke, "register": "smoked"}]
+        rescue = [{f"{OURS}.say": {"refuse": True, "lines": "{{ smoked.findings }}"}}]
+        done, lines = play(tmp_path, [{"block": block, "rescue": rescue}], "--limit=m1")
+    assert done.code == 2, done.output
+    assert ["monsterstack doctor" in line for line in lines if "doctor" in line] == [True]
