@@ -62,7 +62,7 @@ def merged_logs(
     told = {name: hostvars[name].get(logs.REGISTERED) for name in nodes}
     answers = {name: one if one and "lines" in one else None for name, one in told.items()}
     rows = logs.merged(answers, int(lines), service)
-    # Commands in the containers' own lines stay as they are.
+    # Rewrite only our advice for the monsterstack command, never a container's log lines.
     return [as_typed(row) if row == logs.JOB_ADVICE else row for row in rows]
 
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Let a run finish after the reader of its output has gone, as with `| head`.
+"""Let a run finish after its output pipe is closed, as in `monsterstack deploy | head`.
 
 Ansible prints its tasks' lines in the thread that also receives their results. A closed pipe ends
 that thread, and the run then waits forever with its locks held. Exiting would interrupt a release,

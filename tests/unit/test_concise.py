@@ -144,7 +144,7 @@ def test_a_command_in_a_warning_gets_the_inventory(tmp_path):
 
 @pytest.mark.parametrize("options", [[], ["-v"]], ids=["concise", "verbose"])
 def test_a_run_goes_on_when_its_reader_has_gone(tmp_path, options):
-    # The lines fill Python's buffer, and come from a task's process.
+    # The output exceeds Python's buffer, so Ansible writes it while it awaits the task's result.
     tasks = [
         {f"{OURS}.say": {"lines": ["x" * 100] * 1000}},
         {"file": {"path": str(tmp_path / "ended"), "state": "touch"}},

@@ -150,7 +150,7 @@ def release_summary(
             f"  {name} {has} {entry['replicas']} replicas by scale.yml, until the configured "
             f"count ({entry['instead_of']}) changes"
         )
-    is_plain = bool(files.get("files"))  # only a template's placement depends on the cluster
+    is_plain = bool(files.get("files"))  # the stack has Compose or stack files, not a template
     if not (is_plain or cluster.get("workers")):
         lines.append("  no workers: services for workers run on the managers")
     if not (is_plain or cluster.get("zones")):
