@@ -54,6 +54,7 @@ __all__ = [
 COLLECTION = Path("ansible_collections/monsterstack/swarm")
 # The entry that has the command's own copy. In a clone, resolving the link would lose it.
 BUNDLED = Path(inspect.getfile(Subcommand)).absolute().parents[5]
+MANUAL = BUNDLED / COLLECTION / "docs"
 
 
 def version() -> str:

@@ -10,7 +10,7 @@ from typing import Any
 import click
 from click.shell_completion import BashComplete, FishComplete, ZshComplete
 
-from .collection import PROGRAM, closest, subcommands, version
+from .collection import MANUAL, PROGRAM, closest, subcommands, version
 from .live import commands as live
 from .playbook_command import PlaybookCommand
 
@@ -120,6 +120,8 @@ def application() -> click.Group:
         params=[version_option],
         help=f"Runs your stack files on a Docker Swarm. Start with '{PROGRAM} init . --host "
         f"USER@ADDRESS' beside your Compose file, or with '{PROGRAM} init shop' for an example.",
+        # Click does not wrap a paragraph that starts with \b, so the path stays in one piece.
+        epilog=f"\b\nMessages name pages of the manual, such as docs/nodes.md. It is in\n{MANUAL}",
         context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},
     )
 

@@ -185,6 +185,11 @@ def test_help_lists_only_options_with_an_effect(option, listed, hidden):
     assert option not in invoke(f"help {hidden}").output
 
 
+def test_help_ends_with_the_folder_of_the_manual():
+    folder = Path(invoke("help").output.splitlines()[-1].strip())
+    assert (folder / "nodes.md").samefile(PROJECT / "docs/nodes.md")
+
+
 REJECTED = {
     "deplyo": "'deploy'",
     "node remvoe w1": "'remove'",
