@@ -58,7 +58,9 @@ def on_every_node(undo):
     manager, update = cluster().managers[0], f"docker service update --quiet {WEB}"
     undo(manager.run, f"{update} --replicas 2 --constraint-add 'node.role == worker'")
     manager.run(f"{update} --replicas 1 --constraint-rm 'node.role == worker'")
-    manager.run(f"{update} --replicas 4")
+    # Two nodes that share a core miss their heartbeats if both start a task at the same time.
+    for replicas in (2, 3, 4):
+        manager.run(f"{update} --replicas {replicas}")
     nodes = list(cluster().nodes)
     until(lambda: [node for node, _id in cluster().containers(WEB)] == nodes, 60, "one task each")
 
