@@ -13,6 +13,7 @@ from tests.machines.visitors import (
     holder,
     holders,
     shared_address,
+    spare_the_first_manager,
     times_taken,
     wait_until_served,
 )
@@ -63,6 +64,27 @@ def on_every_node(undo):
         manager.run(f"{update} --replicas {replicas}")
     nodes = list(cluster().nodes)
     until(lambda: [node for node, _id in cluster().containers(WEB)] == nodes, 60, "one task each")
+
+
+@pytest.fixture
+def apart_from_the_holder(undo):
+    """One task of the page on the first manager and one on the worker, and the address elsewhere.
+
+    The other two managers share a core. `Visitors` favours the holder, which starves its neighbour
+    if either of them starts a task.
+    """
+    first, *others = cluster().managers
+    update = f"docker service update --quiet {WEB}"
+    add, remove = (
+        " ".join(f"--constraint-{verb} 'node.hostname != {node.name}'" for node in others)
+        for verb in ("add", "rm")
+    )
+    undo(first.run, f"{update} --replicas 2 {remove} --constraint-add 'node.role == worker'")
+    first.run(f"{update} --replicas 1 {add} --constraint-rm 'node.role == worker'")
+    first.run(f"{update} --replicas 2")
+    nodes = [first, cluster().workers[0]]
+    until(lambda: [node for node, _id in cluster().containers(WEB)] == nodes, 60, "one task each")
+    spare_the_first_manager()
 
 
 def test_responses_in_flight_arrive_when_the_address_moves():
@@ -173,16 +195,16 @@ def test_the_holder_is_partitioned(undo):
 
 
 @pytest.mark.sampled(1, "slow")
-@pytest.mark.usefixtures("on_every_node")
+@pytest.mark.usefixtures("apart_from_the_holder")
 def test_a_node_is_drained_whose_task_is_the_only_one_that_clients_reach():
-    """Seen after a partition: three tasks ran, and the drain of one closed the page for 38 s."""
+    """A partition can leave tasks that run and that no network knows."""
     last = cluster().workers[0]
     for node, container in cluster().containers(WEB):
         for network in ("ingress", "behind-edge-kiosk") if node != last else ():
             node.run(f"docker network disconnect {network} {container}")
     time.sleep(5)  # until all nodes have heard of it
     doctor = Doctor()
-    doctor.assert_errors(f"service {WEB}: no node's network knows 3 of its running")
+    doctor.assert_errors(f"service {WEB}: no node's network knows 1 of its running")
     assert doctor.to_force == {WEB}
     with Visitors() as seen:
         maintain(last, "nothing")
