@@ -1,10 +1,10 @@
 """Cache the work that every ansible-playbook of the unit tests would repeat.
 
-Ansible keeps no bytecode for collections, nor for the modules that it runs from a zip file, and
-parses two large YAML files of its own at each start. tests/unit/conftest.py puts this directory on
-PYTHONPATH, so Python loads this file first. An entry is named by the hash of its source and cannot
-be outdated. bin/test uses the cache for ansible-lint too. The suites on machines and the
-benchmarks run without it.
+Ansible keeps no bytecode for collections, nor for the modules that it runs from a zip file. At each
+start it parses two large YAML files of its own, and compiles the methods of all dataclasses.
+tests/unit/conftest.py puts this directory on PYTHONPATH, so Python loads this file first. An entry
+is named by the hash of its source and cannot be outdated. bin/test uses the cache for ansible-lint
+too. The suites on machines and the benchmarks run without it.
 """
 
 import _imp
@@ -54,19 +54,30 @@ def cached_compile(source, filename, mode, flags=0, dont_inherit=False, *more, *
     return code
 
 
+def cache_dataclasses() -> None:
+    """Cache the methods that `dataclasses` writes as text for each class, and runs with exec()."""
+    import dataclasses
+
+    def run(source: str, *namespaces: dict[str, object]) -> None:
+        code = cached("code", source, lambda: uncached_compile(source, "<string>", "exec"))
+        exec(code, *namespaces)
+
+    vars(dataclasses)["exec"] = run
+
+
 def cache_large_yaml():
     import yaml
 
     uncached_load = yaml.load
 
     def load(stream, Loader):  # noqa: N803  PyYAML's name
-        if Loader.__name__ == "CSafeLoader":
+        if Loader.__name__ in ("CBaseLoader", "CSafeLoader"):
             source = stream
             if isinstance(stream, io.BufferedReader) and stream.seekable():
                 source = stream.read()
                 stream.seek(-len(source), io.SEEK_CUR)
             if isinstance(source, (str, bytes)) and len(source) > LARGE_YAML:
-                kind = f"yaml {yaml.__version__}"
+                kind = f"yaml {yaml.__version__} {Loader.__name__}"
                 return cached(kind, source, lambda: uncached_load(stream, Loader))
         return uncached_load(stream, Loader)
 
@@ -79,4 +90,5 @@ if CACHE and (PROGRAM in ("ansible-playbook", "") or PROGRAM.startswith("Ansibal
     builtins.compile = cached_compile
     gc.set_threshold(100_000)  # these processes are short-lived, and keep most of what they load
     if PROGRAM == "ansible-playbook":
+        cache_dataclasses()
         cache_large_yaml()

@@ -1,9 +1,10 @@
-"""The cache in tests/startup never hides an edit from a test."""
+"""The cache in tests/startup works with Ansible, and never hides an edit from a test."""
 
+import marshal
 import subprocess
 import sys
 
-from tests.unit.playing import PROJECT
+from tests.unit.playing import PROJECT, ansible_playbook
 
 PROGRAM = """
 import sys
@@ -35,3 +36,14 @@ def test_entries_depend_on_the_content_and_not_on_the_path(tmp_path, monkeypatch
     for entry in entries:
         entry.write_bytes(entry.read_bytes()[:5])
     run("1", "first.py")
+
+
+def test_ansibles_large_files_and_dataclasses_are_cached(tmp_path, monkeypatch):
+    monkeypatch.setenv("STARTUP_CACHE", str(tmp_path))
+    monkeypatch.setenv("PYTHONPATH", str(PROJECT / "tests/startup"))
+    done = ansible_playbook("-i", "inventory/example", "--syntax-check", "playbooks/status.yml")
+    assert done.returncode == 0, done.stdout
+    entries = [marshal.loads(entry.read_bytes()) for entry in tmp_path.iterdir()]
+    keys = {key for entry in entries if isinstance(entry, dict) for key in entry}
+    assert {"ANSIBLE_HOME", "plugin_routing"} <= keys  # the settings, and the built-in redirects
+    assert any("__create_fn__" in getattr(entry, "co_names", ()) for entry in entries)
