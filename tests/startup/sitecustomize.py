@@ -59,8 +59,7 @@ def cache_dataclasses() -> None:
     import dataclasses
 
     def run(source: str, *namespaces: dict[str, object]) -> None:
-        code = cached("code", source, lambda: uncached_compile(source, "<string>", "exec"))
-        exec(code, *namespaces)
+        exec(cached_compile(source, "<string>", "exec", dont_inherit=True), *namespaces)
 
     vars(dataclasses)["exec"] = run
 
