@@ -6,27 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _docker_error
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] Why a task failed, without environment values"
 description:
   - Docker quotes values of environment variables in its errors, and they may be passwords.
-positional: _input, plan
-options:
-  _input:
-    description: The result of a failed task.
-    type: dict
-    required: true
-  plan:
-    description: What P(monsterstack.swarm.stack_release#module) said of the file that was deployed.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The error.
-  type: str
 """
 
 from collections.abc import Callable

@@ -6,33 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _expired_nodes
-author: the monsterstack.swarm contributors
-version_added: 0.2.0
 short_description: "[PRIVATE] The nodes whose certificates need an extension"
 description:
-  - Private to the role C(survey).
-positional: names, managers
-options:
-  _input:
-    description: The variable C(hostvars), with the hosts' facts.
-    type: dict
-    required: true
-  names:
-    description: The hosts that respond.
-    type: list
-    elements: str
-    required: true
-  managers:
-    description: The inventory's managers.
-    type: list
-    elements: str
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The C(nodes), and the manager that is their C(signer).
-  type: dict
+  - Returns those of the responding hosts as C(nodes), and the manager that is their C(signer).
 """
 
 from collections.abc import Callable, Mapping, Sequence

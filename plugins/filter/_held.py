@@ -6,26 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _held
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] A stack file with the temporary settings for an outage"
-description: Private to the collection.
-positional: holds
-options:
-  _input:
-    description: The text of a normalised stack file.
-    type: str
-    required: true
-  holds:
-    description: The release plan's settings by service.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The text to deploy.
-  type: str
+description:
+  - Takes the text of a normalised stack file, and the release plan's settings by service.
 """
 
 from collections.abc import Callable, Mapping

@@ -6,31 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _import_plan
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] Decide which node gets the data of an import"
 description:
-  - Private to the playbooks.
-positional: _input, target, seen
-options:
-  _input:
-    description: The fields of C(Request).
-    type: dict
-    required: true
-  target:
-    description: That result of M(monsterstack.swarm._volume_import).
-    type: dict
-    required: true
-  seen:
-    description: That result of M(monsterstack.swarm._volume_import), by host.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The volumes by host, the services to stop and to start, lines and errors.
-  type: dict
+  - Takes the fields of C(Request), and C(target) and C(seen) of
+    M(monsterstack.swarm._volume_import).
 """
 
 from collections.abc import Callable

@@ -6,22 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _is_transient
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] Whether a failed deployment is worth another attempt"
-description: Private to the collection.
-positional: _input
-options:
-  _input:
-    description: The result of M(community.docker.docker_stack).
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: True during a leader election, and if the module lost the client's output.
-  type: bool
+description:
+  - True if M(community.docker.docker_stack) met a leader election, or lost the client's output.
 """
 
 from collections.abc import Callable

@@ -6,31 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _job_hosts
-author: the monsterstack.swarm contributors
-version_added: 0.2.0
 short_description: "[PRIVATE] The hosts for the role scheduled_jobs"
 description:
-  - Private to the playbooks.
-positional: groups
-options:
-  _input:
-    description: The variable C(hostvars), after a release.
-    type: dict
-    required: true
-  groups:
-    description: The variable C(groups).
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description:
-    - The reachable managers, and workers that have the timer. Empty without schedules.
-    - With C(swarm_repair_endpoints), all reachable nodes.
-    - In another project's cluster, only managers that need the timer and lack it.
-  type: list
-  elements: str
+  - The reachable managers, and workers that have the timer. Empty without schedules.
+  - With C(swarm_repair_endpoints), all reachable nodes.
+  - In another project's cluster, only managers that need the timer and lack it.
 """
 
 from collections.abc import Callable, Mapping, Sequence

@@ -6,32 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _on_interfaces
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] Virtual IPs with the interface that is in their network"
-description: Private to the collection.
-positional: _input, info, usual
-options:
-  _input:
-    description: The virtual IPs.
-    type: list
-    elements: str
-    required: true
-  info:
-    description: The result of M(monsterstack.swarm.host_info).
-    type: dict
-    required: true
-  usual:
-    description: The interface of the VRRP instance.
-    type: str
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: One line for each address.
-  type: list
-  elements: str
+description:
+  - Returns one line for each address. C(usual) is the interface of the VRRP instance.
 """
 
 from collections.abc import Callable

@@ -6,30 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _registry_address
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] The address of the registry for built images"
 description:
-  - Returns host and port as image names and logins have them.
-positional: port, path
-options:
-  _input:
-    description: The registry's host.
-    type: str
-    required: true
-  port:
-    description: Its port. The default is 443 with O(path), and 5443 without.
-    type: int
-  path:
-    description: The namespace of the images. With one, port 443 is left out of the address.
-    type: str
-    default: ""
-"""
-
-RETURN = r"""
-_value:
-  description: The address, without the namespace.
-  type: str
+  - Returns host and port as image names and logins have them, without the namespace C(path).
+  - The port is 443 with a namespace, and is then left out. Otherwise its default is 5443.
 """
 
 from collections.abc import Callable

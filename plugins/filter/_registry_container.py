@@ -6,34 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _registry_container
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] The image of the cluster's registry, and its settings"
 description:
   - A new registry gets the default image. One that runs an earlier default keeps it, and is not
     restarted, until another image is named.
-positional: _input, named, has_archive
-options:
-  _input:
-    description: The service as the engine describes it, or null if there is none.
-    type: raw
-    required: true
-  named:
-    description: The image that the inventory names; empty for the default.
-    type: str
-    required: true
-  has_archive:
-    description: Whether the image is loaded from an archive.
-    type: bool
-    default: false
-"""
-
-RETURN = r"""
-_value:
-  description:
-    - C(image), and C(env), environment variables by name.
-    - C(needs_digest) is true for a tag that the service does not run yet.
-  type: dict
+  - C(needs_digest) is true for a tag that the service does not run yet.
 """
 
 from collections.abc import Callable

@@ -7,30 +7,8 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _storage_plan
 short_description: "[PRIVATE] What a host needs for the shared storage"
-version_added: 0.1.0
-author: The monsterstack.swarm contributors (@monsterstack)
 description:
   - Validates the inputs of the role C(shared_storage), and compares them with a host's files.
-positional: _input, host, wanted
-options:
-  _input:
-    description: The result of P(monsterstack.swarm.host_info#module); empty for other hosts.
-    type: dict
-    required: true
-  host:
-    description: The host's inventory name.
-    type: str
-    required: true
-  wanted:
-    description: The role's inputs.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: Whether there is C(work), the C(refusals), and what the role's tasks read.
-  type: dict
 """
 
 from collections.abc import Callable, Mapping

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: cis_table
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The CIS checks of all nodes as one table
+short_description: "[INTERNAL] The CIS checks of all nodes as one table"
 description:
   - B(Deprecated), and removed in version 2.0.0. Use M(monsterstack.swarm.cis_report).
   - Merges what P(monsterstack.swarm.cis_checks#module) registered on the nodes.
@@ -33,12 +32,6 @@ options:
       - Exceptions of an inventory, by the number of the check. Each has a C(reason), and in
         C(problems) a regular expression for the problems that it excuses.
     type: dict
-"""
-
-EXAMPLES = r"""
-- name: The table
-  ansible.builtin.debug:
-    msg: "{{ (hostvars | monsterstack.swarm.cis_table(groups['all'])).markdown }}"
 """
 
 RETURN = r"""

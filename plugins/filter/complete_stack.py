@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: complete_stack
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: A stack file as it is deployed
+short_description: "[INTERNAL] A stack file as it is deployed"
 description:
   - Lays over a stack file what a release knows better, images by digest, replicas, and the names
     that secrets and configs have in Swarm.
@@ -47,12 +46,6 @@ options:
     description: Gives the text of a file that Docker's client takes as it is.
     type: bool
     default: false
-"""
-
-EXAMPLES = r"""
-- name: What would be deployed
-  ansible.builtin.debug:
-    msg: "{{ plain.document | monsterstack.swarm.complete_stack(images={'web': 'nginx:1.27'}) }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: compose_document
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: A compose file's text as data
+short_description: "[INTERNAL] A compose file's text as data"
 description:
   - Takes plain words as the Docker client does, not as YAML 1.1 does. C(1e3) is a number, and C(=),
     C(yes) and C(12:30) are texts.
@@ -19,13 +18,6 @@ options:
     description: The text of a compose file.
     type: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: See which services there are
-  ansible.builtin.debug:
-    msg: "{{ (lookup('ansible.builtin.file', 'compose.yml')
-      | monsterstack.swarm.compose_document).services }}"
 """
 
 RETURN = r"""

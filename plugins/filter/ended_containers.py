@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: ended_containers
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: Why containers ended, for people
+short_description: "[INTERNAL] Why containers ended, for people"
 description:
   - Says what the swarm does not know of a task that failed. Only the node knows what the health
     check said, whether the kernel ended the process for its memory, and why a pull failed.
@@ -22,12 +21,6 @@ options:
     type: list
     elements: dict
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Say why they ended
-  monsterstack.swarm.say:
-    lines: "{{ __asked.results | monsterstack.swarm.ended_containers }}"
 """
 
 RETURN = r"""

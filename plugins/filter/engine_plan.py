@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: engine_plan
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: What the Docker Engine needs on a host
+short_description: "[INTERNAL] What the Docker Engine needs on a host"
 description:
   - Compares what P(monsterstack.swarm.host_info#module) saw with the inputs of the role
     C(docker_engine).
@@ -79,12 +78,6 @@ options:
   dry:
     description: Whether this is a dry run.
     type: bool
-"""
-
-EXAMPLES = r"""
-- name: Show daemon.json as it should be
-  ansible.builtin.debug:
-    msg: "{{ (survey_host | monsterstack.swarm.engine_plan(inventory_hostname)).settings }}"
 """
 
 RETURN = r"""

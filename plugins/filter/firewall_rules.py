@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: firewall_rules
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The rules of a node's firewall, as nftables reads them
+short_description: "[INTERNAL] The rules of a node's firewall, as nftables reads them"
 description:
   - Closes the host to all but SSH, ICMP, answers of DHCP and, for the nodes, the ports of Swarm.
   - Of what is published, some ports are for nodes alone and the others for the networks named.
@@ -49,12 +48,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: Rules
-  ansible.builtin.debug:
-    msg: "{{ ['192.0.2.11'] | monsterstack.swarm.firewall_rules(ssh_ports=[22], data_port=port) }}"
 """
 
 RETURN = r"""

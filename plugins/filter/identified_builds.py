@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: identified_builds
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: Builds with the identity of what they will give
+short_description: "[INTERNAL] Builds with the identity of what they will give"
 description:
   - The identity is a hash of sources, arguments and digests of the base images. Where the registry
     has it, the same was built before.
@@ -33,13 +32,6 @@ options:
     description: For the key of an image, the digests of its base images by reference.
     type: dict
     version_added: 0.2.0
-"""
-
-EXAMPLES = r"""
-- name: See what was built before
-  monsterstack.swarm.image_info:
-    images: "{{ plans | monsterstack.swarm.identified_builds(answers=bases.images, local=[])
-      | map(attribute='image') }}"
 """
 
 RETURN = r"""

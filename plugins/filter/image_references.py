@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: image_references
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: References with tag and digest from what the registries answered
+short_description: "[INTERNAL] References with tag and digest from what the registries answered"
 description:
   - Joins the list of wanted images with the answers of P(monsterstack.swarm.image_info#module).
   - An image without a digest (a dry run builds none) gets its name and tag.
@@ -33,12 +32,6 @@ options:
       - The same after the builds. It may follow O(found) as a positional argument.
       - Deprecated. Use O(answers).
     type: dict
-"""
-
-EXAMPLES = r"""
-- name: What will run
-  ansible.builtin.debug:
-    msg: "{{ wanted | monsterstack.swarm.image_references(found.images + pushed.images) }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: image_refusals
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: Why a release cannot have its images
+short_description: "[INTERNAL] Why a release cannot have its images"
 description:
   - Turns what the registries answered into sentences, all at once. Empty when all can be had.
 positional: _input
@@ -32,15 +31,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: Refuse what cannot be had
-  monsterstack.swarm.say:
-    lines: "{{ __refused }}"
-    refuse: true
-  vars:
-    __refused: "{{ found.images | monsterstack.swarm.image_refusals(may_build=[], host='m1') }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kept_images
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The running references that a release keeps
+short_description: "[INTERNAL] The running references that a release keeps"
 description:
   - B(Deprecated), and removed in version 2.0.0. Use M(monsterstack.swarm.stack_inputs).
   - What is built stays as long as the tag stays; what others build as long as its name and tag do.
@@ -48,13 +47,6 @@ options:
     description: Whether images come from archives, so that what others build lies in our registry.
     type: bool
     default: false
-"""
-
-EXAMPLES = r"""
-- name: Keep what runs
-  ansible.builtin.debug:
-    msg: "{{ running.images | monsterstack.swarm.kept_images(running_tag=running.tag, tag='1.0',
-      build=['frontend'], upstream={'redis': 'docker.io/library/redis:8.0'}) }}"
 """
 
 RETURN = r"""

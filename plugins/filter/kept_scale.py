@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kept_scale
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The replicas that scale.yml set and that still hold
+short_description: "[INTERNAL] The replicas that scale.yml set and that still hold"
 description:
   - B(Deprecated), and removed in version 2.0.0. Use M(monsterstack.swarm.stack_inputs).
   - A recorded number holds until the inventory names another number than it did then.
@@ -26,13 +25,6 @@ options:
     description: Replicas that are asked for now, by service.
     type: dict
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Keep what was scaled
-  ansible.builtin.debug:
-    msg: "{{ {'frontend': {'replicas': 3}} | monsterstack.swarm.kept_scale(
-      recorded={'frontend': {'replicas': 6, 'instead_of': 3}}, asked={}) }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: local_address
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: An address that a host itself has
+short_description: "[INTERNAL] An address that a host itself has"
 description:
   - The address given, where one of the host's interfaces has it. Else the one that the host has in
     its Swarm, else its first one.
@@ -23,12 +22,6 @@ options:
     description: The address wished for.
     type: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: An address of this host
-  ansible.builtin.debug:
-    msg: "{{ survey_host | monsterstack.swarm.local_address(ansible_host) }}"
 """
 
 RETURN = r"""

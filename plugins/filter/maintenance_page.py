@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: maintenance_page
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: Labels that lead a stack's visitors to the edge's own page
+short_description: "[INTERNAL] Labels that lead a stack's visitors to the edge's own page"
 description:
   - They belong to a service of the network C(edge). While it is there, they count more than the
     routes of the stack.
@@ -31,12 +30,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: Which labels these are
-  ansible.builtin.debug:
-    msg: "{{ routes | monsterstack.swarm.maintenance_page('shop', message='Back at 15:00') }}"
 """
 
 RETURN = r"""

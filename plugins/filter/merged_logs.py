@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: merged_logs
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: Logs of several nodes as lines for people, by time
+short_description: "[INTERNAL] Logs of several nodes as lines for people, by time"
 description:
   - Merges what P(monsterstack.swarm.stack_logs_info#module) registered as C(__stack_logs) on each
     node. Nodes without it are named at the end.
@@ -31,12 +30,6 @@ options:
     description: The one service that was asked for.
     type: str
     default: ""
-"""
-
-EXAMPLES = r"""
-- name: Show them
-  monsterstack.swarm.say:
-    lines: "{{ hostvars | monsterstack.swarm.merged_logs(groups['all']) }}"
 """
 
 RETURN = r"""

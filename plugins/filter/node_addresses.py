@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: node_addresses
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The address by which each node is known
+short_description: "[INTERNAL] The address by which each node is known"
 description:
   - In the Swarm, from what P(monsterstack.swarm.host_info#module) registered. A host that is in no
     Swarm goes by the inventory's C(swarm_advertise_address) or C(ansible_host). Hosts that were
@@ -37,12 +36,6 @@ options:
       - Name of the variable with the result of P(monsterstack.swarm.host_info#module).
       - Deprecated. Register that result as C(survey_host).
     type: str
-"""
-
-EXAMPLES = r"""
-- name: Addresses
-  ansible.builtin.debug:
-    msg: "{{ hostvars | monsterstack.swarm.node_addresses(groups['all']) }}"
 """
 
 RETURN = r"""

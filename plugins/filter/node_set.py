@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: node_set
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: Every address by which a packet of a node may come
+short_description: "[INTERNAL] Every address by which a packet of a node may come"
 description:
   - Takes the inventory's C(ansible_host) and C(swarm_advertise_address), and from what
     P(monsterstack.swarm.host_info#module) registered the addresses of the hosts' interfaces and
@@ -25,12 +24,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Addresses
-  ansible.builtin.debug:
-    msg: "{{ hostvars | monsterstack.swarm.node_set(groups['all']) }}"
 """
 
 RETURN = r"""

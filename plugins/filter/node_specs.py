@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: node_specs
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: What the inventory says of every node
+short_description: "[INTERNAL] What the inventory says of every node"
 description:
   - Makes the list that P(monsterstack.swarm.swarm_nodes#module) takes from the host variables
     C(zone), C(node_labels) and C(node_availability), and from what each host called itself.
@@ -37,12 +36,6 @@ options:
       - Name of the variable with the result of P(monsterstack.swarm.host_info#module).
       - Deprecated. Register that result as C(survey_host).
     type: str
-"""
-
-EXAMPLES = r"""
-- name: Every node
-  ansible.builtin.debug:
-    msg: "{{ hostvars | monsterstack.swarm.node_specs(groups['all'], pins={}) }}"
 """
 
 RETURN = r"""

@@ -6,11 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: nodes_as_wanted
-short_description: Whether P(monsterstack.swarm.swarm_nodes#module) would find nothing to do
+short_description: "[INTERNAL] Whether all nodes have the wanted labels and availability"
 version_added: 0.1.0
 description:
   - Says so without a call to a manager, from what P(monsterstack.swarm.host_info#module) saw there.
-author: The monsterstack.swarm contributors (@monsterstack)
 positional: _input, listed
 options:
   _input:
@@ -32,13 +31,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: Set labels where one differs
-  monsterstack.swarm.swarm_nodes:
-    nodes: "{{ nodes_wanted }}"
-  when: not nodes_wanted | monsterstack.swarm.nodes_as_wanted(host_seen.swarm.nodes)
 """
 
 RETURN = r"""

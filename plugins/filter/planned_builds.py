@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: planned_builds
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: What building images needs
+short_description: "[INTERNAL] What building images needs"
 description:
   - Reads the sources and the Dockerfile of each image on the controller.
 positional: _input
@@ -29,12 +28,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: See what the images are built on
-  ansible.builtin.debug:
-    msg: "{{ missing | monsterstack.swarm.planned_builds({}) | map(attribute='bases') }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: probe_part
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The probe for one part of a run
+short_description: "[INTERNAL] The probe for one part of a run"
 description:
   - A run that asks for the page several times keeps what it saw apart, and does not ask through
     nodes that are away meanwhile.
@@ -27,13 +26,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: Ask through the others while this node is away
-  monsterstack.swarm.availability_probe:
-    state: started
-    probe: "{{ probe | monsterstack.swarm.probe_part('w1', without=['192.0.2.21']) }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: registry_logins
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The inventory's logins at registries, checked
+short_description: "[INTERNAL] The inventory's logins at registries, checked"
 description:
   - Reads the list C(registries) of an inventory. Nothing is asked of a registry.
 positional: _input
@@ -22,12 +21,6 @@ options:
     description: Address of the cluster's own registry, which is none of them.
     type: str
     default: ""
-"""
-
-EXAMPLES = r"""
-- name: See whether the logins are right
-  monsterstack.swarm.registry_login_info:
-    logins: "{{ (registries | monsterstack.swarm.registry_logins).logins }}"
 """
 
 RETURN = r"""

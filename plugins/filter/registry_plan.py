@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: registry_plan
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: What the registry needs on a host
+short_description: "[INTERNAL] What the registry needs on a host"
 description:
   - Compares what P(monsterstack.swarm.host_info#module) saw with the inputs of the role
     C(registry).
@@ -19,14 +18,6 @@ options:
     description: The inputs by name, as C(vars/main.yml) of the role lists them.
     type: dict
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Lock the cluster where the registry changes
-  monsterstack.swarm.stack_lock:
-    scope: cluster
-    state: taken
-  when: (__registry_given | monsterstack.swarm.registry_plan).changes
 """
 
 RETURN = r"""

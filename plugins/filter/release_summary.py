@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: release_summary
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The lines that a playbook ends with
+short_description: "[INTERNAL] The lines that a playbook ends with"
 description:
   - Says what runs where, by which digest, where to look at it, and what was kept or changed.
 positional: _input
@@ -85,14 +84,6 @@ options:
     type: list
     elements: str
     default: []
-"""
-
-EXAMPLES = r"""
-- name: Summary
-  ansible.builtin.debug:
-    msg: "{{ stack_result | monsterstack.swarm.release_summary(stack='shop', tag='1.0', asked=false,
-      running=before, hostvars=hostvars, nodes=groups['all'], port=80,
-      cluster={'workers': true, 'zones': true}) }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: secret_names
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The names that secrets have in Swarm
+short_description: "[INTERNAL] The names that secrets have in Swarm"
 description:
   - Makes the names under which P(monsterstack.swarm.stack_secrets#module) stores these secrets. So
     nothing needs to be sent to a manager where all of them are stored.
@@ -35,12 +34,6 @@ options:
     type: str
     choices: [secret, config]
     default: secret
-"""
-
-EXAMPLES = r"""
-- name: What the stack's secrets are called
-  ansible.builtin.debug:
-    msg: "{{ {'pin': vault_pin} | monsterstack.swarm.secret_names('shop', vault_secret_key) }}"
 """
 
 RETURN = r"""

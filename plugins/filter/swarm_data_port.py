@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: swarm_data_port
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The UDP port of the cluster's overlay networks
+short_description: "[INTERNAL] The UDP port of the cluster's overlay networks"
 description:
   - The one that the Swarm was made with, as its managers tell
     P(monsterstack.swarm.host_info#module). It never changes.
@@ -25,12 +24,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Port
-  ansible.builtin.debug:
-    msg: "{{ hostvars | monsterstack.swarm.swarm_data_port(groups['all']) }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: wanted_images
-author: the monsterstack.swarm contributors
 version_added: 0.1.0
-short_description: The images of a release that have to be asked for
+short_description: "[INTERNAL] The images of a release that have to be asked for"
 description:
   - Turns what a stack is made of into the list that the role C(images) works through.
   - Reads no sources; P(monsterstack.swarm.planned_builds#filter) does for what has to be built.
@@ -42,13 +41,6 @@ options:
     description: Whether upstream images are kept in the registry too.
     type: bool
     default: false
-"""
-
-EXAMPLES = r"""
-- name: What has to be asked for
-  ansible.builtin.debug:
-    msg: "{{ builds | monsterstack.swarm.wanted_images(
-      upstream={}, known={}, registry='registry.example:5443', tag='1.0', sources='.') }}"
 """
 
 RETURN = r"""

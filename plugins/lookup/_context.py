@@ -5,32 +5,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _context
-author: The monsterstack.swarm contributors (@monsterstack)
-version_added: 0.1.0
 short_description: "[PRIVATE] A part of the run's context"
 description:
-  - B(This lookup is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Computes the part from the task's variables. C(playbooks/vars/common.yml) explains the parts.
+  - Some parts have secret values.
 options:
   _terms:
     description: Names of parts.
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Print the registry's address
-  monsterstack.swarm.say:
-    lines: "{{ lookup('monsterstack.swarm._context', 'run').registry }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: One value for each part. Some have secret values.
-  type: list
-  elements: raw
 """
 
 from collections.abc import Mapping

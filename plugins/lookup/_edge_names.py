@@ -5,31 +5,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _edge_names
-author: The monsterstack.swarm contributors (@monsterstack)
-version_added: 0.2.0
 short_description: "[PRIVATE] What the edge needs for the host names of a release"
 description:
-  - B(This lookup is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
+  - Returns one value for each property. Some have secret values.
 options:
   _terms:
     description: Names of properties of C(EdgeNames) in C(plugin_utils/edge_names.py).
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Print the hosts that the edge has no certificate for
-  monsterstack.swarm.say:
-    lines: "{{ lookup('monsterstack.swarm._edge_names', 'missing') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: One value for each property. Some have secret values.
-  type: list
-  elements: raw
 """
 
 from collections.abc import Mapping

@@ -5,26 +5,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _edge_trust
-author: The monsterstack.swarm contributors (@monsterstack)
-version_added: 0.2.0
 short_description: "[PRIVATE] The certificates that the edge's clients trust"
 description:
-  - B(This lookup is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Returns the private CA or the certificates of C(edge_certificates), and C(ACME_ROOT).
-"""
-
-EXAMPLES = r"""
-- name: Request all routes
-  monsterstack.swarm.swarm_info:
-    routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"}
-"""
-
-RETURN = r"""
-_raw:
-  description: One PEM text without keys, which is empty if the controller has none of these.
-  type: list
-  elements: str
+  - The result is one PEM text without keys, which is empty if the controller has none of these.
 """
 
 from collections.abc import Mapping

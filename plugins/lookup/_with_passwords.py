@@ -6,8 +6,6 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _with_passwords
-author: The monsterstack.swarm contributors (@monsterstack)
-version_added: 0.1.0
 short_description: "[PRIVATE] A stack file with the passwords of its databases"
 description:
   - Reads C(stack_name) and C(stack_secret_key) of the role stack, but only if the file needs a
@@ -26,20 +24,6 @@ options:
     description: Whether the result is empty if the file's secrets come from another key.
     type: bool
     default: false
-"""
-
-EXAMPLES = r"""
-- name: Write the file to deploy
-  monsterstack.swarm.private_file:
-    path: /srv/shop/rollout.json
-    text: "{{ lookup('monsterstack.swarm._with_passwords', stack_plan.text) }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The text.
-  type: list
-  elements: str
 """
 
 from collections.abc import Mapping

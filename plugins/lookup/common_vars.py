@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: common_vars
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: The file of variables that the playbooks share
+short_description: "[INTERNAL] The file of variables that the playbooks share"
 description:
   - Is the path of C(playbooks/vars/common.yml). Plays can name that file directly.
 options:
@@ -16,12 +15,6 @@ options:
     description: None.
     type: list
     elements: str
-"""
-
-EXAMPLES = r"""
-- name: A play
-  hosts: localhost
-  vars_files: ["{{ lookup('monsterstack.swarm.common_vars') }}"]
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: explained
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: What the playbooks of this collection do, and which words they take
+short_description: "[INTERNAL] What the playbooks of this collection do, and which words they take"
 description:
   - Lines for people, as C(help.yml) prints them.
 options:
@@ -17,12 +16,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: What scale.yml does
-  monsterstack.swarm.say:
-    lines: "{{ query('monsterstack.swarm.explained', 'scale') }}"
 """
 
 RETURN = r"""

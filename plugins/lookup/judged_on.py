@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: judged_on
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: The hosts of the play that judges the command line
+short_description: "[INTERNAL] The hosts of the play that judges the command line"
 description:
   - Is C(localhost), and with C(--limit) all that the limit leaves, since plays on C(localhost) are
     passed over then.
@@ -19,11 +18,6 @@ options:
     description: None.
     type: list
     elements: str
-"""
-
-EXAMPLES = r"""
-- name: Judge the command line
-  hosts: "{{ lookup('monsterstack.swarm.judged_on') }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: plain_stack
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: A stack file as Docker's users have them, ready to be deployed from elsewhere
+short_description: "[INTERNAL] A plain stack file, with the files that it names"
 description:
   - Reads C(docker-stack.yml), C(compose.yml) or one of their other names in the stack's folder,
     with C(.env) and the files that it names for environments, secrets and configs.
@@ -29,13 +28,6 @@ options:
   tag:
     description: The value of the variable for the tag. Null leaves it to the files.
     type: str
-"""
-
-EXAMPLES = r"""
-- name: Which services a stack file has
-  ansible.builtin.debug:
-    msg: "{{ lookup('monsterstack.swarm.plain_stack', '/srv/stacks/shop', name='shop')
-      .document.services | list }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: stack_definition
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: What a stack's own file says under one key
+short_description: "[INTERNAL] What a stack's own file says under one key"
 description:
   - Evaluates what stands there, and nothing else of the file. Whoever asks for C(secrets) may make
     them.
@@ -22,16 +21,6 @@ options:
     description: The file, as P(monsterstack.swarm.stack_file#lookup) gives it.
     type: path
     required: true
-seealso:
-  - module: monsterstack.swarm.stack_inputs
-"""
-
-EXAMPLES = r"""
-- name: The secrets of a stack
-  ansible.builtin.set_fact:
-    my_secrets: "{{ lookup('monsterstack.swarm.stack_definition', 'secrets',
-      file='/srv/stacks/shop/definition.yml') }}"
-  no_log: true
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: stack_file
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: The file that says what a stack is made of
+short_description: "[INTERNAL] The file that says what a stack is made of"
 description:
   - Is the C(definition.yml) in the stack's folder. The variable C(stack) names the stack, the
     variable C(stacks_dir) the folder that the stack's folder is in. A relative one is looked for in
@@ -34,12 +33,6 @@ options:
     description: Gives C({name, file, folder}) of each stack of the list C(stacks).
     type: bool
     default: false
-"""
-
-EXAMPLES = r"""
-- name: Where the stack says what it is made of
-  ansible.builtin.set_fact:
-    my_file: "{{ lookup('monsterstack.swarm.stack_file', 'shop') }}"
 """
 
 RETURN = r"""

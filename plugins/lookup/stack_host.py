@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: stack_host
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: What ansible.builtin.add_host needs for a host that stands for a stack
+short_description: "[INTERNAL] Arguments of add_host for a host that stands for a stack"
 description:
   - The host is a manager under another name, C(stack NAME), with that manager's variables and with
     C(stack). So a play can release several stacks at the same time, and one that fails stops no
@@ -28,14 +27,6 @@ options:
     description: The group that the host is in.
     type: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: A host for the stack shop
-  ansible.builtin.add_host: "{{ host }}"
-  vars:
-    host: "{{ lookup('monsterstack.swarm.stack_host', 'shop', through='m1', group='stacks') }}"
-  no_log: true
 """
 
 RETURN = r"""

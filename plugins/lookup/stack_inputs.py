@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: stack_inputs
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: What a run means by each of its stacks
+short_description: "[INTERNAL] What a run means by each of its stacks"
 description:
   - Gives what M(monsterstack.swarm.stack_inputs) registers as C(stacks), computed anew each time it
     is asked for. It is for plays that refuse something before the survey.
@@ -26,13 +25,6 @@ options:
     description: What runs, by the stack's name.
     type: dict
     default: {}
-"""
-
-EXAMPLES = r"""
-- name: Which port the page has
-  ansible.builtin.set_fact:
-    my_port: "{{ lookup('monsterstack.swarm.stack_inputs',
-      {'name': 'shop', 'file': '/srv/stacks/shop/definition.yml'}).shop.port }}"
 """
 
 RETURN = r"""

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: stack_name
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: The name of the stack that was asked for
+short_description: "[INTERNAL] The name of the stack that was asked for"
 description:
   - Takes the variable C(stack), or the first of the list C(stacks) that is not C(edge).
   - M(monsterstack.swarm.command_line) refuses a C(stack) that is no name.
@@ -18,12 +17,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: Which stack
-  ansible.builtin.set_fact:
-    my_stack: "{{ lookup('monsterstack.swarm.stack_name', 'monsterstack') }}"
 """
 
 RETURN = r"""

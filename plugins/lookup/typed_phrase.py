@@ -6,9 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: typed_phrase
-author: The monsterstack.swarm contributors (@monsterstack)
 version_added: 0.1.0
-short_description: A word of the command line as it was typed, spaces and braces included
+short_description: "[INTERNAL] An extra variable as it was typed, with spaces and braces"
 description:
   - Ansible ends the value of C(-e cmd=…) at the first space, and evaluates braces in it. This is
     the whole text, as plain data.
@@ -18,12 +17,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-EXAMPLES = r"""
-- name: What was typed
-  monsterstack.swarm.say:
-    lines: "{{ lookup('monsterstack.swarm.typed_phrase', 'cmd') }}"
 """
 
 RETURN = r"""

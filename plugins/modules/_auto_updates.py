@@ -7,32 +7,19 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _auto_updates
 short_description: "[PRIVATE] Configure automatic updates so that they never restart Docker"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Configures unattended-upgrades and needrestart, or dnf-automatic. It installs none of them.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   mode:
     description: Whether security updates are installed. V(unmanaged) keeps the host's setting.
     type: str
     choices: [unmanaged, nightly, never]
     required: true
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Configure automatic updates so that they never restart Docker
-  monsterstack.swarm._auto_updates:
-    mode: nightly
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from pathlib import Path
 

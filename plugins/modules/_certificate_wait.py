@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _certificate_wait
 short_description: "[PRIVATE] Wait for the certificates that the edge orders by ACME"
-version_added: 0.2.0
 description:
   - Runs on a manager. It returns when every proxy serves a certificate for each name, when the CA
     has refused the others, or after O(timeout). A missing certificate is no failure.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
 options:
   names:
@@ -28,20 +25,13 @@ options:
     default: 180
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 pending:
   description: The names without a certificate, each with the CA's reason or an empty text.
   returned: success
   type: dict
-lines:
-  description: Warnings about these names.
-  returned: success
-  type: list
-  elements: str
 """
 
 from ansible.module_utils.basic import AnsibleModule

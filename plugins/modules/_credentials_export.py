@@ -7,21 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _credentials_export
 short_description: "[PRIVATE] Write a cluster's credentials to an ansible-vault file"
-version_added: 0.1.0
 description:
   - Writes the files of the credentials directory as the inventory variables that replace them.
   - Values that the vault file or the inventory has already are kept.
   - The env files and secrets' files that git ignores go into one more vault file for each stack.
   - Encrypts with C(ansible-vault) and the vault password file of this run.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.controller
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
+  - monsterstack.swarm.internal.private
 options:
   folder:
     description: The credentials directory.
@@ -49,14 +41,4 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-added:
-  description: The names of the variables that the file has gained.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."

@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _engine_unit
 short_description: "[PRIVATE] Start or restart the Docker Engine, whatever systemd's start limit is"
-version_added: 1.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - Works on C(docker.service).
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   state:
     description: V(started) also enables the unit.
@@ -25,18 +22,9 @@ options:
     description: With V(restarted), start the engine without its swarm node, and run this command.
     type: list
     elements: str
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Restart the engine
-  monsterstack.swarm._engine_unit:
-    state: restarted
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from pathlib import Path
 

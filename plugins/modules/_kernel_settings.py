@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _kernel_settings
 short_description: "[PRIVATE] Set the sysctls that a host accepts, and keep them over a reboot"
-version_added: 0.1.0
 description:
-  - Private to the role C(docker_engine).
   - A setting that the kernel lacks or protects, as in a container, is skipped and named.
   - An upper limit that the host has set higher is not lowered.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   settings:
     description: Values by the names that C(sysctl) knows.
@@ -24,16 +21,9 @@ options:
     description: The file that sets them at each boot.
     type: path
     default: /etc/sysctl.d/90-monsterstack-swarm.conf
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 kept:
@@ -44,11 +34,6 @@ unavailable:
   description: The settings that cannot be set, each with the reason.
   returned: success
   type: dict
-lines:
-  description: The same for people.
-  returned: success
-  type: list
-  elements: str
 """
 
 import errno

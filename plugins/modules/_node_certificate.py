@@ -7,13 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _node_certificate
 short_description: "[PRIVATE] Extend the expired certificates of a swarm's nodes"
-version_added: 0.2.0
 description:
-  - Private to the roles C(survey) and C(swarm). No private key leaves its node.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - No private key leaves its node.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   step:
     description:
@@ -43,27 +41,9 @@ options:
   extended:
     description: Its replacement.
     type: str
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-certificate:
-  description: This node's certificate, as PEM.
-  returned: when O(step=read)
-  type: str
-certificates:
-  description: The extended certificates by inventory name.
-  returned: when O(step=sign)
-  type: dict
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import platform
 import time

@@ -7,15 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _patches
 short_description: "[PRIVATE] Download or install package updates, except the engine's"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Keeps held packages and edited configuration files. It never reboots.
   - With apt, it removes old kernels and the installed downloads. dnf does that by itself.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   state:
     description:
@@ -27,29 +23,9 @@ options:
     description: Seconds to wait for another program that holds a lock of apt.
     type: int
     default: 600
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Download or install package updates, except the engine's
-  monsterstack.swarm._patches:
-    state: installed
-"""
-
-RETURN = r"""
-pending:
-  description: The fields of C(Pending) in C(module_utils/engine/patches.py), after the work.
-  returned: success
-  type: dict
-summary:
-  description: The same as a line of text.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from dataclasses import asdict, replace
 

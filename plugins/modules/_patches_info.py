@@ -7,33 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _patches_info
 short_description: "[PRIVATE] List pending package updates and reboots"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Reads the host's package lists without refreshing them. An error is a part of the result.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.internal.private
 """
 
-EXAMPLES = r"""
-- name: List pending package updates and reboots
-  monsterstack.swarm._patches_info:
-  register: updates
-"""
-
-RETURN = r"""
-pending:
-  description: The fields of C(Pending) in C(module_utils/engine/patches.py).
-  returned: success
-  type: dict
-summary:
-  description: The same as a line of text.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from dataclasses import asdict, replace
 

@@ -7,15 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _postgres_seed
 short_description: "[PRIVATE] Let one node create the PostgreSQL cluster, if no node has it"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Without O(results) it only reads this node's disk.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   results:
     description: The results of that reading for all nodes, by host.
@@ -41,28 +37,9 @@ options:
     description: Whether the user has confirmed that members are lost.
     type: bool
     default: false
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Read the disk
-  monsterstack.swarm._postgres_seed:
-"""
-
-RETURN = r"""
-disk:
-  description: The states that the node's volume has.
-  returned: without O(results)
-  type: dict
-hostname:
-  description: The node's name in Swarm.
-  returned: without O(results)
-  type: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import socket
 from collections.abc import Mapping

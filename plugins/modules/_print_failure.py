@@ -7,17 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _print_failure
 short_description: "[PRIVATE] Run another module, and print why it fails"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - No task names it. C(meta/runtime.yml) routes modules to its action.
-author: The monsterstack.swarm contributors (@monsterstack)
+extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
 """
 
-EXAMPLES = r"""
-- name: Run a module that is routed to this action
-  monsterstack.swarm.swarm_info:
-"""
-
-RETURN = ""
+EXAMPLES = "# Only for the roles and playbooks of this collection."

@@ -7,21 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _project_add
 short_description: "[PRIVATE] Add a Compose application to the project or to its cluster"
-version_added: 1.1.0
 description:
   - A directory inside the project becomes a further stack in the inventory's list C(stacks).
   - Any other directory becomes a project of its own, with this cluster's servers, and with its
     settings and credentials in a vault file. If it is a project already, only those are renewed.
   - It then runs the offline lint, and fails if a release would.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.controller
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
+  - monsterstack.swarm.internal.private
 options:
   path:
     description: The directory with the Compose file.
@@ -45,19 +37,4 @@ options:
     elements: str
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-created:
-  description: The files that were written, relative to their project.
-  returned: success
-  type: list
-  elements: str
-kept:
-  description: The files that existed already.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."

@@ -7,21 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _project_files
 short_description: "[PRIVATE] Create a project with an inventory, a stack and a CI/CD pipeline"
-version_added: 0.1.0
 description:
   - Writes the files of the collection's C(examples/project) that the directory does not have.
   - A new project also gets a random vault password.
   - With O(host), it writes a smaller project around an existing Compose file, with an override
     file for the server. It then runs the offline lint, and fails if a release would.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.controller
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
+  - monsterstack.swarm.internal.private
 options:
   path:
     description: The project's directory. A relative path begins in the working directory.
@@ -61,19 +53,4 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-created:
-  description: The files that were written, relative to O(path).
-  returned: success
-  type: list
-  elements: str
-kept:
-  description: The files that existed already.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."

@@ -7,15 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _project_owners
 short_description: "[PRIVATE] Record which projects own the cluster and its stacks"
-version_added: 1.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Each record is a Swarm config that no service mounts, so no task restarts.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   wanted:
     description: The projects' names by stack, or by C((cluster)) for the cluster's settings.
@@ -25,19 +21,9 @@ options:
     description: The records that the run has read. The module fails if one has changed since.
     type: dict
     default: {}
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from functools import partial
 

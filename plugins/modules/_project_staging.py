@@ -7,21 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _project_staging
 short_description: "[PRIVATE] Add a staging instance of the run's stack to the project"
-version_added: 1.1.0
 description:
   - Adds an entry to the inventory's list C(stacks), and a vault file with the instance's env files.
   - Those get new passwords, and no secret or outside address of the stack itself.
   - An instance that exists keeps its values, and gets only the env files that it lacks.
   - It then runs the offline lint, and fails if a release would.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.controller
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
+  - monsterstack.swarm.internal.private
 options:
   name:
     description: The instance's name. By default it is the stack's with C(-staging).
@@ -33,19 +25,4 @@ options:
     default: ""
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-created:
-  description: The files that were written, relative to their project.
-  returned: success
-  type: list
-  elements: str
-kept:
-  description: The files that existed already.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."

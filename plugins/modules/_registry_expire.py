@@ -7,17 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _registry_expire
 short_description: "[PRIVATE] Remove built images that have long been unused from the registry"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Marks the images that this collection built and that nothing names. Once a mark is twice
     O(keep_days) old, it takes the cluster's lock, removes images and restarts the registry.
   - While there is another lock or a push, it leaves that to a later call. A failure only warns.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   address:
     description: The registry's host and port, as images name it.
@@ -36,24 +32,9 @@ options:
     description: With V(false), only mark.
     type: bool
     default: true
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-lines:
-  description: What was freed. It is printed.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import os
 import time

@@ -7,17 +7,15 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _registry_prune
 short_description: "[PRIVATE] Remove images that no recorded release names from the registry"
-version_added: 0.1.0
 description:
   - Does nothing on a manager that does not run the registry. Nobody may push meanwhile, so hold the
     cluster's lock.
   - Keeps the images of all recorded releases and of all services, and images that were pushed after
     the newest one in use. An unused repository loses only what this collection built.
   - After a removal the registry restarts once, because it caches which layers it has.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   address:
     description: The registry's host and port, as images name it.
@@ -30,29 +28,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-removed:
-  description: The removed manifests, as C(repository@digest).
-  returned: always
-  type: list
-  elements: str
-lines:
-  description: The same for people; empty where the registry does not run. It is printed.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from typing import Any
 

@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _scheduled_jobs
 short_description: "[PRIVATE] List scheduled jobs, read their logs, or run one now"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - Runs on a manager.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   do:
     description:
@@ -31,26 +28,11 @@ options:
     description: The scheduled service, with or without its stack's name.
     type: str
     default: ""
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Write the invoices now
-  monsterstack.swarm._scheduled_jobs:
-    do: run
-    job: invoices
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-lines:
-  description: The table or the logs.
-  returned: success
-  type: list
-  elements: str
 problem:
   description: Why the run or the ping failed, or an empty string.
   returned: success

@@ -7,13 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _smoke_outage
 short_description: "[PRIVATE] Evaluate a failed smoke test without the nodes that are down"
-version_added: 0.2.0
 description:
   - Runs on a manager. A node that Swarm reports as ready still has to respond.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.internal.private
 options:
   result:
     description: The result of M(monsterstack.swarm.http_smoke).
@@ -29,9 +26,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 result:

@@ -7,15 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stack_data
 short_description: "[PRIVATE] Pin volumes to nodes, and create folders on the shared storage"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Runs on a manager. Each label ends up on exactly one node, and is never on two.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   labels:
     description: Pins, each with the ID of the node that gets it, or an empty text for none.
@@ -26,21 +22,9 @@ options:
     type: list
     elements: str
     default: []
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Pin a volume
-  monsterstack.swarm._stack_data:
-    labels: {monsterstack.volume.shop_data: 0x5qk3y8u1c9vb2m7n4z6r8tw}
-"""
-
-RETURN = r"""
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import os
 from collections.abc import Mapping

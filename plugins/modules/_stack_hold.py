@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stack_hold
 short_description: "[PRIVATE] Set or end the temporary settings of a release during an outage"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - Runs on a manager.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -26,25 +23,9 @@ options:
       - If it is empty, all services get their own settings back.
     type: dict
     default: {}
-attributes:
-  check_mode:
-    support: none
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Restore the replica counts
-  monsterstack.swarm._stack_hold:
-    stack: shop
-"""
-
-RETURN = r"""
-versions:
-  description: The version index afterwards, by short service name.
-  returned: success
-  type: dict
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 from collections.abc import Mapping
 from dataclasses import replace

@@ -7,16 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stack_obstacles
 short_description: "[PRIVATE] Remove what Swarm cannot update in place"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Takes RV(monsterstack.swarm.stack_release#module:obstacles). Returns when the containers of the
     removed services have ended, so that no volume gets two writers.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -29,27 +25,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Clear the way
-  monsterstack.swarm._stack_obstacles:
-    stack: shop
-    obstacles: "{{ stack_plan.obstacles }}"
-"""
-
-RETURN = r"""
-lines:
-  description: What was removed. The action plugin prints it.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import time
 from collections.abc import Callable

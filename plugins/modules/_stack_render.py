@@ -7,16 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stack_render
 short_description: "[PRIVATE] Write the stack file that would be deployed"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Writes a file on the controller that only its owner can read, also in check mode.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
+  - monsterstack.swarm.internal.private
 options:
   path:
     description: The file to write.
@@ -54,18 +48,4 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Write the planned file
-  monsterstack.swarm._stack_render:
-    path: artifacts/shop.yml
-    folder: stacks/shop
-    text: "{{ stack_plan.text }}"
-"""
-
-RETURN = r"""
-lines:
-  description: What was printed.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."

@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stack_spread
 short_description: "[PRIVATE] Give services the spread that they had before a release"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - Runs on a manager.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -27,19 +24,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: none
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Restore the spread
-  monsterstack.swarm._stack_spread:
-    stack: shop
-    before: {web: {nodes: 2, zones: 2}}
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 services:
@@ -48,11 +35,6 @@ services:
   type: dict
 problems:
   description: A line for each service that is not healthy afterwards.
-  returned: success
-  type: list
-  elements: str
-lines:
-  description: A line for each service that was worked on. The action plugin prints them.
   returned: success
   type: list
   elements: str

@@ -7,15 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _standby_images
 short_description: "[PRIVATE] Pull the images that a node may have to run later"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - The images are a cache, so the module reports no change, and a failed pull is only a warning.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   images:
     description: The images as C(name@digest), the most important first.
@@ -30,28 +26,9 @@ options:
     description: That user's password. It is not stored on the node.
     type: str
     required: true
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Pull the images that a node may have to run later
-  monsterstack.swarm._standby_images:
-    images: "{{ release_summary.standby_images[inventory_hostname] }}"
-    username: swarm
-    password: "{{ registry_password }}"
-"""
-
-RETURN = r"""
-problems:
-  description: Why each image that is still missing was not pulled.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import json
 import shutil

@@ -7,16 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stats_report
 short_description: "[PRIVATE] The resource use of all nodes' tasks as one table"
-version_added: 0.1.0
 description:
   - Prints what M(monsterstack.swarm._task_stats_info) registered on the nodes as C(__task_stats),
     and writes it as JSON. Nodes without it are named at the end.
   - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
+  - monsterstack.swarm.internal.private
 options:
   nodes:
     description: Inventory names of the nodes.
@@ -32,16 +28,9 @@ options:
     type: path
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-lines:
-  description: What was printed.
-  returned: success
-  type: list
-  elements: str
 tasks:
   description:
     - The tasks of M(monsterstack.swarm._task_stats_info), each with its C(node).
@@ -49,9 +38,4 @@ tasks:
   returned: success
   type: list
   elements: dict
-missing:
-  description: Nodes that gave no answer.
-  returned: success
-  type: list
-  elements: str
 """

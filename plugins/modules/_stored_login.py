@@ -7,13 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stored_login
 short_description: "[PRIVATE] Store a registry login without contacting the registry"
-version_added: 1.1.0
 description:
   - Adds the login to the Docker client's configuration of the user who runs the module, as
     C(docker login) would. That command needs a registry that responds.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   address:
     description: The registry's host and port.
@@ -27,18 +25,9 @@ options:
     description: The user's password.
     type: str
     required: true
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r""" # """
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import json
 from pathlib import Path

@@ -7,17 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _survey_steps
 short_description: "[PRIVATE] Run steps of the role survey in one task"
-version_added: 0.1.0
 description:
   - Reads the inventory, the extra variables and the role's inputs, and passes them to
     M(monsterstack.swarm.preflight), M(monsterstack.swarm.cluster_plan),
     M(monsterstack.swarm.credentials_plan) and M(monsterstack.swarm.work_plan).
   - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
+  - monsterstack.swarm.internal.private
 options:
   steps:
     description:
@@ -32,15 +28,9 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-stacks:
-  description: The result of M(monsterstack.swarm.stack_inputs).
-  returned: with the step V(inputs)
-  type: dict
 variables:
   description: The results of the other steps and the run's context, by their variables' names.
   returned: without the step V(inputs)

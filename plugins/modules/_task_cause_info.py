@@ -7,13 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _task_cause_info
 short_description: "[PRIVATE] What a node knows of a task that failed"
-version_added: 0.1.0
 description:
   - A node that cannot be reached returns nothing. The run goes on, and releases its lock.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   container:
     description: The ID of the task's container.
@@ -21,31 +19,16 @@ options:
   task:
     description: The ID of a task whose image could not be pulled.
     type: str
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-container:
-  description: C(State) and C(HostConfig) of O(container).
-  returned: when the node has it
-  type: dict
 faults:
   description: Why the program of O(container) cannot start, such as Windows line endings.
   returned: when the node has it
   type: list
   elements: str
-stdout:
-  description: The lines of the engine's journal that name O(task).
-  returned: when O(task) is given
-  type: str
 """
 
 from typing import Any

@@ -7,15 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _task_stats_info
 short_description: "[PRIVATE] CPU, memory and I/O of the containers on this node, with their limits"
-version_added: 0.1.0
 description:
   - Samples every running container twice, two seconds apart, as C(docker stats) does.
   - Needs no manager.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   stack:
     description: Name of one stack. Default is all containers.
@@ -27,9 +24,7 @@ options:
     default: ""
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 exists:

@@ -7,16 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _text_files
 short_description: "[PRIVATE] Write several text files in one call"
-version_added: 0.2.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - M(ansible.builtin.copy) needs two modules and an upload for each file.
   - Writes O(folders), O(files) and O(secrets) in that order. Missing folders are created.
   - Each file is replaced atomically, and keeps its owner.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   files:
     description: The contents by path, with the mode V(0644).
@@ -50,25 +46,11 @@ options:
     type: list
     elements: list
     default: []
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
 """
 
-EXAMPLES = r"""
-- name: Write the message of the day
-  monsterstack.swarm._text_files:
-    files: {/etc/motd: "Hello\n"}
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-changed_files:
-  description: The files whose content or mode changed.
-  returned: success
-  type: list
-  elements: str
 backups:
   description: The paths of the copies, by the paths of the replaced files.
   returned: success

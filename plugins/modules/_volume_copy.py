@@ -7,14 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_copy
 short_description: "[PRIVATE] Copy volumes to this node or to the shared storage"
-version_added: 0.1.0
 description:
   - Copies into a folder beside the target. Only a verified copy takes the target's place, and data
     that was there is kept under another name. A source is never changed.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - Only V(measured) runs in check mode.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   state:
     description:
@@ -42,36 +41,15 @@ options:
     description: The stack whose label new volumes get.
     type: str
     default: ''
-attributes:
-  check_mode:
-    support: partial
-    details: Only V(measured) runs in check mode.
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-size:
-  description: Bytes of the sources that this node has.
-  returned: when O(state=measured)
-  type: int
 installer:
   description: The package manager if rsync is missing, else empty.
   returned: when O(state=measured)
   type: str
-address:
-  description: The server's address in the overlay network.
-  returned: when O(state=served)
-  type: str
-lines:
-  description: What was set aside.
-  returned: when O(state=completed)
-  type: list
-  elements: str
 """
 
 import os

@@ -7,13 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_import
 short_description: "[PRIVATE] Inspect the source and the target of an import"
-version_added: 0.1.0
 description:
   - Changes no volume. M(monsterstack.swarm._volume_restore) does that.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   state:
     description:
@@ -40,16 +38,9 @@ options:
   file:
     description: With V(packed), the tar file to write.
     type: path
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 target:

@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_move_plan
 short_description: "[PRIVATE] Plan the move of a volume to another node or to shared storage"
-version_added: 0.1.0
 description:
   - Runs on a manager, and reads the stack's current release.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   stack:
     description: Name of the stack.
@@ -39,9 +36,7 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 move:

@@ -7,15 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_probe
 short_description: "[PRIVATE] Inspect volumes and folders on a node, and try shared storage"
-version_added: 0.1.0
 description:
   - Tells what a node holds of the mounts of a release. A server that does not answer is a result.
   - A write test creates one temporary file and removes it, also in check mode.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   node:
     description: The node's name in Swarm, which is returned as it is.
@@ -38,15 +35,9 @@ options:
     default: []
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-node:
-  description: The same as O(node).
-  returned: success
-  type: str
 volumes:
   description: C(driver), C(options) without passwords and C(empty) by name; no keys if missing.
     C(compose) has the running containers of Docker Compose that can write to it.

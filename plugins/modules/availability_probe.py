@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: availability_probe
-short_description: Count the requests that fail while something else is done
+short_description: "[INTERNAL] Count the requests that fail while something else is done"
 version_added: 0.1.0
 description:
   - Asks for a page at a constant rate through every node, by turns over a fresh connection and
@@ -21,8 +21,8 @@ description:
     more than O(probe.lease).
   - Writes C(samples.jsonl), C(report.json) and C(timeline.svg) into O(probe.folder), on the
     controller in either case.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
 options:
   state:
@@ -180,31 +180,9 @@ attributes:
     details: Sends nothing in check mode.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.http_smoke
 """
 
-EXAMPLES = r"""
-- name: Begin to ask
-  monsterstack.swarm.availability_probe:
-    state: started
-    probe: {folder: /tmp/probe, addresses: [192.0.2.11, 192.0.2.21], port: 5000}
-
-# ... deploy ...
-
-- name: See what was lost
-  monsterstack.swarm.availability_probe:
-    state: stopped
-    probe: {folder: /tmp/probe, addresses: [192.0.2.11, 192.0.2.21], port: 5000}
-    fail_on_loss: true
-
-- name: Begin to ask from a manager, by the addresses that the nodes have for each other
-  monsterstack.swarm.availability_probe:
-    state: started
-    probe:
-      {asked_from: host, folder: /tmp/probe, addresses: [10.0.0.11, 10.0.0.21], port: 5000}
-  delegate_to: m1
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 pid:

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cis_checks
-short_description: The checks of the CIS Docker Benchmark that a node can answer
+short_description: "[INTERNAL] The checks of the CIS Docker Benchmark that a node can answer"
 version_added: 0.1.0
 description:
   - Looks at the engine, its files, the running containers and their processes, and at the Swarm.
   - What a container may do is read from its process in the kernel, not from what was asked for.
   - Changes nothing. Returns no environment and no secrets.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -21,12 +21,7 @@ notes:
   - Needs root.
 """
 
-EXAMPLES = r"""
-- name: Check every node
-  monsterstack.swarm.cis_checks:
-  become: true
-  register: __cis_checks
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 checks:

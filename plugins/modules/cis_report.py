@@ -6,16 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cis_report
-short_description: The CIS checks of all nodes as one table
+short_description: "[INTERNAL] The CIS checks of all nodes as one table"
 version_added: 0.1.0
 description:
   - Merges what M(monsterstack.swarm.cis_checks) registered on the nodes, as C(__cis_checks), and
     prints it as a table.
   - A check passes, fails, is an exception with its reason, or applies nowhere.
   - Fails when a check fails, and says which.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -35,16 +34,9 @@ options:
     description:
       - File on the controller that the table is written to, as Markdown. Not in check mode.
     type: path
-seealso:
-  - module: monsterstack.swarm.cis_checks
 """
 
-EXAMPLES = r"""
-- name: Make the table
-  monsterstack.swarm.cis_report:
-    nodes: "{{ groups['managers'] + groups['workers'] }}"
-    file: artifacts/cis.md
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

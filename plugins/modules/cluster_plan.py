@@ -6,16 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_plan
-short_description: Decide who starts the swarm, who joins it and through whom
+short_description: "[INTERNAL] Decide who starts the swarm, who joins it and through whom"
 version_added: 0.1.0
 description:
   - Compares what M(monsterstack.swarm.host_info) registered on every host, as
     C(survey_host), with the inventory.
   - Refuses, with one sentence each, whatever would join a host to the wrong swarm.
   - With O(survivor), decides instead how a swarm without quorum is recovered.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -99,18 +98,9 @@ options:
       - Deprecated. Use a C(rescue).
     type: bool
     default: true
-seealso:
-  - module: monsterstack.swarm.host_info
-  - module: monsterstack.swarm.swarm_nodes
-  - module: monsterstack.swarm.swarm_members
 """
 
-EXAMPLES = r"""
-- name: Plan the cluster
-  monsterstack.swarm.cluster_plan:
-  run_once: true
-  register: survey_plan
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 exists:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: command_line
-short_description: Refuse a command line that cannot be meant, before any of it is used
+short_description: "[INTERNAL] Refuse a command line that cannot be meant, before any of it is used"
 version_added: 0.1.0
 description:
   - The first task of every playbook of this collection.
@@ -20,8 +20,8 @@ description:
   - Refuses variables of the play that begin with C(survey_) and are no inputs of that role.
   - Before a release, validates the variables of an external registry and C(notifications).
   - Evaluates none of the words. Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -43,11 +43,7 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Refuse what cannot be meant
-  monsterstack.swarm.command_line:
-    operation: teardown
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 typed:

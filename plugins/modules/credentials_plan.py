@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: credentials_plan
-short_description: Refuse a controller that lacks what the running cluster was made with
+short_description: "[INTERNAL] Reject a controller that lacks the cluster's credentials"
 version_added: 0.1.0
 description:
   - Compares what the controller has (a folder of files, values of the inventory) with what the
@@ -14,9 +14,8 @@ description:
   - Refuses what is missing, what is another cluster's, and what is older than what runs.
   - A secret that must never change and is not here stays under the name that it has in Swarm.
   - Without a cluster there is nothing to compare, and whatever is missing is made later.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.controller
 options:
@@ -89,21 +88,9 @@ attributes:
     details: The same, but nothing is written on the controller.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.stack_secrets
 """
 
-EXAMPLES = r"""
-- name: Refuse a controller without the credentials
-  monsterstack.swarm.credentials_plan:
-    folder: credentials/shop
-    stack: shop
-    secrets: [db_password]
-    cluster_id: "{{ survey_plan.cluster_id }}"
-    primary: m1
-  register: survey_credentials_plan
-  run_once: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 folder:

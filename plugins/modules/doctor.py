@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: doctor
-short_description: What is wrong with the cluster, and what to do
+short_description: "[INTERNAL] What is wrong with the cluster, and what to do"
 version_added: 0.1.0
 description:
   - Weighs what M(monsterstack.swarm.host_info), M(monsterstack.swarm.node_checkup) and
@@ -15,8 +15,8 @@ description:
   - What follows from another finding is left out.
   - Runs on the controller and contacts no host. Prints the findings, and fails if one is an error.
   - A call in a deprecated form never fails because of its findings.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -74,20 +74,9 @@ options:
       - Name of the variable with the result of M(monsterstack.swarm.swarm_info).
       - Deprecated. Register that result as C(__swarm_status).
     type: str
-seealso:
-  - module: monsterstack.swarm.host_info
-  - module: monsterstack.swarm.node_checkup
-  - module: monsterstack.swarm.swarm_info
 """
 
-EXAMPLES = r"""
-- name: Say what is wrong
-  monsterstack.swarm.doctor:
-    managers: "{{ groups['managers'] }}"
-    workers: "{{ groups['workers'] }}"
-    data_port: "{{ swarm_data_path_port }}"
-    report: artifacts/doctor.json
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 findings:

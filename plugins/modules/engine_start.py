@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: engine_start
-short_description: Start a Docker Engine that is stopped, and wait until its node is back
+short_description: "[INTERNAL] Start a stopped Docker Engine, and wait for its node"
 version_added: 0.1.0
 description:
   - Starts C(docker.service) where the engine is installed and does not run, and lets it start with
@@ -14,8 +14,8 @@ description:
   - Leaves an engine alone that runs and does not answer, because a restart ends its tasks.
   - An engine that cannot start is no failure of this module. M(monsterstack.swarm.host_info) says
     why, with the last lines of its journal.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -30,16 +30,9 @@ attributes:
     support: full
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.host_info
-  - module: monsterstack.swarm.swarm_unlock
 """
 
-EXAMPLES = r"""
-- name: Start the engine
-  monsterstack.swarm.engine_start:
-  become: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 running:

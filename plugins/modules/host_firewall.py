@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_firewall
-short_description: Load a node's firewall, and take it back unless a new login succeeds
+short_description: "[INTERNAL] Load a node's firewall, and take it back unless a new login succeeds"
 version_added: 0.1.0
 description:
   - Loads the rules with nftables, whole or not at all, while a timer of systemd on the host is set
@@ -16,8 +16,8 @@ description:
   - Without a new login the host goes back to the rules that it had. The task waits for that, and
     fails.
   - Where the rules are in force already, nothing is done.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
 options:
   rules:
@@ -40,12 +40,7 @@ notes:
   - Needs root, C(nft) and systemd.
 """
 
-EXAMPLES = r"""
-- name: Guard the host
-  monsterstack.swarm.host_firewall:
-    rules: "{{ lookup('ansible.builtin.template', 'firewall.nft.j2') }}"
-  become: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 reverted:

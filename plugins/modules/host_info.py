@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_info
-short_description: Everything a Swarm playbook must know of a host, in one call
+short_description: "[INTERNAL] Everything a Swarm playbook must know of a host, in one call"
 version_added: 0.1.0
 description:
   - Reads the operating system, resources, addresses, open ports, the Docker Engine and the Swarm.
   - Needs nothing but Python on the host. Works before Docker is installed. Never changes anything.
   - An action plugin of the same name adds the controller's clock, which shows a clock skew.
     It also computes the facts about stacks from a manager's responses.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -48,19 +48,9 @@ options:
     version_added: 1.0.0
 notes:
   - Without root, other users' process names and a worker's cluster ID are missing.
-seealso:
-  - module: monsterstack.swarm.cluster_plan
-  - module: monsterstack.swarm.preflight
-  - module: monsterstack.swarm.doctor
 """
 
-EXAMPLES = r"""
-- name: Look at every host
-  monsterstack.swarm.host_info:
-    services: true
-  become: true
-  register: survey_host
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 os:

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: http_smoke
-short_description: Ask for a few pages through every node, as a visitor would
+short_description: "[INTERNAL] Ask for a few pages through every node, as a visitor would"
 version_added: 0.1.0
 description:
   - Sends each check, in order, to each address; the addresses are asked side by side.
   - A check that fails is tried again until O(timeout) is over, since a routing mesh needs a moment
     after a deploy, and half a minute after a reboot. Never changes anything.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
 options:
@@ -104,28 +104,9 @@ options:
       - Seconds for one request, instead of 5.
       - Deprecated.
     type: int
-seealso:
-  - module: monsterstack.swarm.availability_probe
 """
 
-EXAMPLES = r"""
-- name: Ask for the page through every node
-  monsterstack.swarm.http_smoke:
-    addresses: [192.0.2.11, 192.0.2.21]
-    port: 5000
-    checks:
-      - {name: the page, path: /, content_type: text/html}
-
-- name: Ask from the controller, and let m1 try where that reaches nothing
-  monsterstack.swarm.http_smoke:
-    asked_from: controller
-    addresses: [192.0.2.11, 192.0.2.21]
-    inside: [10.0.0.11, 10.0.0.21]
-    port: 5000
-    checks:
-      - {name: the page, path: /, content_type: text/html}
-  delegate_to: m1
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 findings:

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: image_info
-short_description: Ask the registries which digests some image tags have
+short_description: "[INTERNAL] Ask the registries which digests some image tags have"
 version_added: 0.1.0
 description:
   - Asks through the engine, with its certificates and proxies and the login of the user that the
     task becomes, all images at the same time. Pulls nothing and changes nothing.
   - A missing image is an answer, not a failure.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -87,16 +87,7 @@ options:
     type: int
 """
 
-EXAMPLES = r"""
-- name: See what the registry has
-  monsterstack.swarm.image_info:
-    images:
-      - name: registry.example.org:5000/shop/web
-        tag: "2.0"
-        source_hash: 3f786850e387
-  become: true
-  register: __digests
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 images:

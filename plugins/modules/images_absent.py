@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: images_absent
-short_description: Remove images that no release needs any more from a node
+short_description: "[INTERNAL] Remove images that no release needs any more from a node"
 version_added: 0.1.0
 description:
   - Removes only what services or builds of this collection brought there. An image with a tag that
     somebody else gave it stays.
   - An image that a container uses stays too, also one that has stopped.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -28,16 +28,9 @@ attributes:
     details: Says which images would go, without a look at containers.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.stack_release
 """
 
-EXAMPLES = r"""
-- name: Remove what nobody names any more
-  monsterstack.swarm.images_absent:
-    images: "{{ __record.retired }}"
-  become: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 images:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: images_build
-short_description: Build images from sources of the controller, and push them
+short_description: "[INTERNAL] Build images from sources of the controller, and push them"
 version_added: 0.1.0
 description:
   - Sends all sources in one archive and builds all images at the same time, with
@@ -21,8 +21,8 @@ description:
   - Builds that differ only in their images' names are one build.
   - Build arguments stand in no command line and in no journal.
   - It always builds. M(monsterstack.swarm.image_info) says whether the registry has an image.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
 options:
   builds:
@@ -74,17 +74,9 @@ attributes:
     support: none
   diff_mode:
     support: none
-seealso:
-  - module: community.docker.docker_image_build
-    description: Builds one image from sources that are on the host.
 """
 
-EXAMPLES = r"""
-- name: Build and push
-  monsterstack.swarm.images_build:
-    builds: "{{ my_plans | monsterstack.swarm.identified_builds(my_bases.images, []) }}"
-    folder: /var/lib/monsterstack-swarm/build
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 log:

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: job_absent
-short_description: Remove a job of a stack that has come to its end
+short_description: "[INTERNAL] Remove a job of a stack that has come to its end"
 version_added: 0.1.0
 description:
   - Makes room for a job, such as a migration, that an earlier run began. That one must not be
     stopped halfway, nor be at work beside its successor.
   - What is a service and no job is removed at once.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -37,16 +37,9 @@ attributes:
     support: full
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.stack_verdict
 """
 
-EXAMPLES = r"""
-- name: Make room for the migration
-  monsterstack.swarm.job_absent:
-    stack: shop
-    service: migrate
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

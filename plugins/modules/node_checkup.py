@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_checkup
-short_description: Test a node's network paths, services, certificates and disks
+short_description: "[INTERNAL] Test a node's network paths, services, certificates and disks"
 version_added: 0.1.0
 description:
   - Runs on all nodes at the same time. Each sends to all others and listens to all others for a few
@@ -17,8 +17,8 @@ description:
   - From inside the network namespace of a task it resolves each service of the same networks and
     asks the service's address and each of its tasks.
   - Reads certificates, disks and memory. Changes nothing and installs nothing.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -57,19 +57,9 @@ options:
     type: str
 notes:
   - Needs root, for raw sockets and network namespaces. Nodes with IPv6 addresses are not probed.
-seealso:
-  - module: monsterstack.swarm.doctor
 """
 
-EXAMPLES = r"""
-- name: Check up on every node
-  monsterstack.swarm.node_checkup:
-    address: "{{ ansible_host }}"
-    data_port: "{{ swarm_data_path_port }}"
-    peers: {m1: 192.0.2.11, w1: 192.0.2.21}
-    managers: [m1]
-  become: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 seconds:

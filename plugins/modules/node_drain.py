@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_drain
-short_description: Move the work off a node, wait for it, and give it back
+short_description: "[INTERNAL] Move the work off a node, wait for it, and give it back"
 version_added: 0.1.0
 description:
   - Runs on a manager. Setting a node to C(drain) stops its tasks first and starts others
@@ -21,8 +21,8 @@ description:
     when the managers would lose their quorum without this node.
   - The availability that the node had is kept in its label C(monsterstack.swarm.maintenance), so
     an interrupted run is taken up by the next one.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -70,25 +70,9 @@ attributes:
     details: Tells what would be moved, and refuses what would be refused.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.swarm_members
-  - module: monsterstack.swarm.service_spread
 """
 
-EXAMPLES = r"""
-- name: Work on a node
-  block:
-    - name: Move its work off
-      monsterstack.swarm.node_drain:
-        node: w1
-        state: drained
-    # ... reboot it ...
-  always:
-    - name: Let it work again
-      monsterstack.swarm.node_drain:
-        node: w1
-        state: restored
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 moves:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Refuse what cannot work, before anything is touched
+short_description: "[INTERNAL] Refuse what cannot work, before anything is touched"
 version_added: 0.1.0
 description:
   - Stage V(inventory) looks at the inventory and the compose file alone. It checks the number of
@@ -16,9 +16,8 @@ description:
     taken, and whether the services' reservations find room beside those of other stacks.
   - Stage V(together) looks at several stacks, whose ports and reservations must go together.
   - Every finding has its place, what is wrong and what to do, and all come at once.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -224,21 +223,9 @@ options:
         description: What it lies over.
         type: dict
         required: true
-seealso:
-  - module: monsterstack.swarm.host_info
-  - module: monsterstack.swarm.stack_lint
 """
 
-EXAMPLES = r"""
-- name: Refuse what cannot work
-  monsterstack.swarm.preflight:
-    stage: inventory
-    stack: shop
-    compose: "{{ lookup('ansible.builtin.template', 'compose.yml.j2')
-      | monsterstack.swarm.compose_document }}"
-    tags: {tag: "{{ tag }}"}
-  run_once: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 errors:

@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: private_file
-short_description: Leave a text on a host for its owner alone
+short_description: "[INTERNAL] Leave a text on a host for its owner alone"
 version_added: 0.1.0
 description:
   - Makes the file's folder too where it is missing, open to all.
   - One call does what M(ansible.builtin.file) and M(ansible.builtin.copy) need three for, which
     took three seconds of each release.
   - What the text was is not shown, since a compose file may hold passwords.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
 options:
   path:
@@ -32,12 +32,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: The compose file, for people
-  monsterstack.swarm.private_file:
-    path: /srv/shop/compose.yml
-    text: "{{ my_compose }}"
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 changed:

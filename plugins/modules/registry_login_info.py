@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: registry_login_info
-short_description: Ask registries whether they take some logins
+short_description: "[INTERNAL] Ask registries whether they take some logins"
 version_added: 0.1.0
 description:
   - Asks through the engine, with its certificates and proxies, all registries at the same time.
   - Nobody is logged in by it, and nothing is stored.
   - A login that is refused is an answer, not a failure.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -38,13 +38,7 @@ options:
         required: true
 """
 
-EXAMPLES = r"""
-- name: See whether the nodes can pull with it
-  monsterstack.swarm.registry_login_info:
-    logins:
-      - {address: ghcr.io, username: deploy, password: "{{ vault_ghcr_password }}"}
-  become: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 logins:

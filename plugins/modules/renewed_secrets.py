@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: renewed_secrets
-short_description: New values for secrets, beside the ones that the cluster has
+short_description: "[INTERNAL] New values for secrets, beside the ones that the cluster has"
 version_added: 0.1.0
 description:
   - A secret's value is the file C(STACK.NAME) in the folder of the credentials. While a new one is
@@ -14,9 +14,8 @@ description:
   - The earlier value is put aside before the new one is written, so an interrupted run loses
     neither, and the next one goes on from there.
   - Prints what an interruption would leave, before the first change. Never prints a value.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.controller
 options:
@@ -59,23 +58,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Make new values
-  monsterstack.swarm.renewed_secrets:
-    folder: credentials/production
-    stack: shop
-    names: [database_password]
-    state: begun
-
-# ... release the stack: both values are right ...
-
-- name: Forget the earlier values
-  monsterstack.swarm.renewed_secrets:
-    folder: credentials/production
-    stack: shop
-    names: [database_password]
-    state: ended
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

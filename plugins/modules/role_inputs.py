@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role_inputs
-short_description: Refuse misspelt inputs of a role
+short_description: "[INTERNAL] Refuse misspelt inputs of a role"
 version_added: 0.1.0
 description:
   - Ansible checks the parameters under C(roles), but no names under C(vars). As the first task of a
@@ -14,8 +14,8 @@ description:
     in its argument specification.
   - Variables of the inventory and of the play are not judged, because they may be somebody else's.
   - Runs on the controller, contacts no host and evaluates no value.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -24,16 +24,9 @@ options:
     description: The role of this collection in which the task stands.
     type: str
     required: true
-seealso:
-  - module: ansible.builtin.include_role
-  - module: ansible.builtin.validate_argument_spec
 """
 
-EXAMPLES = r"""
-- name: Refuse misspelt inputs
-  monsterstack.swarm.role_inputs:
-    role: guard
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 findings:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: service_logins
-short_description: Give running services the logins that this user has at registries
+short_description: "[INTERNAL] Give running services the logins that this user has at registries"
 version_added: 0.1.0
 description:
   - A service keeps the login it was deployed with. After a change of the password its tasks go on,
@@ -17,8 +17,8 @@ description:
     ended, because any update would let it go on.
   - Cannot tell which login a service has, since the engine does not say. The caller knows when it
     has changed.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -35,12 +35,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Hand the new password on
-  monsterstack.swarm.service_logins:
-    registries: [registry.example.org:5000, ghcr.io]
-  become: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 services:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: service_restart
-short_description: Replace the tasks of running services with new ones of the same release
+short_description: "[INTERNAL] Replace the tasks of services within the same release"
 version_added: 0.1.0
 description:
   - Lets Swarm replace all tasks of a service, in the order and pace of the service's own updates,
@@ -15,8 +15,8 @@ description:
   - Leaves services alone that are to have no task. Jobs, which would run once more, are restarted
     only if O(services) names them.
   - Fails for a stack that is stopped.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -40,17 +40,9 @@ attributes:
     details: Tells which services would be restarted.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.service_spread
-  - module: monsterstack.swarm.stack_verdict
 """
 
-EXAMPLES = r"""
-- name: Restart the page
-  monsterstack.swarm.service_restart:
-    stack: shop
-    services: [page]
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

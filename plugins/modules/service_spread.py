@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: service_spread
-short_description: Spread tasks over the nodes again, one service at a time
+short_description: "[INTERNAL] Spread tasks over the nodes again, one service at a time"
 version_added: 0.1.0
 description:
   - Swarm leaves running tasks where they are, so a node that is new or has been away stays empty.
@@ -14,8 +14,8 @@ description:
     their own updates, and waits for each service's verdict before it begins with the next.
   - A service that is uneven afterwards is replaced again, up to three times in all.
   - Leaves services alone whose updates stop the old task first, because that is an interruption.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -39,15 +39,9 @@ attributes:
     details: Tells which services would be spread again.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.node_drain
 """
 
-EXAMPLES = r"""
-- name: Use the new node
-  monsterstack.swarm.service_spread:
-    stack: shop
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_absent
-short_description: Remove a stack without leaving traces in the swarm
+short_description: "[INTERNAL] Remove a stack without leaving traces in the swarm"
 version_added: 0.1.0
 description:
   - Removes the services, waits until their tasks' containers are gone, then removes networks,
@@ -14,8 +14,8 @@ description:
     wait, which leaks addresses of the ingress network (moby#37338).
   - Objects belong to a stack by the label that C(docker stack deploy) gives them.
   - The stack's maintenance page is removed too.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -87,11 +87,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Remove a stack
-  monsterstack.swarm.stack_absent:
-    stack: shop
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 removed:

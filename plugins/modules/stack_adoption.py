@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_adoption
-short_description: Take over a stack that somebody else deployed
+short_description: "[INTERNAL] Take over a stack that somebody else deployed"
 version_added: 0.1.0
 description:
   - Compares a stack file with what runs, by what C(docker stack deploy) would write, and records
@@ -15,8 +15,8 @@ description:
     secret cannot be read back, so it is taken for the one that the file has now.
   - Fails where the file says something else than what runs. Values of variables and commands are
     not printed.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -77,19 +77,9 @@ attributes:
     details: Compares, and records nothing.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.stack_release
-  - module: monsterstack.swarm.stack_secrets
 """
 
-EXAMPLES = r"""
-- name: Take the shop over
-  monsterstack.swarm.stack_adoption:
-    stack: shop
-    document: "{{ lookup('ansible.builtin.file', 'docker-stack.yml') | from_yaml }}"
-    images: {web: "nginx:1.27"}
-    tag: "1.0"
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 number:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_inputs
-short_description: Say what a run means by each of its stacks
+short_description: "[INTERNAL] Say what a run means by each of its stacks"
 version_added: 0.1.0
 description:
   - Reads the file that says what a stack is made of. Lays over it what the inventory says
@@ -16,9 +16,8 @@ description:
     was taken, because others may have released something meanwhile.
   - Values of secrets are not evaluated and are never in the answer, only their names.
   - Says to which release it goes back, where a recorded one is asked for.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -84,25 +83,9 @@ options:
         M(monsterstack.swarm.stack_release) answer.
     type: dict
     default: {}
-seealso:
-  - module: monsterstack.swarm.stack_lock
-  - module: monsterstack.swarm.stack_release
 """
 
-EXAMPLES = r"""
-- name: Take together what this run is about
-  monsterstack.swarm.stack_inputs:
-    stacks:
-      - name: shop
-        file: /srv/stacks/shop/definition.yml
-    asked:
-      tag: "2.0"
-  register: my_inputs
-
-- name: Where the page is
-  monsterstack.swarm.say:
-    lines: "port {{ my_inputs.stacks.shop.port }}"
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 stacks:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_lint
-short_description: Find what in a stack file will hurt on this swarm
+short_description: "[INTERNAL] Find what in a stack file will hurt on this swarm"
 version_added: 0.1.0
 description:
   - Looks for what every tool accepts and what fails later. Restart rules that leave a service
@@ -15,8 +15,8 @@ description:
   - Compares with the swarm of the manager that it runs on. Changes nothing.
   - Each finding belongs to a rule. Services that break it in the same way share one line, which
     ends with the rule's name. C(docs/lint.md) of the collection lists the rules.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -129,19 +129,9 @@ options:
     description: Fail when there are errors. Without it they are only returned.
     type: bool
     default: true
-seealso:
-  - module: monsterstack.swarm.stack_release
-  - module: monsterstack.swarm.preflight
 """
 
-EXAMPLES = r"""
-- name: Lint the stack
-  monsterstack.swarm.stack_lint:
-    stack: shop
-    compose: "{{ __plan.compose }}"
-    ignore:
-      update-pause: a person looks at every release
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 errors:

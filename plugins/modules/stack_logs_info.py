@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_logs_info
-short_description: What the containers of a stack on this node wrote
+short_description: "[INTERNAL] What the containers of a stack on this node wrote"
 version_added: 0.1.0
 description:
   - Reads the logs of a stack's tasks that run or ran on this node, as long as their containers are
     there. P(monsterstack.swarm.merged_logs#filter) merges those of all nodes.
   - Needs no manager.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -41,19 +41,9 @@ options:
     description: Seconds after which the module ends with what it has.
     type: int
     default: 60
-seealso:
-  - plugin: monsterstack.swarm.merged_logs
-    plugin_type: filter
 """
 
-EXAMPLES = r"""
-- name: What the page wrote lately on this node
-  monsterstack.swarm.stack_logs_info:
-    stack: shop
-    service: page
-    since: 10m
-  register: __stack_logs
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 exists:

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_release
-short_description: Read and record the releases of a stack, and plan the next one
+short_description: "[INTERNAL] Read and record the releases of a stack, and plan the next one"
 version_added: 0.1.0
 description:
   - The swarm itself remembers its releases, in configs called C(<stack>_release_<number>).
     C(docker stack rm) removes them with the stack.
   - Compares what runs with the record, so that changes by hand are seen.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -157,27 +157,9 @@ attributes:
   diff_mode:
     support: full
     details: Shows the last record and the new one.
-seealso:
-  - module: monsterstack.swarm.stack_verdict
-  - module: monsterstack.swarm.stack_lint
-  - module: monsterstack.swarm.stack_secrets
 """
 
-EXAMPLES = r"""
-- name: See what a deployment would change
-  monsterstack.swarm.stack_release:
-    stack: shop
-    compose_text: "{{ lookup('ansible.builtin.file', 'docker-stack.yml') }}"
-  register: __plan
-
-- name: Write the release down
-  monsterstack.swarm.stack_release:
-    stack: shop
-    state: recorded
-    compose: "{{ __plan.compose }}"
-    tag: "2.0"
-    verdict: "{{ __verdict.verdict }}"
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 adopted:

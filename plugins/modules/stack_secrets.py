@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_secrets
-short_description: Create secrets and configs under names of their content, and remove old ones
+short_description: "[INTERNAL] Create secrets and configs named by content; prune old ones"
 version_added: 0.1.0
 description:
   - Swarm's secrets and configs cannot be changed. A new value gets a new name, the service is
@@ -15,8 +15,8 @@ description:
   - The name is C(<stack>_<name>_<hash>), where the hash is the first 12 hexadecimal digits of
     HMAC-SHA256(O(key), name NUL value). Without the key the value cannot be guessed from it.
   - Values are sent over the engine's socket. They never stand in a result, a diff or a command.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -69,27 +69,9 @@ attributes:
     details: Predicts names, creations and removals.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.credentials_plan
-  - module: monsterstack.swarm.stack_release
 """
 
-EXAMPLES = r"""
-- name: Create the secrets of the stack
-  monsterstack.swarm.stack_secrets:
-    stack: shop
-    secrets:
-      db_password: "{{ vault_db_password }}"
-    key: "{{ vault_secret_key }}"
-  no_log: true
-  register: __shop_secrets
-
-- name: Remove the secrets of earlier releases
-  monsterstack.swarm.stack_secrets:
-    stack: shop
-    state: pruned
-    keep: "{{ __shop_secrets.names.values() | list }}"
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 names:

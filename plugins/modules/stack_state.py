@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_state
-short_description: Stop all services of a stack, or start them again
+short_description: "[INTERNAL] Stop all services of a stack, or start them again"
 version_added: 0.1.0
 description:
   - A stopped service has no tasks. It keeps its place in the stack, its secrets, its networks and
     its published ports, and remembers its number of replicas.
   - Global services are stopped by a constraint that no node meets. Jobs are left alone.
   - Deploying the stack again starts it, too.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -45,16 +45,9 @@ attributes:
     support: full
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.stack_verdict
 """
 
-EXAMPLES = r"""
-- name: Stop the shop
-  monsterstack.swarm.stack_state:
-    stack: shop
-    state: stopped
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

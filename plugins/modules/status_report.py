@@ -6,16 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: status_report
-short_description: The cluster as a person wants to see it
+short_description: "[INTERNAL] The cluster as a person wants to see it"
 version_added: 0.1.0
 description:
   - Prints a table, and makes one self-contained HTML page, from what
     M(monsterstack.swarm.swarm_info) registered on the managers, as C(__swarm_status). The
     leader's answer is preferred.
-  - Runs on the controller and contacts no host.
   - Fails when no manager answered, and says what each said.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -41,22 +40,9 @@ options:
       - Name of the variable with the result of M(monsterstack.swarm.swarm_info).
       - Deprecated. Register that result as C(__swarm_status).
     type: str
-seealso:
-  - module: monsterstack.swarm.swarm_info
 """
 
-EXAMPLES = r"""
-- name: Show it
-  monsterstack.swarm.status_report:
-    managers: "{{ groups['managers'] }}"
-    template: "{{ playbook_dir }}/templates/status.html.j2"
-    page: artifacts/status.html
-
-- name: Tell the releases of a stack
-  monsterstack.swarm.status_report:
-    managers: "{{ groups['managers'] }}"
-    releases: shop
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_ca
-short_description: Replace a swarm's own CA and wait until every node trusts the new one
+short_description: "[INTERNAL] Replace a swarm's CA, and wait until every node trusts it"
 version_added: 0.1.0
 description:
   - Every node gets a certificate of the new CA. The services go on meanwhile.
   - A rotation that is under way already is waited for, and none is begun.
   - Refused while a node is not ready, since the rotation would wait for it for ever.
   - Join tokens hold a hash of the CA, so those that were written down before do not work any more.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -31,14 +31,9 @@ attributes:
     details: Refuses what would be refused, and predicts the change.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.swarm_settings
 """
 
-EXAMPLES = r"""
-- name: A new CA
-  monsterstack.swarm.swarm_ca:
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_info
-short_description: The whole Swarm as one manager sees it
+short_description: "[INTERNAL] The whole Swarm as one manager sees it"
 version_added: 0.1.0
 description:
   - Nodes, services, tasks, overlay networks and recorded releases, in one call.
   - Returns no environment, no labels of containers and nothing of secrets.
   - A manager that cannot answer, such as one without quorum, is no failure. The answer says why.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
@@ -45,16 +45,9 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
-seealso:
-  - module: monsterstack.swarm.status_report
-  - module: monsterstack.swarm.doctor
 """
 
-EXAMPLES = r"""
-- name: Ask every manager
-  monsterstack.swarm.swarm_info:
-  register: __swarm_status
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 answers:

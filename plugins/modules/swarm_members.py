@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_members
-short_description: Promote, demote and remove nodes, one at a time and never below quorum
+short_description: "[INTERNAL] Promote, demote and remove nodes without losing the quorum"
 version_added: 0.1.0
 description:
   - Runs on a manager. First promotes, then demotes, then removes; waits after each step until it
     has taken effect, and looks at the quorum before each demotion.
   - Nodes that are not listed any more are passed over, so an interrupted run can be repeated.
   - Does not move tasks, see M(monsterstack.swarm.node_drain).
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -48,17 +48,9 @@ attributes:
     details: Tells what would be done, and refuses what would be refused now.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.cluster_plan
-  - module: monsterstack.swarm.swarm_nodes
-  - module: monsterstack.swarm.node_drain
 """
 
-EXAMPLES = r"""
-- name: Forget a machine that burnt
-  monsterstack.swarm.swarm_members:
-    remove: [k2rz1zh0lsl9v9pwqm0c6qs6d]
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 done:

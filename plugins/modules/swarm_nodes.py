@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_nodes
-short_description: Set labels and availability of all nodes of a swarm in one call
+short_description: "[INTERNAL] Set labels and availability of all nodes of a swarm in one call"
 version_added: 0.1.0
 description:
   - Runs on one manager, for all nodes. Waits until nodes that have just joined are listed as ready.
   - Of several nodes with one host name, the ready one is meant.
   - Setting a node to C(drain) does not wait until its tasks have moved.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -78,22 +78,9 @@ attributes:
   diff_mode:
     support: full
     details: Shows labels and availability before and after, of the nodes that change.
-seealso:
-  - module: monsterstack.swarm.cluster_plan
-  - module: monsterstack.swarm.swarm_members
-  - module: monsterstack.swarm.swarm_twins
 """
 
-EXAMPLES = r"""
-- name: Tell the scheduler where the nodes stand
-  monsterstack.swarm.swarm_nodes:
-    nodes:
-      - hostname: w1
-        labels: {zone: a}
-        availability: active
-      - hostname: w2
-        labels: {zone: b}
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 nodes:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_settings
-short_description: Change one of a swarm's own settings and keep all others
+short_description: "[INTERNAL] Change one of a swarm's own settings and keep all others"
 version_added: 0.1.0
 description:
   - Reads the swarm's whole Spec, changes what is asked for, and posts the whole back, at the
@@ -15,8 +15,8 @@ description:
     0 (task history, Raft snapshots, heartbeat, life of the certificates). That is what
     M(community.docker.docker_swarm) with C(state=present) does to a swarm that exists.
   - Runs on one manager.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -42,20 +42,9 @@ attributes:
   diff_mode:
     support: full
     details: Shows the settings that change, before and after.
-seealso:
-  - module: monsterstack.swarm.swarm_ca
-  - module: monsterstack.swarm.swarm_unlock
 """
 
-EXAMPLES = r"""
-- name: Lock the managers
-  monsterstack.swarm.swarm_settings:
-    autolock: true
-
-- name: Put back what an incomplete post has set to 0
-  monsterstack.swarm.swarm_settings:
-    repair: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 lines:

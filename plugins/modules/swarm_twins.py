@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_twins
-short_description: Give the labels of dead nodes to those that took their place, and remove them
+short_description: "[INTERNAL] Remove stale nodes, and give their labels to the successors"
 version_added: 0.1.0
 description:
   - A machine that leaves a swarm and joins again, or is reinstalled, gets a new ID. Its old entry
@@ -14,8 +14,8 @@ description:
   - Where one ready node has the host name of Down ones, it inherits their labels, and they are
     demoted and removed. A Down node without such an heir stays as it is.
   - Runs on one manager, for all nodes.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -37,14 +37,9 @@ attributes:
   diff_mode:
     support: full
     details: Shows the heirs' labels before and after.
-seealso:
-  - module: monsterstack.swarm.swarm_nodes
 """
 
-EXAMPLES = r"""
-- name: Let reinstalled machines take the place of what they were
-  monsterstack.swarm.swarm_twins:
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 removed:

@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swarm_unlock
-short_description: Give a locked manager its key
+short_description: "[INTERNAL] Give a locked manager its key"
 version_added: 0.1.0
 description:
   - With autolock a manager whose engine restarts waits for the swarm's unlock key.
   - The key goes over the engine's socket. It never stands in a result or a command.
   - An engine that got its key may become active without the swarm's network (seen on 26.1.5, after
     a quarter to a half of all starts). RV(gossip) says so, and O(restarts) heals it.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -44,16 +44,9 @@ attributes:
     details: Predicts the change, without trying the key.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.swarm_settings
-  - module: monsterstack.swarm.engine_start
 """
 
-EXAMPLES = r"""
-- name: Unlock this manager
-  monsterstack.swarm.swarm_unlock:
-    keys: ["{{ vault_unlock_key }}"]
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 state:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: work_plan
-short_description: Find the hosts on which roles have something to do
+short_description: "[INTERNAL] Find the hosts on which roles have something to do"
 version_added: 0.1.0
 description:
   - Evaluates the variable C(ROLE_needs) of each role for every host of the play, with that host's
@@ -15,9 +15,8 @@ description:
     they apply C(lock), C(turn), C(kept) and C(refusals).
   - One task does it for all hosts, so a host without work costs no task, not even a skipped one.
   - Fails if a role refuses its inputs for a host. Names the engines that keep other settings.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -29,20 +28,9 @@ options:
     type: list
     elements: str
     required: true
-seealso:
-  - module: monsterstack.swarm.host_info
-  - module: monsterstack.swarm.cluster_plan
 """
 
-EXAMPLES = r"""
-- name: Find the hosts on which something is to be done
-  monsterstack.swarm.work_plan:
-    roles: [docker_engine]
-  vars:
-    docker_engine_host: "{{ survey_host }}"
-  register: survey_work
-  run_once: true
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 work:

@@ -1,0 +1,5 @@
+---
+minor_changes:
+  - >-
+    ``ansible-doc`` marks the plugins that only the collection's roles and playbooks should call as ``[INTERNAL]``.
+    They keep their options and results. ``docs/plugins.md`` lists the plugins for your own use.

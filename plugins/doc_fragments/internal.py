@@ -1,0 +1,25 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The notes of the modules that docs/plugins.md does not offer to users."""
+
+from __future__ import annotations
+
+
+class ModuleDocFragment:
+    """What callers of an internal or a private module can rely on."""
+
+    DOCUMENTATION = r"""
+options: {}
+author: The monsterstack.swarm contributors (@monsterstack)
+notes:
+  - B(This module is internal to the collection.) Run the collection's playbooks instead, which add
+    preflight and locks. Its released options and results keep working.
+"""
+
+    PRIVATE = r"""
+options: {}
+author: The monsterstack.swarm contributors (@monsterstack)
+notes:
+  - B(This module is private to the collection.) It can change or go in any version. Do not use it
+    in your own playbooks.
+"""
