@@ -8,13 +8,12 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.cluster import export
 from ..module_utils.cluster.credentials import KEY, file_of
 from ..module_utils.engine.private_files import write
 from ..module_utils.model.definition import inventory_variable
 from ..plugin_utils import encrypted_files, env_files, plain_stacks, printing
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.stack_inputs import stored_files
 from ..plugin_utils.stack_reader import read_stack
 from ..plugin_utils.vocabulary import COLLECTION
@@ -29,18 +28,14 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Runs on the controller."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
         folder, path = Path(args["folder"]), Path(args["path"]).absolute()
-        variables, dry = task_vars or {}, self._task.check_mode
+        dry = self._task.check_mode
         instances = {
             one["name"] for one in args["stacks"] if one["name"] != Path(one["folder"]).name
         }

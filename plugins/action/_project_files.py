@@ -11,13 +11,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
-from ansible.plugins.action import ActionBase
 
 from ..module_utils.model.findings import Finding, Level
 from ..plugin_utils import application_project, printing, project
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.application_project import Options, Plan
 from ..plugin_utils.application_report import offline_lint
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.subcommands import Invocation
 
 SPEC: dict[str, Any] = {
@@ -43,20 +43,15 @@ NOT_READY = (
 SHORT_FORM = "   With the monsterstack command (see README.md): monsterstack apply"
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Write a project's missing files on the controller."""
 
-    _requires_connection = False
     spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=self.spec)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         dry = self._task.check_mode
         try:
-            folder, plan, must_pass = self._planned(args, task_vars or {})
+            folder, plan, must_pass = self._planned(args, task_vars)
             files = plan.files
             ignored = project.ignore(folder / ".gitignore", plan.ignored, dry)
             for file, patterns in plan.docker_ignored.items():

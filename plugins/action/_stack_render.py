@@ -8,8 +8,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.checks import lint
 from ..module_utils.engine import private_files
 from ..module_utils.model.definition import FILE
@@ -18,6 +16,7 @@ from ..module_utils.model.stack_file import TEMPLATE
 from ..module_utils.model.supplied import Supplied
 from ..module_utils.release import jobs, rendering, restarts
 from ..plugin_utils import encrypted_values, plain_stacks, printing
+from ..plugin_utils.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "path": {"type": "str", "required": True},
@@ -32,16 +31,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = Path(args["path"]).expanduser().resolve()
         folder = Path(args["folder"])
         try:
@@ -51,11 +46,11 @@ class ActionModule(ActionBase):
             if is_read or (path.exists() and not path.is_file()):
                 text = f"render: {path} is one of the stack's own files, or no regular file."
                 return printing.refuse(self, f"{text} Name another file.")
-            text = str(args["text"] or _offline(args, task_vars or {}))
+            text = str(args["text"] or _offline(args, task_vars))
             if not text.startswith(rendering.HEAD):  # a template's text has no header
                 text = f"{rendering.HEAD}.\n{text}"
             if not args["show_secrets"]:
-                vault = encrypted_values.find(self._loader, task_vars or {}, [folder / FILE])
+                vault = encrypted_values.find(self._loader, task_vars, [folder / FILE])
                 source = "" if plain_stacks.is_plain(folder) else (folder / TEMPLATE).read_text()
                 text = rendering.masked_text(text, Supplied(**args["supplied"]), vault, source)
             path.parent.mkdir(parents=True, exist_ok=True)

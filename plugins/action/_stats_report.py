@@ -7,10 +7,9 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.watch import stats
 from ..plugin_utils import printing, reports
+from ..plugin_utils.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},
@@ -19,17 +18,13 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what the nodes' tasks registered."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        hostvars = (task_vars or {})["hostvars"]
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        hostvars = task_vars["hostvars"]
         found = stats.report(
             {node: hostvars[node].get(stats.REGISTERED, {}).get("tasks") for node in args["nodes"]}
         )

@@ -8,13 +8,13 @@ import dataclasses
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 
 from ..module_utils.cluster.plan import make_plan
 from ..module_utils.cluster.plan_types import Plan, Wishes, inventory_hosts
 from ..module_utils.cluster.recovery import Recovery, plan_recovery
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils import deprecated, printing
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.stack_files import read_all, stack_pins
 
 SPEC: dict[str, Any] = {
@@ -37,17 +37,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what host_info registered on every host."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated.options(self, "info_variable", "fail")
         hosts = inventory_hosts(deprecated.with_host_info(task_vars, args["info_variable"]), args)
         texts, unread = read_all(args["stacks_dir"]) if args["stacks_dir"] else ({}, [])

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleOptionsError
-from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
 from ..module_utils.checks import backups, command_line
@@ -28,6 +27,7 @@ from ..module_utils.model.stack_definition import Definition
 from ..module_utils.release import inputs
 from ..module_utils.watch import notifications
 from ..plugin_utils import _compat, notifier, printing, reports
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.phrases import dropped, whole_phrases
 from ..plugin_utils.skip_checks import skip_checks
 from ..plugin_utils.stack_files import asked_stack, listed_stacks
@@ -61,17 +61,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what was typed; evaluates none of it."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         operation = args["operation"]
         # Read as a file: as a variable it would come with everything that is evaluated beside it.
         words, playbooks = vocabulary()

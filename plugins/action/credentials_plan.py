@@ -10,8 +10,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.cluster import credentials
 from ..module_utils.cluster.credentials import (
     ABSENT,
@@ -31,6 +29,7 @@ from ..module_utils.model.addresses import HOST_INFO, reached_at
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils import printing
 from ..plugin_utils.context import Context
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.secret_values import htpasswd, secret_names
 
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
@@ -53,17 +52,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, where the credentials are."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         check_mode = bool(task_vars.get("ansible_check_mode"))
         # A locked manager may not report its cluster id.
         cluster = args["cluster_id"] if args["cluster_id"] not in ("", "unknown") else None

@@ -9,8 +9,6 @@ import time
 from dataclasses import asdict, replace
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.engine.patches import Pending
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.findings import Finding
@@ -19,6 +17,7 @@ from ..module_utils.model.ports import DATA_PORT
 from ..module_utils.watch import diagnosis, newer_images, postgres, status, updates
 from ..module_utils.watch.diagnosis_case import Case, Joined
 from ..plugin_utils import deprecated, node_loss, printing, reports
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.skip_checks import skip_checks
 
 # The results that the nodes register: kind, variable, and a key that a failed result lacks.
@@ -58,17 +57,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what the nodes' tasks registered."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated.options(self, "info_variable", "checkup_variable", "status_variable")
         if args["data_port"] is None:
             deprecated.notice("Calling doctor without data_port")

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
 from ..module_utils.checks import proxies, servers
@@ -51,6 +50,7 @@ from ..module_utils.model.routes import EDGE
 from ..module_utils.model.rules import excused
 from ..module_utils.model.stack_file import mistakes
 from ..plugin_utils import deprecated, preflight_options, printing
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.skip_checks import skip_checks
 from ..plugin_utils.stack_files import lines_with_undefined, listed_stacks
 from ..plugin_utils.vocabulary import known_variables, role_variables, typed_inputs, vocabulary
@@ -113,16 +113,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated.options(self, *preflight_options.SPEC)
         hosts = self._hosts(args, deprecated.with_host_info(task_vars, args["info_variable"]))
         findings = [
@@ -136,11 +132,11 @@ class ActionModule(ActionBase):
         where = f"compose file of {args['stack']}" if args["stack"] else "compose file"
         if name := args["compose_variable"]:
             try:
-                args["compose"] = self._evaluated(name, task_vars or {})
+                args["compose"] = self._evaluated(name, task_vars)
             except AnsibleError as problem:
                 # An error in this value's inputs is already reported.
                 if not findings:
-                    text = _template_error(problem, self._template(task_vars or {}))
+                    text = _template_error(problem, self._template(task_vars))
                     findings.append(error(where, text, "Correct it.", "stack-files"))
         document: compose.Compose | None = None
         if args["compose"] is not None:
@@ -162,16 +158,14 @@ class ActionModule(ActionBase):
             document = None
             findings[of_stack:] = [_as_warning(one) for one in findings[of_stack:]]
         if args["stage"] == "inventory":
-            findings += self._check_inventory(args, hosts, document, task_vars or {})
+            findings += self._check_inventory(args, hosts, document, task_vars)
         elif args["stage"] == "together":
             stacks = {name: compose.parse({"services": of}) for name, of in args["stacks"].items()}
             findings += check_together(stacks, hosts, args["pins"])
         else:
             ports, stack = args["published_ports"], args["stack"]
             memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
-            given = (
-                _inputs(hosts, proxies.VARIABLES, (task_vars or {})["hostvars"]) if ports else {}
-            )
+            given = _inputs(hosts, proxies.VARIABLES, task_vars["hostvars"]) if ports else {}
             same = {key: args[key] for key in ("pins", "address_pool", "subnet_size")}
             wanted = Wanted(stack, document, ports, given, memory_min=memory, **same)
             findings += check_nodes(hosts, wanted)
@@ -179,10 +173,10 @@ class ActionModule(ActionBase):
             # site.yml applies the labels whichever stack it releases.
             findings += check_relabelling(hosts) if document else []
             if args["edge"]["names"]:
-                listed = {one.name for one in listed_stacks(task_vars or {}, self._templar)}
+                listed = {one.name for one in listed_stacks(task_vars, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)
         findings = excused(findings, args["ignore"], args["force"])
-        findings = skipped(findings, skip_checks(self._templar, task_vars or {}))
+        findings = skipped(findings, skip_checks(self._templar, task_vars))
         result = _result(self, findings, args["fail"])
         # A failed result is printed, so add no data to it.
         if result.get("failed"):
@@ -329,7 +323,7 @@ def _inputs(
     return found
 
 
-def _result(action: ActionBase, findings: list[Finding], fail: bool) -> dict[str, Any]:
+def _result(action: ControllerAction, findings: list[Finding], fail: bool) -> dict[str, Any]:
     """Return the task's result: the findings by level, or only the errors if the task fails."""
     by_level = {
         level: [str(finding) for finding in findings if finding.level == level]

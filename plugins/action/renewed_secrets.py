@@ -9,11 +9,10 @@ import string
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.cluster.credentials import PREVIOUS, file_of
 from ..module_utils.engine.private_files import write
 from ..plugin_utils import printing
+from ..plugin_utils.controller_action import ControllerAction
 
 LETTERS = string.ascii_letters + string.digits
 LENGTH = 32
@@ -28,16 +27,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller, where the secrets are. The result contains no value."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
         dry = bool(self._task.check_mode)
         file_name = {
             name: file_of(args["folder"], name, args["stack"], args["instance"])

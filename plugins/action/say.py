@@ -6,9 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..plugin_utils import printing
+from ..plugin_utils.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "lines": {"type": "raw", "required": True},
@@ -17,16 +16,12 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
         if args["refuse"] and args["lines"]:
             return printing.refuse(self, args["lines"], quoted=args["quoted"])
         return printing.say(self._display, args["lines"], quoted=args["quoted"])

@@ -6,10 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.release.rollback import MissingReleaseError
 from ..plugin_utils import printing, stack_inputs
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.stack_files import DefinitionError
 
 SPEC: dict[str, Any] = {
@@ -41,18 +40,14 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            stacks = stack_inputs.take(self._loader, self._templar, task_vars or {}, **args)
+            stacks = stack_inputs.take(self._loader, self._templar, task_vars, **args)
         except MissingReleaseError as problem:
             return printing.refuse(self, str(problem))
         except DefinitionError as problem:

@@ -6,10 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils import _compat, printing
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.stack_files import content_of
 from ..plugin_utils.tags import selects
 from ..plugin_utils.vocabulary import COLLECTION
@@ -25,17 +24,12 @@ KEPT = (
 )
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what host_info registered on every host."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
-        task_vars = task_vars or {}
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         roles = [role for role in args["roles"] if selects(role, self._task.tags, task_vars)]
         shared = {name: task_vars[name] for name in SHARED if name in task_vars}
         needs = [
