@@ -218,17 +218,11 @@ def ports_of(peers: dict[str, str], managers: list[str]) -> dict[str, dict[str, 
     return found
 
 
-def first_process(engine: Engine, container: str) -> int:
-    """Return the container's process ID, or 0 if it has ended."""
-    found = engine.find(f"/containers/{container}/json")
-    return int(found["State"]["Pid"]) if found else 0
-
-
 def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | None:
     """Probe a network from inside a container. Return None if the container ends meanwhile."""
     # A worker has a network only as long as one of its tasks is in it.
     found = engine.find(f"/networks/{network}", verbose="true")
-    pid = first_process(engine, container)
+    pid = inside.process_of(engine, container)
     if not (found and pid):
         return None
     services = parse_services(found)
@@ -240,7 +234,7 @@ def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | 
     except (FileNotFoundError, ProcessLookupError):
         return None
     # Requests from a namespace that is being torn down fail, whatever the network's state.
-    if first_process(engine, container) != pid:
+    if inside.process_of(engine, container) != pid:
         return None
     return {"services": services, "names": names, "reached": reached}
 
@@ -271,7 +265,7 @@ def listening(engine: Engine) -> dict[str, list[int]]:
     """Return the TCP ports that others can reach in this node's tasks, by service."""
     found: dict[str, set[int]] = {}
     for container in engine.get("/containers/json", filters={"label": [SERVICE_LABEL]}):
-        pid = first_process(engine, container["Id"])
+        pid = inside.process_of(engine, container["Id"])
         tables = [read(f"/proc/{pid}/net/{name}") for name in ("tcp", "tcp6")]
         if any(tables):  # else it has just ended
             found.setdefault(container["Labels"][SERVICE_LABEL], set()).update(

@@ -9,6 +9,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
+from ..module_utils.model.mounts import is_within
 from ..module_utils.release.dockerfile import _expanded, _instructions
 
 
@@ -36,7 +37,7 @@ class Image:
         return [
             posixpath.normpath(posixpath.join(place, posixpath.relpath(path, source)))
             for source, place in self.copies
-            if source == "." or f"{path}/".startswith(f"{source}/")
+            if source == "." or is_within(path, source)
         ]
 
 

@@ -18,9 +18,9 @@ from ..model.findings import Finding
 from ..model.mounts import Mount
 from ..model.nodes import GIVEN_UP
 from ..model.placement import Node, fit
-from ..model.rules import RULES
 from ..release.volumes import Cluster
 from .capacity import demands
+from .lint_facts import service_finding
 
 # The results of volume_probe, by the nodes' host names.
 Seen = Mapping[str, Mapping[str, Any]]
@@ -187,10 +187,6 @@ def _is_new_folder(release: Release, mount: Mount) -> bool:
     return mount.kind == "volume" and mount.is_shared and not release.is_mounted(mount)
 
 
-def _finding(rule: str, service: Service, problem: str, remedy: str) -> Finding:
-    return Finding(RULES[rule].level, f"service {service.name}", problem, remedy, rule)
-
-
 def _names(nodes: Iterable[Node]) -> str:
     return ", ".join(sorted(node.name for node in nodes))
 
@@ -293,10 +289,10 @@ def _check_lost_pin(
     )
     if len(homes) > 1:
         text = f"{_names(homes)} each have data in its volume {mount.name}"
-        yield _finding("data-left-behind", service, text, remedy)
+        yield service_finding("data-left-behind", service, text, remedy)
     elif any(mounts.pin_constraint(mount.name) in one.constraints for one in users):
         text = f"no node has the pin of its volume {mount.name} any more"
-        yield _finding("data-left-behind", service, text, remedy)
+        yield service_finding("data-left-behind", service, text, remedy)
 
 
 # Mounts
@@ -346,7 +342,7 @@ def _check_replaced(release: Release, service: Service) -> Iterator[Finding]:
             remedy = _move(release, new, "shared")
         elif new and old.name == new.name + mounts.SHARED:
             remedy = f"Keep `shared: true`, or: {_move(release, new, 'NODE')}"
-        yield _finding("data-left-behind", service, text, remedy)
+        yield service_finding("data-left-behind", service, text, remedy)
 
 
 def _check_left_behind(
@@ -364,7 +360,7 @@ def _check_left_behind(
         if mount.external and {} in answers and not any(answers):
             text = f"no node has its external volume {mount.name}, so Docker makes an empty one"
             remedy = "Correct the name, or take `external` out."
-            yield _finding("volume-external", service, text, remedy)
+            yield service_finding("volume-external", service, text, remedy)
         return
     ids = {node.node_id for node in homes}
     others = [node for node in places if node.node_id not in ids]
@@ -376,7 +372,7 @@ def _check_left_behind(
             remedy = f"{_move(release, mount, others[0].name)} Or keep it on {homes[0].name}."
         elif mount.is_plain and not mount.external:
             remedy = "Make the volume `shared` in definition.yml, or mark it there as a `cache`."
-        yield _finding("data-left-behind", service, text, f"{remedy} {MEANT}")
+        yield service_finding("data-left-behind", service, text, f"{remedy} {MEANT}")
 
 
 def _new_nodes(
@@ -406,7 +402,7 @@ def _check_missing(
         remedy = "Create it there, or constrain the service to the nodes that have it."
         if mount.is_shared and release.is_mounted(mount):
             remedy = f"Check what these nodes have mounted at {mounts.SHARED_ROOT}."
-        yield _finding("bind-missing", service, text, remedy)
+        yield service_finding("bind-missing", service, text, remedy)
 
 
 def _other_options(
@@ -428,7 +424,7 @@ def _other_options(
             f"ignore the file's ({_options(wanted)})"
         )
         remedy = "Give the volume a new `name` in the stack file. The old one stays as it is."
-        yield _finding("volume-options", service, text, remedy)
+        yield service_finding("volume-options", service, text, remedy)
 
 
 def _used_by_compose(
@@ -442,7 +438,7 @@ def _used_by_compose(
         if writers := ", ".join(entry.get("compose", ())):
             text = f"its volume {mount.name} on {node.name} is in use by {writers} of Compose"
             remedy = "Stop that project first: docs/coming-from-compose.md."
-            yield _finding("volume-in-use", service, text, remedy)
+            yield service_finding("volume-in-use", service, text, remedy)
 
 
 def _options(options: Mapping[str, str]) -> str:
@@ -461,4 +457,4 @@ def _unwritable(
         remedy = "Check the server, its exports and the firewall."
         if mount.is_shared:
             remedy = "Set shared_storage_type and run site.yml, or check the storage's servers."
-        yield _finding("volume-unwritable", service, text, remedy)
+        yield service_finding("volume-unwritable", service, text, remedy)

@@ -14,6 +14,7 @@ from ..model.dialect import ADVICE
 from ..model.dialect_images import UNUSED, usual_folders
 from ..model.dialect_mounts import absolute
 from ..model.findings import Finding
+from ..model.mounts import is_within
 from .lint_facts import Image, Swarm, service_finding
 
 
@@ -44,13 +45,9 @@ def _is_handled(path: str, service: Service) -> bool:
     for mount in service.volumes:
         target = absolute(mount.target)
         keeps = mount.kind == "volume" and mount.source and not mount.read_only
-        if target == path or (keeps and _is_within(target, path)):
+        if target == path or (keeps and is_within(target, path)):
             return True
-        is_hidden = _is_within(moved, path) and _is_within(path, target)
-        if _is_within(moved, target) and not is_hidden:
+        is_hidden = is_within(moved, path) and is_within(path, target)
+        if is_within(moved, target) and not is_hidden:
             return True
     return False
-
-
-def _is_within(path: str, folder: str) -> bool:
-    return f"{path}/".startswith(f"{folder}/")

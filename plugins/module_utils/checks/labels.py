@@ -15,6 +15,7 @@ from ..model import mounts, routes
 from ..model.compose import Compose, Service
 from ..model.findings import Finding, warning
 from ..model.routes import EDGE
+from ..model.run import names_in
 from ..model.text import did_you_mean
 
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)
@@ -95,15 +96,11 @@ def middlewares_of(labels: Iterable[Mapping[str, str]]) -> Iterator[str]:
                 yield found[1]
 
 
-def _is_enabled(labels: Mapping[str, str]) -> bool:
-    return labels.get(routes.ENABLE, "").lower() in ("true", "t", "1")
-
-
 def _outside_edge(service: Service) -> Problems:
     labels = _traefik({**service.labels_inside, **service.labels})
     # A service that names another network is meant for another Traefik.
     networks = {value for name, value in labels.items() if _NETWORK.fullmatch(name)}
-    if _is_enabled(labels) and networks <= {EDGE}:
+    if routes.is_enabled(labels) and networks <= {EDGE}:
         text = "has labels for Traefik, but is not in the network edge, so the edge cannot reach it"
         yield text, "Add it to that network (external: true), or give it a route in definition.yml."
 
@@ -114,9 +111,9 @@ def _in_edge(service: Service, defined: Collection[str] | None) -> Problems:
         return
     # The rule route-unread covers HTTP routers that are misplaced or not enabled.
     if not routes.rules_of({**service.labels_inside, **service.labels}):
-        if _is_enabled(_traefik(service.labels_inside)) and not labels:
+        if routes.is_enabled(_traefik(service.labels_inside)) and not labels:
             yield "its labels for Traefik are those of its containers, which are not read", MOVE
-        elif any(map(_ROUTER.fullmatch, labels)) and not _is_enabled(labels):
+        elif any(map(_ROUTER.fullmatch, labels)) and not routes.is_enabled(labels):
             yield "no label switches its routers on", f'Add {routes.ENABLE}: "true".'
     for name, value in labels.items():
         yield from _unknown_key(name)
@@ -147,7 +144,7 @@ def _router(name: str, protocol: str, router: str, key: str, value: str) -> Prob
     if protocol == "udp":
         yield f"its router {router} is for UDP, and the edge has no such entry point", PUBLISH
     elif (protocol, key) == ("tcp", "entrypoints"):
-        if lacking := [one for one in _items(value) if one not in ENTRY_POINTS]:
+        if lacking := [one for one in names_in(value) if one not in ENTRY_POINTS]:
             text = f"its TCP router {router} uses the entry point {', '.join(lacking)}"
             yield f"{text}, which the edge does not have", PUBLISH
     elif key == "tls.certresolver":
@@ -159,7 +156,7 @@ def _router(name: str, protocol: str, router: str, key: str, value: str) -> Prob
 
 def _references(name: str, kind: str, value: str) -> Problems:
     """Yield the references that only the edge's own file could define, and it does not."""
-    for item in _items(value):
+    for item in names_in(value):
         own, _at, provider = item.partition("@")
         # Labels cannot define TLS options or transports.
         needs_file = kind in ("tls.options", "serverstransport") and item != "default"
@@ -169,15 +166,11 @@ def _references(name: str, kind: str, value: str) -> Problems:
 
 
 def _undefined(name: str, value: str, defined: Collection[str]) -> Problems:
-    for item in _items(value):
+    for item in names_in(value):
         own, _at, provider = item.lower().partition("@")
         if provider in ("", "swarm") and own not in defined:
             remedy = did_you_mean(own, defined) or "Define it, or take it out."
             yield f"{name} names {item}, which no service defines, so the route fails", remedy
-
-
-def _items(value: str) -> list[str]:
-    return [item for one in value.split(",") if (item := one.strip())]
 
 
 def _prometheus(labels: Mapping[str, str]) -> dict[str, str]:

@@ -22,6 +22,7 @@ from ..engine.versions import is_untested
 from ..model import compose, compose_values
 from ..model.compose import Service
 from ..model.findings import Finding, Level
+from ..model.mounts import volume_name
 from ..model.placement import Node, eligible, read_constraints
 from ..model.rules import RULES
 from ..model.subnets import NETWORK_REMEDY, POOL_REMEDY, Pool, Subnet, Use, capacity, held, parsed
@@ -81,9 +82,7 @@ class _Stack:
 
     def full(self, key: str, body: Body) -> str:
         """Return the name that a network or volume has in Swarm."""
-        external = body.get("external")
-        inner = external.get("name") if isinstance(external, Mapping) else None
-        return str(inner or body.get("name") or (key if external else f"{self.name}_{key}"))
+        return volume_name(self.name, key, body)
 
 
 def check(

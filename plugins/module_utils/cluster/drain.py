@@ -14,7 +14,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from ..engine.specs import same_node
-from ..model import mounts
+from ..model import mounts, stopped
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.networks import parse_services, task_ids
@@ -70,18 +70,13 @@ class Move:
 
 def constraints_of(service: Api) -> list[Constraint]:
     """Return a service's valid constraints; `unread` reports the invalid ones."""
-    return read_constraints(_constraints(service))[0]
+    return read_constraints(stopped.constraints(service["Spec"]))[0]
 
 
 def unread(service: Api) -> list[str]:
     """Return an error for each invalid constraint, which makes the placement unknown."""
-    problems = read_constraints(_constraints(service))[1]
+    problems = read_constraints(stopped.constraints(service["Spec"]))[1]
     return [f"{name_of(service)}: the constraint {one.rstrip('.')}" for one in problems]
-
-
-def _constraints(service: Api) -> Sequence[str]:
-    placement = service["Spec"]["TaskTemplate"].get("Placement") or {}
-    return placement.get("Constraints") or []
 
 
 def mode_of(service: Api) -> str:

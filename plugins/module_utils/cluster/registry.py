@@ -7,7 +7,6 @@ Decisions use only names and hashes, so no result contains a secret's value.
 
 from __future__ import annotations
 
-import hashlib
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -16,6 +15,7 @@ from typing import Any
 
 from ..model import objects
 from ..model.references import familiar, parse_reference, registry_of
+from ..model.text import sha256
 
 STACK = "registry"
 OURS = re.compile(r"registry_(certificate|key|htpasswd|login)_[0-9a-f]{12}")
@@ -75,7 +75,7 @@ def trusted(given: Given) -> bool:
     seen, name, address = given["seen"], given["name"], given["node_address"]
     files = [seen["hosts"], *seen["hosts_templates"].values()]
     authority = seen["files"].get(f"/etc/docker/certs.d/{name}:{given['port']}/ca.crt")
-    return all(file.get(name) == address for file in files) and authority == _hash(
+    return all(file.get(name) == address for file in files) and authority == sha256(
         f"{given['ca']}\n"
     )
 
@@ -91,7 +91,7 @@ def make_plan(given: Given) -> Plan:
     # The secrets cannot be named before the first certificate, which a dry run never creates.
     if managed and given["certificate_here"] and given["key_here"]:
         names = objects.full_names(STACK, given["secrets"], given["secret_key"])
-        made_of = _hash(json.dumps([*given["definition"], names]))
+        made_of = sha256(json.dumps([*given["definition"], names]))
         noted = _matches_note(made_of, seen["files"].get(given["note"]), seen)
     reached = seen["swarm"]["control_available"]
     if managed and given["holds"] and (reached or not dry):
@@ -149,10 +149,6 @@ def _same_image(image: str, other: str) -> bool:
     return (familiar(first.name), first.tag) == (familiar(second.name), second.tag)
 
 
-def _hash(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()
-
-
 def _is_loaded(given: Given) -> bool:
     running = _own_service(given["seen"]).get("image", "")
     name, tag, _digest = parse_reference(image_of(given["image"], running))
@@ -161,7 +157,7 @@ def _is_loaded(given: Given) -> bool:
 
 def _matches_note(made_of: str, note: str | None, seen: Mapping[str, Any]) -> bool:
     """Return whether the service was created from the same inputs and is unchanged since."""
-    return note == _hash(f"{made_of} {_own_service(seen).get('spec_sha256', '')}\n")
+    return note == sha256(f"{made_of} {_own_service(seen).get('spec_sha256', '')}\n")
 
 
 def _own_service(seen: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -196,7 +192,7 @@ def _login(given: Given) -> tuple[str, list[str]]:
 
 def _login_name(parts: Sequence[Any], key: str) -> str:
     # The value is made in the role's vars/main.yml, in the same way.
-    return objects.full_name(STACK, "login", key, _hash(json.dumps(parts)))
+    return objects.full_name(STACK, "login", key, sha256(json.dumps(parts)))
 
 
 def _unused(old: Sequence[str], seen: Mapping[str, Any]) -> list[str]:

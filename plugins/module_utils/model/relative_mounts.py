@@ -18,6 +18,7 @@ from typing import Any, Protocol
 from . import compose
 from .dialect import ADVICE
 from .findings import error, notice, warning
+from .mounts import is_within
 from .objects import CONFIG_LIMIT, Content, content_of
 from .stack_file import StackFile
 from .stack_schema import as_list, as_mapping, source_of
@@ -119,10 +120,6 @@ def _relative(service: str, entry: Any) -> _Bind | None:
     return _Bind(service, entry, posixpath.normpath(source.replace("\\", "/")), target, read_only)
 
 
-def _is_below(path: str, folder: str) -> bool:
-    return f"{path}/".startswith(f"{folder}/")
-
-
 class _Carrier:
     def __init__(self, stack: StackFile, disk: Disk, as_compose: bool) -> None:
         self.stack, self.disk, self.as_compose = stack, disk, as_compose
@@ -197,7 +194,7 @@ class _Carrier:
         else:
             self.stack.remarks.append(notice(f"service {first.service}", text, "bind-data"))
         for other in self.volumes:
-            if _is_below(other, first.source) or _is_below(first.source, other):
+            if is_within(other, first.source) or is_within(first.source, other):
                 text = f"{first.shown} and ./{other} become two volumes that share no files"
                 self._warn(first, text, "Mount the same folder in both places if they must.")
         self.volumes.append(first.source)
@@ -223,10 +220,10 @@ class _Carrier:
 
     def _files(self, bind: _Bind) -> None:
         others = self.targets[bind.service] - {bind.target}
-        inner = [one for one in others if _is_below(one, bind.target)]
+        inner = [one for one in others if is_within(one, bind.target)]
         for file in self.disk.files(bind.source):
             target = f"{bind.target}/{file}"
-            if not any(_is_below(target, one) for one in inner):
+            if not any(is_within(target, one) for one in inner):
                 self._config(bind, posixpath.normpath(f"{bind.source}/{file}"), target)
 
     def _folder(self, bind: _Bind) -> None:

@@ -143,7 +143,7 @@ def needs_edge(stack: str, name: str, document: Document) -> bool:
 
 def asks_for_edge(labels: Mapping[str, str]) -> bool:
     """Return whether a service's own labels keep it in `edge`."""
-    return _is_true(labels.get(SHARED)) or any(map(_DIRECT.match, labels))
+    return routes.is_true(labels.get(SHARED)) or any(map(_DIRECT.match, labels))
 
 
 def listeners(stack: str, document: Document) -> dict[str, dict[str, Listener]]:
@@ -152,9 +152,11 @@ def listeners(stack: str, document: Document) -> dict[str, dict[str, Listener]]:
     for name in memberships(document):
         body = document["services"][name]
         labels = labels_of(body)
-        if not _is_true(labels.get(routes.ENABLE)) or needs_edge(stack, name, document):
+        if not routes.is_enabled(labels) or needs_edge(stack, name, document):
             continue
-        balanced = any(_is_true(v) for k, v in labels.items() if k.lower().endswith(".lbswarm"))
+        balanced = any(
+            routes.is_true(v) for k, v in labels.items() if k.lower().endswith(".lbswarm")
+        )
         for prefix, options in _balancers(labels).items():
             if routes.is_port(port := options.get("server.port", "")):
                 cookie = _cookie(prefix.split(".")[3], _sticky(options))
@@ -377,7 +379,7 @@ def _cookie(balancer: str, sticky: Labels) -> str:
         return ""
     values = {"path": "/", **sticky}
     words = [sticky.get("name") or re.sub(r"[^\w-]", "-", f"{balancer}-task", flags=re.ASCII)]
-    words += [word for key, word in _COOKIE_FLAGS.items() if _is_true(sticky.get(key))]
+    words += [word for key, word in _COOKIE_FLAGS.items() if routes.is_true(sticky.get(key))]
     for key, word in _COOKIE_VALUES.items():
         # For Traefik an age of 0 means a session cookie.
         if values.get(key, "0") not in ("", "0"):
@@ -391,7 +393,3 @@ def _is_replaced(key: str, prefixes: Iterable[str]) -> bool:
         return bool(_PROVIDER.fullmatch(key))
     ours = match[1].lower() in map(str.lower, prefixes)
     return ours and match[2].lower().startswith(("server.port", "server.scheme", "sticky"))
-
-
-def _is_true(value: str | None) -> bool:
-    return str(value).lower() in ("true", "t", "1")

@@ -301,6 +301,16 @@ def closed(
     return labels
 
 
+def is_true(value: object) -> bool:
+    """Return whether Traefik reads a label's value as true."""
+    return str(value).lower() in ("true", "t", "1")
+
+
+def is_enabled(labels: Mapping[str, str]) -> bool:
+    """Return whether the labels switch Traefik on for their service."""
+    return is_true(labels.get(ENABLE))
+
+
 def balanced(labels: Mapping[str, str]) -> dict[str, str]:
     """Add `lbswarm` to an enabled service's labels, unless they set it or sticky sessions.
 
@@ -378,7 +388,7 @@ def misread(labels: Mapping[str, str]) -> list[tuple[str, str]]:
         if re.search(r"Regexp\([^)]*\{\w+:", rule):
             text = f"the rule of {router} has a regular expression as Traefik 2 had it"
             found.append((text, "Write HostRegexp(`^[a-z]+\\.example\\.org$`)."))
-    if str(labels.get(ENABLE, "")).lower() != "true":
+    if not is_enabled(labels):
         found.append(("no label switches them on", f'Add {ENABLE}: "true".'))
     if not any(map(_PORT.fullmatch, labels)):
         remedy = "Add traefik.http.services.NAME.loadbalancer.server.port."

@@ -16,10 +16,18 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
 
+from ..engine.client import Engine
+
 DNS = ("127.0.0.11", 53)  # the engine's own name server, in every namespace of a network
 CLOSED_PORT = 9  # the discard port, on which nothing listens
 CLONE_NEWNET = 0x40000000
 T = TypeVar("T")
+
+
+def process_of(engine: Engine, container: str) -> int:
+    """Return the ID of a container's process, or 0 if it does not run on this host."""
+    found = engine.find(f"/containers/{container}/json")
+    return int(found["State"]["Pid"]) if found else 0
 
 
 def dns_query(name: str, number: int) -> bytes:

@@ -14,6 +14,7 @@ from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..model.api import Api
 from ..model.route_targets import RELAYED, Route, routes_of
 from .edge import ACME, PROXY
+from .inside import process_of
 from .secure import PORT
 
 EDGE = "edge"  # the stack and its shared network
@@ -119,9 +120,3 @@ class Entrance:
         self._visitor = self._engine.post("/containers/create", body)["Id"]
         self._engine.raw("POST", f"/containers/{self._visitor}/start")
         return process_of(self._engine, self._visitor)
-
-
-def process_of(engine: Engine, container: str) -> int:
-    """Return the ID of a container's process, or 0 if it does not run on this host."""
-    found = engine.find(f"/containers/{container}/json")
-    return int(found["State"]["Pid"]) if found else 0

@@ -16,7 +16,7 @@ from ..model.route_targets import Route
 from ..release.route_result import RouteResult, State
 from ..release.route_verdict import ON_LOOPBACK
 from ..release.snapshot import state_of
-from .route_site import process_of
+from .inside import process_of
 
 
 def explained(

@@ -344,6 +344,7 @@ MISREAD: dict[str, tuple[dict[str, str], list[str]]] = {
         {**PORT, "traefik.http.routers.a.rule": "Host(`a`) && Header(`X-A`, `b`)"},
         [],
     ),
+    "switched on with 1": ({**PORT, **RULE, "traefik.enable": "1"}, []),
     "neither switched on nor a port": (RULE, ["switches them on", "at which port"]),
 }
 
