@@ -30,12 +30,11 @@ options:
 EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import json
-from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import private_files
-from ..module_utils.engine.docker_config import read_config, with_login
+from ..module_utils.engine.docker_config import config_path, read_config, with_login
 
 
 def main() -> None:
@@ -47,7 +46,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    path, before = Path("~/.docker/config.json").expanduser(), read_config(module)
+    path, before = config_path(), read_config(module)
     after = with_login(before, module.params)
     if after != before:
         try:

@@ -308,7 +308,8 @@ from ..module_utils.watch.route_watch import Release, RouteWatch
 
 JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
 # The rest of a release waits for its jobs, and most of them are short.
-JOB_PAUSE, SHORT_JOB_SECONDS = 0.3, 30.0
+JOB_PAUSE = 0.3
+SHORT_JOB_SECONDS = 30.0
 # A release may heal a service that was unhealthy before, which gets so many further seconds.
 RECOVERY_SECONDS = 20.0
 

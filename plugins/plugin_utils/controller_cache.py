@@ -45,6 +45,10 @@ class Finder:
 
 
 def install() -> None:
-    """Put the finder first, unless Python's own loader, which keeps bytecode, is in use."""
-    if not (__spec__ and isinstance(__spec__.loader, SourceFileLoader)):
-        sys.meta_path.insert(0, Finder())
+    """Put the finder before Ansible's. Python's own loader keeps bytecode by itself."""
+    loader = __spec__.loader if __spec__ else None
+    if not isinstance(loader, SourceFileLoader):
+        # ansible-test has a finder before Ansible's, which must stay the first.
+        origins = [type(finder).__module__ for finder in sys.meta_path]
+        origin = type(loader).__module__
+        sys.meta_path.insert(origins.index(origin) if origin in origins else 0, Finder())

@@ -87,7 +87,7 @@ def test_four_runs_of_ci_cover_every_step_of_full(tmp_path):
         assert done.returncode == 0, done.stdout + done.stderr
         return set(re.findall(r"(?m)== \d+/\d+ ([\w-]+):", done.stdout))
 
-    runs = [steps("ci") for _ in range(4)]
+    runs = [steps("ci") for _run in range(4)]
     assert set.intersection(*runs) == {"ansible-lint", "archive", "package", "molecule"}
     assert set.union(steps("fast"), *runs) == steps("full")
     assert not steps("fast") & set.union(*runs)

@@ -32,9 +32,14 @@ def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[st
     return known if isinstance(known, dict) else None
 
 
+def config_path(folder: str | None = None) -> Path:
+    """Return the path of the config.json in a folder, by default in the user's."""
+    return Path(folder or "~/.docker", "config.json").expanduser()
+
+
 def read_config(module: AnsibleModule, folder: str | None = None) -> dict[str, Any]:
     """The config.json of the user who runs the module, empty when there is none."""
-    path = Path(folder or "~/.docker", "config.json").expanduser()
+    path = config_path(folder)
     try:
         config = json.loads(path.read_text(encoding="utf-8"))
     except FileNotFoundError:

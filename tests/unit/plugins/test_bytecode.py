@@ -102,7 +102,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model import te
 print(sum(name in (phrases.__file__, text.__file__) for name in compiled))
 """
     command, variables = [sys.executable, "-c", script], {"XDG_CACHE_HOME": str(tmp_path)}
-    counts = [int(subprocess.check_output(command, env=os.environ | variables)) for _ in range(2)]
+    counts = [
+        int(subprocess.check_output(command, env=os.environ | variables)) for _run in range(2)
+    ]
     assert counts == [2, 0]
 
 

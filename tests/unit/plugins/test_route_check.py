@@ -238,7 +238,10 @@ def rollout(monkeypatch, respond, replicas=1, checked=True, edge_from=0, db_from
     """
     clock, sent = SimpleNamespace(now=0), []
     monkeypatch.setattr(route_watch, "time", SimpleNamespace(monotonic=lambda: 1000 + clock.now))
-    read = lambda _engine: Site([ROUTE], is_starting=clock.now < edge_from)  # noqa: E731
+
+    def read(_engine):
+        return Site([ROUTE], is_starting=clock.now < edge_from)
+
     monkeypatch.setattr(Site, "read", read)
     problem = socket_problem([(8000, "127.0.0.1" if loopback else "0.0.0.0")], 8000)
     monkeypatch.setattr(route_watch, "listening_problem", lambda *_args: problem)
