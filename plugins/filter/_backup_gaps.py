@@ -6,23 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _backup_gaps
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] Warnings about the data that no backup takes"
 description:
-  - Private to the playbooks.
-options:
-  _input:
-    description: The results of M(monsterstack.swarm._volume_backup) with V(survey), by host.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: One line for each volume or host path.
-  type: list
-  elements: str
+  - Takes the results of M(monsterstack.swarm._volume_backup) with V(survey), by host.
 """
 
 from collections.abc import Callable, Mapping

@@ -7,35 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _backup_timers
 short_description: "[PRIVATE] What a host needs for scheduled backups"
-version_added: 0.1.0
-author: The monsterstack.swarm contributors (@monsterstack)
 description:
-  - Validates the inputs of the role C(volume_backup), and compares them with a host's files.
-positional: _input, host, wanted, stopped
-options:
-  _input:
-    description: The C(files) of P(monsterstack.swarm.host_info#module).
-    type: dict
-    required: true
-  host:
-    description: The host's inventory name.
-    type: str
-    required: true
-  wanted:
-    description: The role's inputs.
-    type: dict
-    required: true
-  stopped:
-    description: The C(stopped_units) of P(monsterstack.swarm.host_info#module).
-    type: list
-    elements: str
-"""
-
-RETURN = r"""
-_value:
-  description: Whether there is C(work), the C(refusals), and what the role's tasks read.
-    Its C(config) holds the repository's password.
-  type: dict
+  - Validates the inputs of the role C(volume_backup), and compares them with the C(files) and
+    C(stopped_units) of M(monsterstack.swarm.host_info).
+  - The result's C(config) holds the repository's password.
 """
 
 from collections.abc import Callable, Collection, Mapping

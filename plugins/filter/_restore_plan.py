@@ -6,45 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _restore_plan
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] Decide which backup of a volume is restored on which node"
 description:
-  - Private to the playbooks.
-positional: _input, volumes, hosts, found, snapshots, archives
-options:
-  _input:
-    description: The C(stack), a time C(stamp), and the extra variables of C(volume_restore.yml).
-    type: dict
-    required: true
-  volumes:
-    description: The result of M(monsterstack.swarm._volume_backup_info).
-    type: dict
-    required: true
-  hosts:
-    description: The results of M(monsterstack.swarm.host_info), by host.
-    type: dict
-    required: true
-  found:
-    description: The results of M(monsterstack.swarm._volume_restore), by host.
-    type: dict
-    required: true
-  snapshots:
-    description: The result of M(monsterstack.swarm._volume_backup_info).
-    type: list
-    elements: dict
-    required: true
-  archives:
-    description: The result of M(monsterstack.swarm.sealed_archive).
-    type: list
-    elements: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The volumes by host, the services to stop and to start, lines and errors.
-  type: dict
+  - Takes the extra variables of C(volume_restore.yml), and what the modules found on the hosts.
+  - Returns the volumes by host, the services to stop and to start, lines and errors.
 """
 
 from collections.abc import Callable

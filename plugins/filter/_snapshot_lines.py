@@ -6,23 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _snapshot_lines
-author: the monsterstack.swarm contributors
-version_added: 0.1.0
 short_description: "[PRIVATE] The snapshots of a repository as a table"
 description:
-  - Private to the playbooks.
-options:
-  _input:
-    description: The result of M(monsterstack.swarm._volume_backup_info) with the snapshots.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The table's lines.
-  type: list
-  elements: str
+  - Takes the result of M(monsterstack.swarm._volume_backup_info) with the snapshots.
 """
 
 from collections.abc import Callable

@@ -7,14 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _images_supply
 short_description: "[PRIVATE] Resolve a release's images, and build the missing ones"
-version_added: 1.1.0
 description:
   - Its action plugin reads the inputs of the role C(images), and sends the changed sources. The
     module looks up the images, and builds, pushes and tags the missing ones.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - In check mode it prints what would be built.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   step:
     description:
@@ -40,28 +39,15 @@ options:
   archive:
     description: Filled in by the action plugin. The path of a large archive on the host.
     type: path
-attributes:
-  check_mode:
-    support: full
-    details: Prints what would be built.
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 resolved:
   description: The value of the fact C(images_resolved).
   returned: success
   type: dict
-found:
-  description: The value of the fact C(images_found).
-  returned: success
-  type: list
-  elements: dict
 sent:
   description: The bytes of compressed sources or images that the host has received.
   returned: success
@@ -77,6 +63,7 @@ from functools import partial
 from typing import IO
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.validation import check_type_path
 
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
@@ -105,7 +92,7 @@ def main() -> None:
     )
     params = module.params
     order = Order.from_json(envelope.unseal(params["order"], params["key"]))
-    order = replace(order, folder=os.path.expanduser(os.path.expandvars(order.folder)))
+    order = replace(order, folder=check_type_path(order.folder))
     try:
         with ExitStack() as opened:
             archive: IO[bytes] | None = None

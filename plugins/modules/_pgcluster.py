@@ -7,14 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _pgcluster
 short_description: "[PRIVATE] Run a command in this node's member of the stack postgres"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - The program C(pgcluster) of the stack's image does the work.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   command:
     description: The command.
@@ -36,26 +32,9 @@ options:
     description: Whether to fail if this node has no member that can run the command.
     type: bool
     default: false
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Move the primary to another member
-  monsterstack.swarm._pgcluster:
-    command: switchover
-"""
-
-RETURN = r"""
-lines:
-  description: The result for people.
-  returned: if a member ran the command
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import json
 import re

@@ -7,15 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _release_finish
 short_description: "[PRIVATE] Decide a release's outcome; record, prune and unlock in one call"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Its action plugin reads C(stack_plan) and C(stack_record).
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   after:
     description:
@@ -30,18 +26,9 @@ options:
   call:
     description: Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Record the release
-  monsterstack.swarm._release_finish:
-  register: stack_record
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 outcome:

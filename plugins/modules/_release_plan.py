@@ -7,16 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _release_plan
 short_description: "[PRIVATE] Plan, lint and stage a release"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
   - Its action plugin reads the inputs of the role C(stack), renders the stack file, decides the
     plan, and prints or rejects it. The module only observes the manager and stages.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - In check mode it stages nothing.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   step:
     description:
@@ -38,19 +35,9 @@ options:
   call:
     description: Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-    details: Stages nothing.
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-- name: Plan the release
-  monsterstack.swarm._release_plan:
-  register: stack_plan
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 work:

@@ -7,15 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _release_summary
 short_description: "[PRIVATE] Print the summary of a release"
-version_added: 0.1.0
 description:
-  - B(This module is private to the collection.) It can change or go at any time. Do not use it in
-    your own playbooks.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - Also returns the images that nodes must pull or can remove.
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
+  - monsterstack.swarm.internal.private
 options:
   record:
     description: The C(stack_record) of the role C(stack). Without it, only warnings are printed.
@@ -61,21 +56,9 @@ options:
     default: 0
 """
 
-EXAMPLES = r"""
-- name: Summary
-  monsterstack.swarm._release_summary:
-    record: "{{ stack_record }}"
-    inputs: "{{ survey_inputs.stacks.shop }}"
-    nodes: [m1]
-    summary: {asked: false, running: {}, cluster: {}}
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-lines:
-  description: What was printed.
-  returned: success
-  type: list
-  elements: str
 standby_images:
   description: The images from O(registry) that nodes lack and may have to run, by node.
   returned: with O(registry), outside check mode

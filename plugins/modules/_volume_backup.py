@@ -7,12 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_backup
 short_description: "[PRIVATE] Control a node's scheduled backups"
-version_added: 0.1.0
 description:
   - Runs the program and the systemd units that the role C(volume_backup) installs.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - In check mode it does not contact the repository.
 extends_documentation_fragment:
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.internal.private
 options:
   command:
     description:
@@ -48,24 +47,11 @@ options:
     type: list
     elements: str
     default: []
-attributes:
-  check_mode:
-    support: full
-    details: Does not contact the repository.
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
-report:
-  description: What the jobs did, one line for each volume.
-  returned: with V(run)
-  type: list
-  elements: str
 gaps:
   description: The data that no backup takes, each with C(name), C(problem) and C(remedy). Null if
     the node cannot tell.

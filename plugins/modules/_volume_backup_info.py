@@ -7,14 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_backup_info
 short_description: "[PRIVATE] List the snapshots, and the volumes that services mount"
-version_added: 0.1.0
 description:
   - Reads the repository with the program that the role C(volume_backup) installs.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   snapshots:
     description: List the snapshots.
@@ -30,9 +27,7 @@ options:
     default: true
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 snapshots:
@@ -42,11 +37,6 @@ snapshots:
   returned: with O(snapshots)
   type: list
   elements: dict
-exclude:
-  description: Patterns of the volumes that are not backed up.
-  returned: with O(snapshots)
-  type: list
-  elements: str
 max_age:
   description: Seconds after which a backup is too old.
   returned: with O(snapshots)

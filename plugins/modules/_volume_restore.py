@@ -7,15 +7,14 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_restore
 short_description: "[PRIVATE] Replace the data of volumes on a node, and keep the old data"
-version_added: 0.1.0
 description:
   - The backup is first restored into a scratch volume, while the services run.
   - A local volume is then replaced by renaming. One on other storage is copied out, then in.
   - So is a host folder or file. System paths, sockets and devices are never written to.
-author: The monsterstack.swarm contributors (@monsterstack)
+  - In check mode it reports a change for V(replaced), and reads no backup.
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   state:
     description:
@@ -63,17 +62,9 @@ options:
     type: list
     elements: str
     default: []
-attributes:
-  check_mode:
-    support: full
-    details: Reports a change for V(replaced), and reads no backup.
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 volumes:

@@ -7,15 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_services
 short_description: "[PRIVATE] Stop services for a restore, and start them where they ran"
-version_added: 0.1.0
 description:
   - Runs on a manager.
   - A service that this module stops gets a label with the nodes of its tasks. It starts on these
     nodes again, also after an interrupted run. A service that was already stopped stays so.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   state:
     description: Both wait, until the containers have exited or run.
@@ -34,29 +32,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
-EXAMPLES = r"""
-# Private: only the roles and playbooks of this collection may use it.
-"""
-
-RETURN = r"""
-services:
-  description: The services that were stopped or started.
-  returned: always
-  type: list
-  elements: str
-lines:
-  description: The same for people. The action plugin prints it.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 import functools
 import time

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_plan
-short_description: Decide what a backup copies from where, or where its parts go back to
+short_description: "[INTERNAL] Plan a backup or a restore"
 version_added: 0.1.0
 description:
   - Without O(archives) it plans a backup from what M(monsterstack.swarm.host_info) and
@@ -14,9 +14,8 @@ description:
   - With O(archives) it plans how those are restored onto the hosts of the inventory.
   - Refuses, with one sentence each, what would lose a quorum, overwrite data or leave a part out.
     Otherwise says what is going to happen.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
@@ -100,19 +99,9 @@ options:
       - Deprecated. Use O(archives).
     type: str
     default: the archive
-seealso:
-  - module: monsterstack.swarm.node_archive
-  - module: monsterstack.swarm.sealed_archive
 """
 
-EXAMPLES = r"""
-- name: Plan the backup
-  monsterstack.swarm.backup_plan:
-    volumes: [{name: shop_data, service: shop_db}]
-    looked_variable: my_looked
-  run_once: true
-  register: __backup_plan
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 copied_from:

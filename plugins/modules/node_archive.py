@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_archive
-short_description: Copy a node's volumes and its part of the swarm to the controller, or back
+short_description: "[INTERNAL] Copy a node's volumes and Swarm state, or restore them"
 version_added: 0.1.0
 description:
   - A volume is copied where a running task of its service uses it, while that goes on running. A
@@ -18,8 +18,8 @@ description:
   - If the certificate in an unpacked state has expired, the swarm's CA extends it.
   - The copies are tar files, made in a folder that only root and the user who logged in can
     read, fetched by an action plugin of the same name, and removed.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -104,21 +104,9 @@ attributes:
     details: Says what would be copied.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.backup_plan
-  - module: monsterstack.swarm.sealed_archive
 """
 
-EXAMPLES = r"""
-- name: Copy the volume of the database, wherever it is
-  monsterstack.swarm.node_archive:
-    state: packed
-    volumes:
-      - name: shop_data
-        service: shop_db
-        before: [sh, -c, "checkpoint"]
-    local_dir: /root/backup
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 volumes:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: sealed_archive
-short_description: Make the encrypted files of a backup, and open them
+short_description: "[INTERNAL] Make the encrypted files of a backup, and open them"
 version_added: 0.1.0
 description:
   - A backup is a pair of files. C(STACK-TIME.cluster) holds the swarm's state and the volumes that
@@ -16,9 +16,8 @@ description:
     with an identity that is made for that and never written down.
   - Archives of earlier versions, which had a format of their own, can still be opened.
   - Says what was kept, or what is passed over. No secret key stands in a result.
-  - Runs on the controller and contacts no host.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.controller
   - monsterstack.swarm.backup_keys
@@ -115,24 +114,9 @@ attributes:
     details: Opening reads everything and writes nothing. Sealing does nothing.
   diff_mode:
     support: none
-seealso:
-  - module: monsterstack.swarm.backup_plan
-  - module: monsterstack.swarm.node_archive
 """
 
-EXAMPLES = r"""
-- name: Open an archive
-  monsterstack.swarm.sealed_archive:
-    state: opened
-    archives: [/srv/backups/shop-20261124T120000Z.cluster]
-    folder: /srv/backups
-    local_dir: /srv/backups/.restored
-    credentials_dir: /srv/credentials
-    stack: shop
-    keys:
-      identity_file: /root/backup_identity
-      key_file: /root/backup_key
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 archives:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stack_lock
-short_description: Let one deployer at a time work on a stack, or on the whole cluster
+short_description: "[INTERNAL] Let one deployer at a time work on a stack, or on the whole cluster"
 version_added: 0.1.0
 description:
   - A lock is a Swarm config, C(<stack>_lock) or C(monsterstack.swarm.lock). The managers agree on
@@ -24,8 +24,8 @@ description:
   - Locks of older versions are never renewed and hold for two hours.
   - Taking and giving back leaves nothing behind, so neither counts as a change.
   - Whoever takes the lock of a stack learns what runs, at once and while nobody else changes it.
-author: The monsterstack.swarm contributors (@monsterstack)
 extends_documentation_fragment:
+  - monsterstack.swarm.internal
   - monsterstack.swarm.engine
   - monsterstack.swarm.attributes
 options:
@@ -83,21 +83,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Deploy alone
-  block:
-    - name: Take the lock
-      monsterstack.swarm.stack_lock:
-        stack: shop
-        state: taken
-        wait: 300
-    # ... deploy ...
-  always:
-    - name: Give the lock back
-      monsterstack.swarm.stack_lock:
-        stack: shop
-        state: released
-"""
+EXAMPLES = "# Only for the roles and playbooks of this collection."
 
 RETURN = r"""
 held:

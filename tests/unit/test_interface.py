@@ -7,11 +7,12 @@ alias or an adapter, with a test in test_deprecated.py.
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
 
-from tests.unit.interface.record import documentation, interface
+from tests.unit.interface.record import KINDS, documentation, interface
 from tests.unit.playing import PROJECT
 
 RECORDS = sorted(Path(__file__).with_name("interface").glob("format-*.json"))
@@ -100,10 +101,15 @@ def test_what_counts_as_a_break(old, new, problem):
     assert [problem in one for one in found] == ([True] if problem else [])
 
 
-def test_private_plugins_say_so():
-    kinds = ("modules", "filter", "lookup")
-    private = [path for kind in kinds for path in PROJECT.glob(f"plugins/{kind}/_[a-z]*.py")]
-    assert private
-    for path in private:
+@pytest.mark.parametrize("folder", KINDS)
+def test_plugins_that_the_manual_does_not_offer_are_marked(folder):
+    manual = (PROJECT / "docs/plugins.md").read_text(encoding="utf-8")
+    paths = list(PROJECT.glob(f"plugins/{folder}/*.py"))
+    assert paths
+    for path in paths:
         doc, _results = documentation(PROJECT, path)
-        assert doc["short_description"].startswith("[PRIVATE] "), path
+        mark = "".join(re.findall(r"^\[(\w+)\] ", doc["short_description"]))
+        if f"| `{path.stem}` | {KINDS[folder]} |" in manual:
+            assert not mark, path
+        else:
+            assert mark == ("PRIVATE" if path.stem.startswith("_") else "INTERNAL"), path
