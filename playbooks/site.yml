@@ -59,7 +59,7 @@
       tags: [always]
 
     # First, so that an interrupted run leaves no credentials that name a cluster that is gone.
-    - name: Remove the previous cluster's ID from the credentials folder
+    - name: Prepare the credentials folder for a new cluster
       ansible.builtin.file:
         path: "{{ credentials_folder }}/cluster_id"
         state: absent

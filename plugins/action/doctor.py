@@ -19,6 +19,7 @@ from ..module_utils.watch.diagnosis_case import Case, Joined
 from ..plugin_utils import deprecated, node_loss, printing, reports
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.skip_checks import skip_checks
+from ..plugin_utils.stack_files import listed_names
 
 # The results that the nodes register: kind, variable, and a key that a failed result lacks.
 # The variables ending in _late hold the results of background checkups.
@@ -96,6 +97,7 @@ class ActionModule(ControllerAction):
                 name: Pending(**result["pending"]) for name, result in found["updates"].items()
             },
             preflight=[Finding.from_json(data) for data in args["preflight"]],
+            stacks=listed_names(task_vars, self._templar),
         )
         database = postgres.best_report(found["postgres"].values())
         case = replace(case, postgres=postgres.findings(database, case.status.get("services", ())))

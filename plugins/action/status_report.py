@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.watch import backups, postgres, status, status_page, updates
 from ..plugin_utils import deprecated, printing, reports
+from ..plugin_utils.stack_files import listed_names
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},
@@ -62,7 +63,8 @@ class ActionModule(ActionBase):
         listed = next((one for one in asked if "snapshots" in one or "error" in one), None)
         ages = backups.ages(listed, time.time()) if listed else []
         members = (host.get(postgres.REGISTERED) or {} for host in task_vars["hostvars"].values())
-        view = status_page.make_view(found[1], found[0], time.time(), newest, ages, members)
+        stacks = listed_names(task_vars, self._templar)
+        view = status_page.make_view(found[1], found[0], time.time(), newest, ages, members, stacks)
         view["updates"] = [
             {"node": name, "summary": result["summary"], **result["pending"]}
             for name, variables in task_vars["hostvars"].items()

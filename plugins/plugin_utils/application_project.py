@@ -60,8 +60,8 @@ OTHER_SETTINGS = (
     "Edit these files instead: {}."
 )
 FORWARDED = (
-    "TLS ends at the edge. The application must trust its header X-Forwarded-Proto, from the "
-    "private addresses in 10.0.0.0/8, or logins can fail: docs/coming-from-compose.md shows how."
+    "TLS ends at the edge. If logins fail or links begin with http://, let the application trust "
+    "the header X-Forwarded-Proto from 10.0.0.0/8. The manual's page First deploy shows how."
 )
 DEFINITION = """\
 ---

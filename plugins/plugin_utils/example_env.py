@@ -136,4 +136,4 @@ def known_passwords(application: Application) -> Iterator[Finding]:
         groups.setdefault((path, source), []).append(f"{name} (line {line})")
     for (path, source), names in groups.items():
         text = f"everybody can know these secrets, which have {source}: {', '.join(names)}"
-        yield warning(path, text, "Change them before the first release stores them in a database.")
+        yield warning(path, text, "Give them your own values before the first release.")

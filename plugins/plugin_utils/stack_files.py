@@ -46,6 +46,14 @@ def listed_stacks(variables: Mapping[str, Any], templar: Templar) -> list[Listed
     return stacks
 
 
+def listed_names(variables: Mapping[str, Any], templar: Templar) -> list[str]:
+    """Return the names in the list `stacks`, or none if it is invalid: reports must still run."""
+    try:
+        return [one.name for one in listed_stacks(variables, templar)]
+    except AnsibleOptionsError:
+        return []
+
+
 def asked_stack(variables: Mapping[str, Any], default: str, templar: Templar) -> Listed:
     """Return the stack named by the unevaluated variable `stack`, else the default of the list.
 

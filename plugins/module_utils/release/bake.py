@@ -8,6 +8,7 @@ import base64
 import gzip
 import json
 import platform
+import re
 import shutil
 import tarfile
 import tempfile
@@ -29,6 +30,8 @@ from .supply_order import Attachment, BuildError, Order, Outcome, Transfer
 FILE = "bake.json"
 DAY = 86400  # seconds
 PREFIX = "monsterstack-build-"  # other programs may use the same folder
+# BuildKit's lines about the download of each layer, which would bury a failure's cause.
+LAYER_PROGRESS = re.compile(r"^#\d+ (?:extracting )?sha256:[0-9a-f]{64}\b.*\n", re.MULTILINE)
 NO_MEMORY = (
     " The host ran out of memory, and a build gets only what the running tasks leave. Add memory "
     "or swap, or set images_builder to another host (docs/builds.md)."
@@ -144,7 +147,8 @@ def build(order: Order, builds: Sequence[Api], archive: IO[bytes] | None, outcom
         outcome.manifests = {name: copies[name].manifest if name in kept else {} for name in names}
     if code:
         cause = NO_MEMORY if guard.kills() > kills else ""
-        raise BuildError(f"the build failed with the exit code {code}.{cause}", outcome.log)
+        log = LAYER_PROGRESS.sub("", outcome.log)
+        raise BuildError(f"the build failed with the exit code {code}.{cause}", log)
 
 
 def _keep(

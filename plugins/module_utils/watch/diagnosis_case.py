@@ -51,6 +51,7 @@ class Case:
     updates: Mapping[str, Pending] = field(default_factory=dict)
     postgres: Sequence[Finding] = ()
     newer_images: Sequence[Finding] = ()
+    stacks: Sequence[str] = ()  # the inventory's list
 
     @property
     def encrypted(self) -> bool:

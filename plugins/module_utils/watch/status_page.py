@@ -17,7 +17,7 @@ from ..model.findings import Level
 from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
 from ..model.text import table_lines
-from . import edge, postgres, repairs, route_status, scheduled_jobs
+from . import edge, missing_stacks, postgres, repairs, route_status, scheduled_jobs
 from .status import NO_PLACE, has_no_place, nodes_by_zone
 
 Data = dict[str, Any]
@@ -62,11 +62,13 @@ def make_view(
     newest: Iterable[Mapping[str, Any]] = (),
     backups: Sequence[Mapping[str, str]] = (),
     postgres_results: Iterable[Mapping[str, Any]] = (),
+    listed: Iterable[str] = (),
 ) -> Data:
     """Return the data that the table and the page show.
 
     `newest` is image_info's result for the deployed tags, if it was requested. `backups` are the
-    rows of `backups.ages`, and `postgres_results` the reports of PostgreSQL's members.
+    rows of `backups.ages`, and `postgres_results` the reports of PostgreSQL's members. `listed`
+    names the inventory's stacks.
     """
     nodes, tasks = status["nodes"], status["tasks"]
     wanted = [task for task in tasks if task["desired"] in ("running", "ready")]
@@ -108,6 +110,7 @@ def make_view(
         {"level": "bad" if finding.level is Level.ERROR else "warn", "text": str(finding)}
         for finding in (
             *(one for one in route_status.findings(status) if one.level is not Level.NOTICE),
+            *missing_stacks.findings(listed, status),
             *scheduled_jobs.findings_of(jobs),
             *repairs.postponed(status),
             *postgres.findings(database, services),

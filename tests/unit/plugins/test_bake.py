@@ -68,7 +68,8 @@ def test_only_old_folders_of_builds_are_removed(tmp_path: Path) -> None:
 def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
     client = tmp_path / "bin/docker"
     client.parent.mkdir()
-    client.write_text("#!/bin/sh\necho 'ERROR: failed to solve' >&2\nexit 1\n")
+    layer = f"#6 sha256:{'c' * 64} 69MB / 184MB 7.9s"
+    client.write_text(f"#!/bin/sh\necho '{layer}\nERROR: failed to solve' >&2\nexit 1\n")
     client.chmod(0o755)
     bake = {"name": "image0", "target": {"args": {"TOKEN": "hush"}}}
     task = {f"{OURS}.images_build": {"builds": "{{ mine }}", "folder": str(tmp_path / "builds")}}
@@ -81,6 +82,7 @@ def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
     assert done.code == 2, done.output
     assert f"{platform.node()}: the build failed with the exit code 1." in done.output
     assert done.output.count("ERROR: failed to solve") == 1, done.output
+    assert layer not in done.output
     assert "hush" not in done.output
     assert [*tmp_path.glob("builds/*"), *tmp_path.glob("sent/*")] == []
 
