@@ -51,9 +51,9 @@ def site(tmp_path):
 
 def test_a_project_is_taken_over_deploys_rolls_back_and_restores(site):
     before = running(site)
-    for command in ("deploy", "apply"):
-        run = site.succeed(command)
-        assert running(site) == before, run.output
+    run = site.succeed("apply")
+    assert running(site) == before, run.output
+    assert f"deploy --stack {STACK}" in run.text  # which brings the health check that waits
     assert not site.succeed("apply").result["changed"]
 
     site.write("page.txt", "edition-2\n")
