@@ -19,7 +19,7 @@ options:
     required: true
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from pathlib import Path
 

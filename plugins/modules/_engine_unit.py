@@ -24,7 +24,7 @@ options:
     elements: str
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from pathlib import Path
 

@@ -23,7 +23,7 @@ options:
     default: /etc/sysctl.d/90-monsterstack-swarm.conf
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 kept:

@@ -43,7 +43,7 @@ options:
     type: str
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import platform
 import time

@@ -39,7 +39,7 @@ options:
     default: false
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import socket
 from collections.abc import Mapping

@@ -15,7 +15,7 @@ extends_documentation_fragment:
   - monsterstack.swarm.internal.private
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 images:

@@ -23,7 +23,7 @@ options:
     default: {}
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from functools import partial
 

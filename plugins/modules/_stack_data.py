@@ -24,7 +24,7 @@ options:
     default: []
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import os
 from collections.abc import Mapping

@@ -25,7 +25,7 @@ options:
     default: {}
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from collections.abc import Mapping
 from dataclasses import replace

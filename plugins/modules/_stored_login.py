@@ -27,7 +27,7 @@ options:
     required: true
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import json
 

@@ -34,7 +34,7 @@ options:
     type: dict
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import functools
 import time

@@ -101,7 +101,7 @@ options:
     default: the archive
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 copied_from:

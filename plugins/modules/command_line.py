@@ -43,7 +43,7 @@ options:
     default: false
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 typed:

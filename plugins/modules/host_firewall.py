@@ -40,7 +40,7 @@ notes:
   - Needs root, C(nft) and systemd.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 reverted:

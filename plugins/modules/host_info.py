@@ -50,7 +50,7 @@ notes:
   - Without root, other users' process names and a worker's cluster ID are missing.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 os:

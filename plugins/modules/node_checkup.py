@@ -59,7 +59,7 @@ notes:
   - Needs root, for raw sockets and network namespaces. Nodes with IPv6 addresses are not probed.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 seconds:

@@ -159,7 +159,7 @@ attributes:
     details: Shows the last record and the new one.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 adopted:

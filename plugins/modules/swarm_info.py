@@ -47,7 +47,7 @@ options:
     version_added: 0.2.0
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 answers:

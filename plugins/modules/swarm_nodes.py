@@ -80,7 +80,7 @@ attributes:
     details: Shows labels and availability before and after, of the nodes that change.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 nodes:

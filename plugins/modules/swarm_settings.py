@@ -44,7 +44,7 @@ attributes:
     details: Shows the settings that change, before and after.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 lines:

@@ -39,7 +39,7 @@ attributes:
     details: Shows the heirs' labels before and after.
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 removed:

@@ -46,7 +46,7 @@ attributes:
     support: none
 """
 
-EXAMPLES = "# Only for the roles and playbooks of this collection."
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 state:
