@@ -16,7 +16,7 @@ def findings(listed: Iterable[str], status: Api) -> list[Finding]:
     """Return a warning for each listed stack without a service. `status` is swarm_info's result."""
     if "services" not in status:
         return []
-    deployed = {service.get("stack") for service in status["services"]}
+    deployed = {service["stack"] for service in status["services"]}
     return [
         warning(
             f"stack {name}",

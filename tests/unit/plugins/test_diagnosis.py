@@ -44,6 +44,7 @@ class Cluster:
             "services": [
                 {
                     "full_name": "shop_page",
+                    "stack": "shop",
                     "image": "registry:5443/shop/page",
                     "mode": "replicated",
                     "running": 2,
@@ -538,6 +539,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
         lambda cluster: cluster.status["services"].append(
             {
                 "full_name": "shop_agent",
+                "stack": "shop",
                 "mode": "global",
                 "running": 0,
                 "desired": 0,
@@ -552,6 +554,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
         lambda cluster: cluster.status["services"].append(
             {
                 "full_name": "shop_agent",
+                "stack": "shop",
                 "mode": "global",
                 "running": 0,
                 "desired": 0,
