@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The notes of the modules that docs/plugins.md does not offer to users."""
+"""Documentation fragments that mark a module as internal or private."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What callers of an internal or a private module can rely on."""
+    """DOCUMENTATION is for internal modules, which stay compatible; PRIVATE for the others."""
 
     DOCUMENTATION = r"""
 options: {}

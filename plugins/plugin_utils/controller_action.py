@@ -11,7 +11,7 @@ from ansible.plugins.action import ActionBase
 
 
 class ControllerAction(ActionBase):
-    """Validates the task's arguments against `spec`, and works on the controller."""
+    """Validates the task's arguments against `spec`, and passes them to `work`."""
 
     _requires_connection = False
     spec: dict[str, Any]

@@ -33,7 +33,7 @@ def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[st
 
 
 def config_path(folder: str | None = None) -> Path:
-    """Return the path of the config.json in a folder, by default in the user's."""
+    """Return the path of Docker's config.json in `folder`, or else in ~/.docker."""
     return Path(folder or "~/.docker", "config.json").expanduser()
 
 
