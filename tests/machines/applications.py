@@ -91,7 +91,8 @@ class WordPress(Browser):
         self.upload(self.MEDIA, text, self._log_in())
 
     def read(self):
-        files = json.loads(self.request(f"{self.MEDIA}&context=edit", headers=self._log_in()))
+        listing = f"{self.MEDIA}&context=edit&per_page=100"
+        files = json.loads(self.request(listing, headers=self._log_in()))
         return self.headers["X-Edition"], {self.request(file["source_url"]) for file in files}
 
 

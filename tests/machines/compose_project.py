@@ -1,14 +1,13 @@
 """A copy of one of molecule/compose/applications, and the command monsterstack in its folder."""
 
 import json
-import os
 import shutil
-import sys
 import time
 import uuid
 
 from tests.machines import applications
-from tests.machines.cluster import ARTIFACTS, PROJECT, cluster, note, run_here, until
+from tests.machines.cluster import PROJECT, cluster, note, until
+from tests.machines.command import monsterstack
 
 SOURCES = PROJECT / "molecule/compose/applications"
 # Each application has a client, and a file that names its edition.
@@ -27,16 +26,10 @@ class Project:
 
     def run(self, *words):
         """Run the command with the project's own ansible.cfg, and return its output."""
-        variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
-        variables |= {"PYTHONPATH": f"{PROJECT}/cli:{PROJECT}/collections", "NO_COLOR": "1"}
-        began = time.monotonic()
-        command = [sys.executable, "-m", "monsterstack", *words]
-        done = run_here(command, self.folder, variables, 2400)
-        note("compose", f"{self.name} {words[0]}", seconds=round(time.monotonic() - began))
-        with (ARTIFACTS / "compose-commands.log").open("a") as log:
-            log.write(f"{self.name}$ monsterstack {' '.join(words)}\n{done.stdout}\n")
-        assert done.returncode == 0, done.stdout
-        return done.stdout
+        run = monsterstack(self.folder, *words)
+        note("compose", f"{self.name} {words[0]}", seconds=round(run.seconds))
+        assert run.code == 0, run.output
+        return run.output
 
     def init(self):
         lab = cluster().machines

@@ -1,18 +1,14 @@
 """A project that `monsterstack init .` makes of molecule/daily/application, and its user's acts."""
 
-import json
-import os
 import shutil
-import sys
-import time
 from dataclasses import dataclass
 from http.client import HTTPMessage
-from pathlib import Path
 
 import yaml
 
 from tests.machines.applications import Browser
-from tests.machines.cluster import ARTIFACTS, PROJECT, Run, cluster, differences, run_here, until
+from tests.machines.cluster import PROJECT, cluster, differences, until
+from tests.machines.command import KEPT, monsterstack
 
 SOURCES = PROJECT / "molecule/daily/application"
 STACK, DOMAIN = "shop", "shop.test"
@@ -34,28 +30,12 @@ class Site:
     def __init__(self) -> None:
         self.version = PROJECT  # the checkout whose command runs
         self.node = cluster().managers[0]
-        cache = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache"))
-        home = cache / "monsterstack-tests" / f"{cluster().machines.name}-{self.node.name}"
+        home = KEPT / f"{cluster().machines.name}-{self.node.name}"
         self.folder, self._saved = home / STACK, home / "saved"
         self._specs = {}
 
-    def run(self, *words, folder=None):
-        """Run the command in the project, and return its exit code, output and result.json."""
-        folder = folder or self.folder
-        variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
-        variables |= {"PYTHONPATH": f"{self.version}/cli:{self.version}/collections"}
-        variables |= {"NO_COLOR": "1"}
-        for stale in folder.glob("artifacts/*/result.json"):
-            stale.unlink()
-        began = time.monotonic()
-        done = run_here([sys.executable, "-m", "monsterstack", *words], folder, variables, 2400)
-        seconds = round(time.monotonic() - began, 1)
-        ARTIFACTS.mkdir(parents=True, exist_ok=True)
-        with (ARTIFACTS / "daily-commands.log").open("a") as log:
-            log.write(f"$ monsterstack {' '.join(words)}\n{done.stdout}")
-            log.write(f"[exit code {done.returncode}, {seconds} s]\n\n")
-        results = [json.loads(file.read_text()) for file in folder.glob("artifacts/*/result.json")]
-        return Run(done.returncode, done.stdout, seconds, results[0] if results else {})
+    def run(self, *words):
+        return monsterstack(self.folder, *words, version=self.version)
 
     def succeed(self, *words):
         run = self.run(*words)
