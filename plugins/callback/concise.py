@@ -105,6 +105,10 @@ class Concise(heartbeat.CallbackModule):
             if not result.task.action.endswith(".say"):
                 self._failures.forget_rescued(host)
             self._failures.failed(host, task, answer, result.task.get_path())
+            if any(group.name == "several_stacks" for group in result.host.get_groups()):
+                # The other stacks may run for minutes before the full cause is printed.
+                first = (failures.unprinted(answer) or failures.cause(answer))[0]
+                self._print([progress.stamped(f"{host} failed: {first}")], constants.COLOR_ERROR)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         super().v2_runner_on_unreachable(result)

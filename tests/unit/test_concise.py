@@ -90,6 +90,18 @@ def test_a_failed_run_ends_with_its_causes(tmp_path):
 
 
 @pytest.mark.extended
+def test_a_failed_stack_is_reported_while_the_others_continue(tmp_path):
+    tasks = [
+        {"group_by": {"key": "several_stacks"}, "changed_when": False},
+        {"fail": {"msg": "No image.\nThe log."}, "when": "inventory_hostname == 'm1'"},
+        {f"{OURS}.say": {"lines": "released"}},
+    ]
+    _done, lines = play(tmp_path, tasks)
+    assert lines[:2] == ["m1 failed: No image.", "released"]
+    assert lines.count("    The log.") == 1
+
+
+@pytest.mark.extended
 def test_each_phase_gets_one_heading(tmp_path):
     tags = ["swarm", "swarm", "registry", "stack", "swarm"]
     tasks = [{"set_fact": {"__phases": ["stack", "swarm"]}}]

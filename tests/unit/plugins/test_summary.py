@@ -286,3 +286,10 @@ def test_a_dry_run_without_changes_names_its_scheduled_jobs():
     lines = release_summary(result, "shop", "1", False, {}, HOSTS, ["m1"], 80, {}, **options)
     assert "nothing would change" in lines[0]
     assert [line.strip() for line in lines[1:3]] == ["mail (scheduled job)", "off 0/0"]
+
+
+@pytest.mark.parametrize(("node", "count"), [("alpha", 1), ("w1", 0)])
+def test_a_host_name_that_differs_gets_its_inventory_name(node, count):
+    result = {**RESULT, "services": {"page": {**RESULT["services"]["page"], "nodes": [node]}}}
+    lines = release_summary(result, "shop", "1", False, {}, HOSTS, HOSTS, 80, {})
+    assert [line for line in lines if " is " in line] == ["  in the inventory, alpha is m1"] * count
