@@ -41,13 +41,11 @@ def stacks():
 
 
 def test_init_and_apply_bring_the_shop_online(shop):
-    first, *later = cluster().managers
-    cluster().lab("off", *(node.name for node in later))
     # The credentials of an earlier run are of use only while its cluster exists.
     if not cluster().specs():
         shutil.rmtree(HOME, ignore_errors=True)
         shop.create()
-        shop.init(first)
+        shop.init(cluster().managers[0])
     shop.succeed("apply")
     shutil.copy(next(shop.folder.glob("credentials/**/edge_ca.pem")), CA)
     shop.succeed("export-credentials")
