@@ -30,6 +30,7 @@ SPEC: dict[str, Any] = {
     "survivor": {"type": "str"},
     "unlocks": {"type": "bool", "default": False},
     "joins": {"type": "bool", "default": True},
+    "guest": {"type": "bool", "default": False},
     "needs_cluster": {"type": "bool", "default": False},
     "works_on": {"type": "list", "elements": "str"},
     "info_variable": {"type": "str"},

@@ -80,6 +80,7 @@ SPEC: dict[str, Any] = {
     "subnet_size": {"type": "int", "default": 24},
     "pins": {"type": "dict", "default": {}},
     "postgres": {"type": "bool", "default": False},
+    "guest": {"type": "bool", "default": False},
     "edge": {
         "type": "dict",
         "default": {},
@@ -166,12 +167,12 @@ class ActionModule(ControllerAction):
             ports, stack = args["published_ports"], args["stack"]
             memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
             given = _inputs(hosts, proxies.VARIABLES, task_vars["hostvars"]) if ports else {}
-            same = {key: args[key] for key in ("pins", "address_pool", "subnet_size")}
+            same = {key: args[key] for key in ("pins", "address_pool", "subnet_size", "guest")}
             wanted = Wanted(stack, document, ports, given, memory_min=memory, **same)
             findings += check_nodes(hosts, wanted)
             findings += check_members(stack, hosts) if args["postgres"] else []
             # site.yml applies the labels whichever stack it releases.
-            findings += check_relabelling(hosts) if document else []
+            findings += check_relabelling(hosts) if document and not args["guest"] else []
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)

@@ -82,6 +82,10 @@ options:
     description: Whether a run like this one lets hosts join that are in no swarm.
     type: bool
     default: true
+  guest:
+    description: Whether another project owns the nodes, so that this inventory changes no role.
+    type: bool
+    default: false
   needs_cluster:
     description: Refuse where there is no cluster yet.
     type: bool

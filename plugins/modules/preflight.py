@@ -135,6 +135,11 @@ options:
     description: Whether the stack is the bundled PostgreSQL, whose members are checked too.
     type: bool
     default: false
+  guest:
+    description: Whether another project owns the nodes. Their labels and availability are then the
+      swarm's, and the inventory may lack some of them.
+    type: bool
+    default: false
   edge:
     description: What the inventory says of the stack C(edge), with O(stage=inventory).
     type: dict

@@ -1,11 +1,15 @@
 """Projects share a cluster: one owns its settings, and each its own stacks and host names."""
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from functools import partial
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.nodes import (
+    Wanted,
+    check_nodes,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.projects import (
     Ownership,
     Request,
@@ -13,12 +17,16 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.projects
     new_records,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.edge_state import EdgeState
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Wishes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.owners import (
     CLUSTER,
     read_owners,
     store_owners,
 )
 from tests.unit import test_release_recordings as recordings
+from tests.unit.plugins.test_cluster import M1, M2, M3, W1, host
+from tests.unit.plugins.test_preflight import seen, stack
 from tests.unit.stand_ins import OURS, Stage
 
 RUNNING = ["registry", "edge", "shop", "blog"]
@@ -120,11 +128,33 @@ def test_a_guest_leaves_the_owners_timer():
     assert job_hosts({"m1": host}, {**groups, "guest_project": ["m1"]}) == []
 
 
-def as_guest(tmp_path, monkeypatch, running, *command):
+def swarm_of(*nodes):
+    return {"state": "active", "node_id": M1["id"], "nodes": list(nodes)}
+
+
+@pytest.mark.parametrize(
+    ("nodes", "availability", "constraint"),
+    [([M1, W1], None, "node.hostname == w1"), ([M1], "drain", "node.role == manager")],
+    ids=["a new node", "a reactivated node"],
+)
+def test_an_outdated_inventory_does_not_limit_a_guests_placement(nodes, availability, constraint):
+    hosts = [replace(seen("m1", swarm=swarm_of(*nodes)), availability=availability)]
+    document = stack(web={"deploy": {"placement": {"constraints": [constraint]}}})
+    assert check_nodes(hosts, Wanted("blog", document))
+    assert not check_nodes(hosts, Wanted("blog", document, guest=True))
+
+
+def test_a_guest_gets_one_notice_for_all_new_nodes():
+    plan = make_plan([host("m1", "A", [M1, M2, M3])], Wishes(guest=True))
+    (notice,) = plan.notices
+    assert (plan.errors, "m2, m3" in notice, "add.yml" in notice) == ([], True, True)
+
+
+def as_guest(tmp_path, monkeypatch, running, *command, **more):
     """Run a playbook for the stack shop of the project b, in the cluster of the project a."""
     edge = asdict(EdgeState(is_complete=True))
     stacks = {name: {"services": {}} for name in running}
-    facts = partial(recordings.info, edge=edge, stacks=stacks, owners={CLUSTER: "a"})
+    facts = partial(recordings.info, edge=edge, stacks=stacks, owners={CLUSTER: "a"}, **more)
     monkeypatch.setattr(recordings, "info", facts)
 
     def stage(folder, answers):
@@ -135,7 +165,10 @@ def as_guest(tmp_path, monkeypatch, running, *command):
 
 
 def test_a_guests_deploy_records_its_stack_before_the_lock(tmp_path, monkeypatch):
-    done = as_guest(tmp_path, monkeypatch, ["blog"], *recordings.UPDATE)
+    # The owner has added PostgreSQL and two managers, which the guest's inventory lacks.
+    nodes = [{**node, "labels": {"postgres": "true"}} for node in (M1, M2, M3)]
+    grown = {"swarm": swarm_of(*nodes), "volumes": ["postgres_pgcluster"]}
+    done = as_guest(tmp_path, monkeypatch, ["blog", "postgres"], *recordings.UPDATE, **grown)
     assert done.code == 0, done.output
     assert done.order("_project_owners", "stack_lock")[0] == "_project_owners"
     assert done.of("_project_owners")[0]["args"]["wanted"] == {"shop": "b"}

@@ -187,10 +187,10 @@ def check_capacity(
     silent = [host.name for host in hosts if not host.info]
     if not nodes:
         return []
-    return check_room(compose, [*nodes, *_unheard_nodes(hosts)], has_workers, away, silent)
+    return check_room(compose, [*nodes, *unheard_nodes(hosts)], has_workers, away, silent)
 
 
-def _unheard_nodes(hosts: Sequence[InventoryHost]) -> list[Node]:
+def unheard_nodes(hosts: Sequence[InventoryHost]) -> list[Node]:
     """Return the swarm's nodes that did not respond to this run, as the managers list them.
 
     A reinstalled machine counts as the node with its host name.
@@ -218,7 +218,7 @@ def _unheard_nodes(hosts: Sequence[InventoryHost]) -> list[Node]:
 def label_holders(hosts: Sequence[InventoryHost]) -> dict[str, list[str]]:
     """Return {label: host names of the nodes that have it and did not respond to this run}."""
     away: dict[str, list[str]] = {}
-    for node in _unheard_nodes(hosts):
+    for node in unheard_nodes(hosts):
         for label in node.labels:
             names = away.setdefault(label, [])
             names += [node.name] if node.name not in names else []

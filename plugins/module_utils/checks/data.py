@@ -269,7 +269,9 @@ def _best_node(release: Release, services: list[Service], allowed: Sequence[Node
         lacks = any(release.entry(node, mount) == {} and not mount.is_shared for mount in paths)
         pins = sum(label.startswith(mounts.PIN) for label in node.labels)
         unfit = bool(fit(wanted, [node])) or lacks
-        return unfit, node.node_id in taken, pins, node.role != "worker", -node.memory, node.name
+        # This project could not archive or remove a volume on a node that it does not reach.
+        obstacles = unfit, node.node_id in taken, node.name not in release.seen
+        return *obstacles, pins, node.role != "worker", -node.memory, node.name
 
     return min(allowed, key=rank, default=None)
 

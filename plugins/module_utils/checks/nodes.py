@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model.compose import Compose
 from ..model.findings import Finding
 from ..model.hosts import InventoryHost
 from . import proxies, servers
-from .capacity import check_capacity, check_pins
+from .capacity import check_capacity, check_pins, unheard_nodes
 from .hosts import check_hosts, check_pool
 
 MEMORY_MIN = 400 * 2**20  # bytes: the engine and its system, without any service
@@ -23,6 +23,7 @@ class Wanted:
     """The inventory's and a stack's requirements. The defaults validate only the hosts' facts.
 
     `node_ports` has the registry's port, if the cluster runs one. `proxy_variables` are by host.
+    With `guest`, another project owns the nodes, and the inventory may be an outdated copy.
     """
 
     stack: str = ""
@@ -33,11 +34,14 @@ class Wanted:
     address_pool: Sequence[str] = ()
     subnet_size: int = 24
     memory_min: int = MEMORY_MIN
+    guest: bool = False
 
 
 def check_nodes(hosts: Sequence[InventoryHost], wanted: Wanted) -> list[Finding]:
     """Return all findings about the hosts' facts, given the requirements in `wanted`."""
     stack, document, ports = wanted.stack, wanted.compose, wanted.node_ports
+    if wanted.guest:
+        hosts = [replace(host, labels={}, availability=None) for host in hosts]
     findings = check_hosts(hosts, document, stack, ports, wanted.memory_min)
     findings += servers.check_rules(hosts)
     if ports:
@@ -45,6 +49,8 @@ def check_nodes(hosts: Sequence[InventoryHost], wanted: Wanted) -> list[Finding]
     findings += check_pins(hosts, wanted.pins)
     findings += check_pool(hosts, wanted.address_pool, wanted.subnet_size)
     if document:
-        findings += check_capacity(document, hosts, [stack], wanted.pins)
+        # The release's lint checks the capacity again, with all nodes of the swarm.
+        if not (wanted.guest and unheard_nodes(hosts)):
+            findings += check_capacity(document, hosts, [stack], wanted.pins)
         findings += servers.check_release(hosts, document, stack, registry=bool(ports))
     return findings

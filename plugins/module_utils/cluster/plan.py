@@ -156,8 +156,9 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
     former = {node_id for entry in bound.values() for node_id in entry.get("nodes", ())}
     plan_removals(plan, hosts, nodes, former, wishes)
     plan_replacements(plan, hosts, nodes, wishes)
-    _check_roles(plan, nodes)
-    _notice_nodes(plan, hosts, nodes)
+    if not wishes.guest:
+        _check_roles(plan, nodes)
+    _notice_nodes(plan, hosts, nodes, wishes.guest)
 
 
 def _plan_pins(
@@ -399,9 +400,10 @@ def _check_roles(plan: Plan, nodes: Nodes) -> None:
             count = quorum.without(count, node)
 
 
-def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes) -> None:
+def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes, is_guest: bool) -> None:
     ours = {host.swarm.get("node_id"): host.name for host in hosts if not host.fresh}
     known = [entry["id"] for entry in plan.replace + plan.remove]
+    unlisted = []
     for node_id, node in nodes.items():
         name = ours.get(node_id, node["hostname"])
         if MAINTENANCE in (node.get("labels") or {}):
@@ -413,9 +415,17 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes) -> None:
         if node_id in ours:
             if node.get("reachability") == "unreachable":
                 plan.notices.append(f"the other managers do not reach {name}.")
+        elif is_guest and not plan.silent:
+            unlisted.append(name)
         elif node_id not in known and not plan.silent:
             state = "down" if node["status"] == "down" else node["status"]
             plan.notices.append(
                 f"the swarm has a {node['role']} {name} (node {node_id}, {state}) that is not "
                 "in the inventory."
             )
+    if unlisted:
+        plan.notices.append(
+            f"this project's inventory lacks {', '.join(sorted(unlisted))}. Releases work, but "
+            "other commands miss the containers there. To renew it, run in the owner's directory, "
+            "with this one as DIR: ansible-playbook playbooks/add.yml -e dir=DIR"
+        )

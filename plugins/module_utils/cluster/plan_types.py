@@ -99,6 +99,7 @@ class Wishes:
     lose_data: bool = False  # the operator gives up the data on a removed or replaced disk
     unlocks: bool = False  # a dry run, whose real run would unlock locked managers
     joins: bool = True  # this run lets hosts join that are in no swarm
+    guest: bool = False  # another project owns the nodes
     needs_cluster: bool = False  # this run needs an existing cluster
     # The nodes that this run drains, one at a time; empty means all reachable nodes.
     works_on: Sequence[str] | None = None

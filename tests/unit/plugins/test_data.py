@@ -337,6 +337,12 @@ def test_which_node_gets_a_pin(document, there, held, node):
     assert checked(document, there, held).labels == {PIN: node}
 
 
+def test_a_new_volume_goes_to_a_node_that_the_inventory_reaches():
+    probed = {"m1": {"volumes": {"s_data": {}}}}
+    release = data.Release("s", compose.parse(file(one(RULE))), {"web"}, cluster(), probed)
+    assert data.check(release).labels == {PIN: "m1"}
+
+
 def test_a_further_volume_goes_beside_the_first():
     outcome = checked(file(one(mount=["data:/data", "other:/other"])), PINNED, ON_W1)
     assert (outcome.labels, outcome.findings) == ({"monsterstack.volume.s_other": "w1"}, [])
