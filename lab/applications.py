@@ -71,11 +71,14 @@ _MARIADB = Container(
     name="library/mariadb",
     tag="11.8",
     title="MariaDB 11.8",
-    packages="mariadb-server-core,mariadb-client-core,busybox-static",
+    packages="mariadb-server-core,mariadb-client,busybox-static",
     bare=True,
     hooks=(
         *_system("mysql", 999, "/var/lib/mysql"),
         'install -d -o 999 -g 999 "$1/var/lib/mysql"',
+        # Each client program has 5 MB.
+        'cd "$1/usr/bin" && rm -f mariadb-binlog mariadb-conv mariadb-import mariadb-plugin '
+        "mariadb-show mariadb-slap mariadb-tzinfo-to-sql mariadb-waitpid perror replace resolve_*",
     ),
     entrypoint=_entrypoint("mariadb"),
     command=("mariadbd",),

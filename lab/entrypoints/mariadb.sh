@@ -17,6 +17,8 @@ if [ ! -d /var/lib/mysql/mysql ]; then
   cat >/tmp/first.sql <<SQL
 FLUSH PRIVILEGES;
 ALTER USER root@localhost IDENTIFIED BY '$MARIADB_ROOT_PASSWORD';
+SQL
+  [ -z "${MARIADB_DATABASE:-}" ] || cat >>/tmp/first.sql <<SQL
 CREATE DATABASE \`$MARIADB_DATABASE\`;
 GRANT ALL ON \`$MARIADB_DATABASE\`.* TO '$MARIADB_USER'@'%' IDENTIFIED BY '$MARIADB_PASSWORD';
 SQL
