@@ -20,7 +20,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
 
 PROJECT = Path(__file__).resolve().parents[3]
-RELEASED = "1f23ccce"
+RELEASED = ["a54c0fa1", pytest.param("1f23ccce", marks=pytest.mark.extended)]
+# This relay lacks only the wait during a pause. That needs no command: the first release with a
+# pause updates the relay beforehand.
+UNANNOUNCED = {("released_a54c0fa1", "monitoring"): {"edge-relay"}}
 DOCKER = shutil.which("docker")
 NOTES = PROJECT / "molecule/takeover/stacks/notes"
 
@@ -75,17 +78,18 @@ STACKS = {
 }
 
 
-@pytest.fixture(scope="module")
-def earlier(tmp_path_factory):
+@pytest.fixture(scope="module", params=RELEASED)
+def earlier(request, tmp_path_factory):
+    commit, package = request.param, f"released_{request.param}"
     root = tmp_path_factory.mktemp("released")
-    git = ["git", "-c", "safe.directory=*", "-C", PROJECT, "archive", "--prefix=earlier/"]
-    packed = subprocess.run([*git, RELEASED, "plugins", "stacks"], capture_output=True, check=False)
+    git = ["git", "-c", "safe.directory=*", "-C", PROJECT, "archive", f"--prefix={package}/"]
+    packed = subprocess.run([*git, commit, "plugins", "stacks"], capture_output=True, check=False)
     if packed.returncode:
-        pytest.skip(f"this checkout's history does not reach back to {RELEASED}.")
+        pytest.skip(f"this checkout's history does not reach back to {commit}.")
     subprocess.run(["tar", "-x", "-C", root], input=packed.stdout, check=True)
     with pytest.MonkeyPatch.context() as patch:
         patch.syspath_prepend(root)
-        yield Version("earlier", root / "earlier")
+        yield Version(package, root / package)
 
 
 def definition_of(folder, given):
@@ -189,6 +193,8 @@ def test_a_takeover_keeps_all_tasks_and_the_named_update_applies_everything(earl
     swarm, fresh = deployed(earlier, stack), deployed(TODAY, stack).tasks()
     before = swarm.tasks()
     outdated = sorted(name for name in before if before[name] != fresh[name])
+    for name in UNANNOUNCED.get((earlier.package, stack.folder.name), ()):
+        outdated.remove(name)
 
     first = swarm.release(TODAY, stack)
     assert swarm.tasks() == before
