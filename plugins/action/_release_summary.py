@@ -7,12 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.release import standby, waiting
 from ..module_utils.release.images import changed_sources
 from ..plugin_utils import left_out, printing
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.release_summary import summary
 
 RECOUNTED = "__survey_replicas"  # registered in roles/survey/tasks/changed_nodes.yml
@@ -29,23 +28,19 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone."""
 
-    _requires_connection = False
+    spec = SPEC
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=SPEC)
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         record, inputs = args["record"], args["inputs"]
-        hosts = {name: (task_vars or {})["hostvars"][name] for name in args["nodes"]}
+        hosts = {name: task_vars["hostvars"][name] for name in args["nodes"]}
         facts = {name: host.get(HOST_INFO) or {} for name, host in hosts.items()}
-        went_down = left_out.of_result((task_vars or {}).get("__stack_outage") or {})
+        went_down = left_out.of_result(task_vars.get("__stack_outage") or {})
         lines = []
         if outcome := record.get("outcome"):
-            is_from_preflight = ((task_vars or {}).get("stack_plan") or {}).get("stands")
+            is_from_preflight = (task_vars.get("stack_plan") or {}).get("stands")
             lines = summary(
                 with_recount(outcome, hosts.values()) if is_from_preflight else outcome,
                 outcome["stack"],

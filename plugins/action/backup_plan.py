@@ -7,15 +7,14 @@ from __future__ import annotations
 import dataclasses
 import time
 from pathlib import Path
-from typing import Any
-
-from ansible.plugins.action import ActionBase
+from typing import Any, ClassVar
 
 from ..module_utils.cluster.archive import KEYS, ArchiveError, Keys
 from ..module_utils.cluster.backup import BackupPlan, plan_backup
 from ..module_utils.cluster.plan_types import Host, inventory_hosts
 from ..module_utils.cluster.restore_plan import Archive, RestorePlan, plan_restore
 from ..plugin_utils import deprecated, printing
+from ..plugin_utils.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},
@@ -37,19 +36,13 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what was registered on every host."""
 
-    _requires_connection = False
+    spec = SPEC
+    constraints: ClassVar = {"mutually_exclusive": [("manifest", "archives")]}
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(
-            argument_spec=SPEC, mutually_exclusive=[("manifest", "archives")]
-        )
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated.options(self, "info_variable", "not_kept", "manifest", "archive")
         hosts = inventory_hosts(deprecated.with_host_info(task_vars, args["info_variable"]), args)
         plan: BackupPlan | RestorePlan

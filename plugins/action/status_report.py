@@ -6,12 +6,11 @@ from __future__ import annotations
 
 import time
 from pathlib import Path
-from typing import Any
-
-from ansible.plugins.action import ActionBase
+from typing import Any, ClassVar
 
 from ..module_utils.watch import backups, postgres, status, status_page, updates
 from ..plugin_utils import deprecated, printing, reports
+from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.stack_files import listed_names
 
 SPEC: dict[str, Any] = {
@@ -23,19 +22,13 @@ SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ControllerAction):
     """Works on the controller alone, from what the managers' tasks registered."""
 
-    _requires_connection = False
+    spec = SPEC
+    constraints: ClassVar = {"required_by": {"page": "template"}}
 
-    def run(
-        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
-    ) -> dict[str, Any]:
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        _validation, args = self.validate_argument_spec(
-            argument_spec=SPEC, required_by={"page": "template"}
-        )
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated.options(self, "status_variable")
         variable = args["status_variable"] or status.REGISTERED
         statuses = {name: task_vars["hostvars"][name].get(variable) for name in args["managers"]}

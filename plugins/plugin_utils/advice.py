@@ -13,7 +13,7 @@ from ansible import constants
 from . import _compat
 from .subcommand_advice import reworded
 from .subcommands import STACK_VARIABLES, Invocation
-from .vocabulary import COLLECTION
+from .vocabulary import vocabulary
 
 COMMAND = re.compile(r"(?<=ansible-playbook )(?:playbooks/)?([a-z_]+)\.yml")
 
@@ -28,6 +28,7 @@ def as_typed(text: str) -> str:
         return reworded(text, invocation)
     if "ansible-playbook " not in text:
         return text
+    _words, playbooks = vocabulary()
     typed = _compat.extra_variables()
     words = [f"-i {shlex.quote(_short(one))}" for one in _inventories()]
     words += [
@@ -35,8 +36,7 @@ def as_typed(text: str) -> str:
     ]
 
     def complete(found: re.Match[str]) -> str:
-        # Our messages name deploy.yml as rolling_update.yml.
-        if found[1] == "deploy" or not (COLLECTION / "playbooks" / f"{found[1]}.yml").is_file():
+        if f"{found[1]}.yml" not in playbooks:
             return found[0]  # somebody else's, in a log for example
         name = found[0] if Path(found[0]).is_file() else f"monsterstack.swarm.{found[1]}"
         return " ".join([name, *(word for word in words if word not in text)])

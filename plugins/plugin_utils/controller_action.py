@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from abc import abstractmethod
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
@@ -15,12 +15,13 @@ class ControllerAction(ActionBase):
 
     _requires_connection = False
     spec: dict[str, Any]
+    constraints: ClassVar[dict[str, Any]] = {}  # between the arguments, such as required_by
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
-        _validation, args = self.validate_argument_spec(argument_spec=self.spec)
+        _validation, args = self.validate_argument_spec(argument_spec=self.spec, **self.constraints)
         return self.work(args, task_vars or {})
 
     @abstractmethod

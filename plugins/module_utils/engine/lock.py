@@ -428,7 +428,6 @@ class Renewal:
     def __init__(self, engine: Any, owner: Mapping[str, Any] | None) -> None:
         self._engine, self._owner = engine, owner
         self._next = time.monotonic() + RENEW_SECONDS
-        self._had = bool(owner)
 
     def keep(self) -> None:
         """Renew the locks if due; call this in every polling round. Raises LockLostError."""
