@@ -499,6 +499,12 @@ def test_no_module_calls_what_loses_output() -> None:
     assert not [str(path) for path in callers if ".run_command(" in text_of(path)]
 
 
+def test_no_action_returns_skipped() -> None:
+    """ansible-core deprecates that key in an action's result."""
+    actions = [path for path in FILES if path.parent == Path("plugins/action")]
+    assert not [str(path) for path in actions if re.search(r'"skipped":|skipped=', text_of(path))]
+
+
 def test_no_list_loses_its_order() -> None:
     """Ansible's set filters go through Python's sets: another order in each run."""
     mixed = [
@@ -562,6 +568,17 @@ def test_links_to_headings_lead_somewhere() -> None:
                 page = (path.parent / target) if target else path
                 if heading not in anchors(page):
                     dead.append(f"{path}: {target}#{heading}")
+    assert not dead
+
+
+def test_pages_and_sections_that_messages_name_exist() -> None:
+    dead = []
+    for path in FILES:
+        if path.parts[0] in ("cli", "playbooks", "plugins", "roles", "stacks"):
+            for page, title in re.findall(r"(docs/[\w/-]+\.md)(?:, ([A-Z][\w ]+))?", text_of(path)):
+                # A title may continue on the message's next line.
+                if Path(page) not in FILES or f"# {title.strip()}" not in text_of(Path(page)):
+                    dead.append(f"{path}: {page} {title}")
     assert not dead
 
 

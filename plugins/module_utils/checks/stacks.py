@@ -87,7 +87,7 @@ def check_asked(
     """
     if inherited and stacks:
         text = f"the inventory has a list of stacks too ({LIST})"
-        return [error("stack", text, f"Take it out: the first of {LIST} is the usual one.")]
+        return [error("stack", text, f"Remove `stack` from the inventory, and keep `{LIST}`.")]
     if len(stacks) < 2 or "stack" in typed:
         return []
     own = without_edge(stacks)

@@ -23,7 +23,7 @@
         __registry_refusal: >-
           {{ inventory_hostname }}: the registry {{ __registry_address }} did not accept the login of {{ registry_user }}
           ({{ __registry_login.msg }}). Check registry_user and registry_password{{ '.' if registry_mode == 'external' else
-          '. If another controller changed them, copy its credentials (docs/disaster.md, Another controller). To replace the
+          '. If another controller changed them, copy its credentials (docs/credentials.md, Use another controller). To replace the
           login of the registry with these values, run site.yml.' }}
         __registry_silence: >-
           {{ inventory_hostname }}: the registry {{ __registry_address }} cannot be reached ({{ __registry_login.msg }}).

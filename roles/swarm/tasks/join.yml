@@ -21,7 +21,7 @@
     timeout: 20
     msg: >-
       {{ inventory_hostname }} does not reach {{ swarm_plan.primary_address }} by TCP, so it cannot join. Open 2377/tcp, 7946/tcp,
-      7946/udp, {{ swarm_data_path_port }}/udp and ESP between all nodes, in your provider's firewall too (docs/servers.md).
+      7946/udp, {{ swarm_data_path_port }}/udp and ESP between all nodes, in your provider's firewall too (docs/install.md).
   vars:
     __swarm_manager: tcp://{{ swarm_plan.primary_address }}
   when: inventory_hostname in __swarm_joining

@@ -48,6 +48,13 @@ def test_the_backup_program_knows_the_same_network_file_systems():
     assert NETWORK_TYPES == mounts.NETWORK_TYPES
 
 
+def test_grafana_installs_no_plugins_on_its_read_only_root():
+    document = yaml.safe_load((FOLDERS["monitoring"] / "docker-stack.yml").read_text())
+    assert (
+        document["services"]["grafana"]["environment"]["GF_PLUGINS_PREINSTALL_DISABLED"] == "true"
+    )
+
+
 def test_the_subnets_of_existing_clusters_keep_their_slots():
     assert subnets.LARGE == {"edge": 0, "monitoring": 1, "postgres": 2}
 
