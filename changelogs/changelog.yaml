@@ -62,7 +62,7 @@ releases:
           ``docker_engine_idle_timeout`` sets the time.
         - Output - a run no longer hangs after a closed pipe, as with ``| head``.
           The summary says if a stack with a route has no smoke test.
-        - PostgreSQL - if you run it from version 0.2, release it with a new tag,
+        - PostgreSQL - if you run it from a checkout before 1.0, release it with a new tag,
           and then the stacks that use it. Proxies then find a primary that Swarm's
           DNS lacks, replicas catch up after repeated failovers, and restores accept
           more schemas and are not cut off after 30 minutes.
