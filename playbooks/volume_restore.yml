@@ -63,6 +63,8 @@
           volume: "{{ volume | default('') | string }}"
           snapshot: "{{ snapshot | default('') | string }}"
           again: "{{ again | default(false) | bool }}"
+          founded: "{{ __listed.founded }}"
+          active: "{{ __listed.active[__stack] | default({}) }}"
 
     - name: Print the plan
       monsterstack.swarm.say:

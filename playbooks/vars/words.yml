@@ -58,12 +58,14 @@ playbooks:
   init.yml: creates a project around your Compose file, or with an example application
   add.yml: adds a Compose application to this project, or from its own repository to this cluster
   add_staging.yml: adds a staging instance of a stack, with its own host name and values
+  add_backups.yml: sets up nightly backups, stores their login in the vault, and tests the first one
   help.yml: lists the playbooks and their extra variables
 
 # Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
 # playbook wants -e stack=NAME.
 of_all_stacks:
   - add.yml
+  - add_backups.yml
   - audit.yml
   - backup.yml
   - doctor.yml
@@ -177,6 +179,7 @@ commands:
       dir: the directory with the Compose file; outside this project, it becomes a project of its own
       stack: the name of the new stack; by default the directory's
       service: the service that gets the HTTPS requests; by default the one with an HTTP port
+  add_backups.yml: {required: [repository]}
   add_staging.yml: {optional: [new_domain]}
   help.yml: {help: "lists the commands, or explains one", optional: [playbook]}
 
@@ -197,7 +200,7 @@ words:
     help: the folder that contains the stacks; by default the bundled ones
     inventory: true
     affects:
-      [adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
+      [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
@@ -206,7 +209,7 @@ words:
     help: the folder for passwords and keys; by default credentials/ beside the inventory
     inventory: true
     affects:
-      [adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
+      [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
@@ -342,7 +345,7 @@ words:
     help: checks of preflight, the lint and the doctor whose errors become warnings; the inventory may give a list
     inventory: true
     affects:
-      [adopt.yml, backup.yml, doctor.yml, lint.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
+      [add_backups.yml, adopt.yml, backup.yml, doctor.yml, lint.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, postgres.yml, rebalance.yml, recover_quorum.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
@@ -622,7 +625,7 @@ words:
     default: 0
     help: seconds to wait for the lock of the cluster or the stack
     playbooks:
-      [adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
+      [add_backups.yml, adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        registry_prune.yml, volume_restore.yml, volume_import.yml]
@@ -655,6 +658,17 @@ words:
     kind: text
     help: the new stack's name in DNS
     playbooks: [add.yml, add_staging.yml]
+  repository:
+    kind: text
+    scoped: true
+    help: s3:https://HOST/BUCKET, sftp:USER@HOST:/PATH, or a path on the nodes; the login for S3 comes from
+      AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from a prompt
+    playbooks: [add_backups.yml]
+  sftp_key:
+    kind: path
+    scoped: true
+    help: the private key for an SFTP repository, without a passphrase; every node gets it
+    playbooks: [add_backups.yml]
   new_stack:
     kind: name
     help: the name of the staging instance; by default the stack's with -staging

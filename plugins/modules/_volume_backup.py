@@ -19,10 +19,11 @@ options:
       - V(schedule) starts the timers of O(jobs) and stops the others.
       - V(stop) stops all timers and jobs.
       - V(run) runs O(jobs) now, as their timers do, and waits for them.
+      - V(prove) runs a backup and a drill, unless the last of each has succeeded.
       - V(survey) lists the data that no backup takes. The node notes which host folders services
         write to, so that it still backs them up when the services are stopped.
     type: str
-    choices: [install, schedule, stop, run, survey]
+    choices: [install, schedule, stop, run, prove, survey]
     required: true
   config:
     description: The configuration, as JSON.
@@ -130,6 +131,16 @@ def run_job(job: str, dry: bool) -> list[str]:
     return list(status.get("lines") or [])
 
 
+def prove(dry: bool) -> dict[str, Any]:
+    """Run a backup and a drill, unless the last of each has succeeded."""
+    jobs = ("backup", "drill")
+    if all(one.get("succeeded") and not one.get("errors") for one in map(backups.status, jobs)):
+        return {"changed": False, "report": ["the last backup and the last drill have succeeded"]}
+    if dry:
+        return {"changed": True, "report": ["a backup and a drill would run"]}
+    return {"changed": True, "report": [line for job in jobs for line in run_job(job, dry)]}
+
+
 def survey(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
     if dry:  # the program may not be installed yet
         return backups.left_out(patterns) or []
@@ -147,6 +158,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": schedule(params["jobs"], dry)}
     if params["command"] == "stop":
         return {"changed": stop(dry)}
+    if params["command"] == "prove":
+        return prove(dry)
     if params["command"] == "survey":
         patterns = {key: params[key] for key in ("include", "exclude")}
         return {"changed": False, "gaps": survey(patterns, dry)}
@@ -159,7 +172,7 @@ def main() -> None:
         argument_spec={
             "command": {
                 "type": "str",
-                "choices": ["install", "schedule", "stop", "run", "survey"],
+                "choices": ["install", "schedule", "stop", "run", "prove", "survey"],
                 "required": True,
             },
             "config": {"type": "str", "no_log": True},

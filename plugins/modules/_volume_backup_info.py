@@ -37,6 +37,14 @@ snapshots:
   returned: with O(snapshots)
   type: list
   elements: dict
+active:
+  description: By stack, its running services, and whether a restore has stopped each.
+  returned: with O(volumes)
+  type: dict
+founded:
+  description: When the swarm was created, in seconds since 1970.
+  returned: with O(volumes)
+  type: float
 max_age:
   description: Seconds after which a backup is too old.
   returned: with O(snapshots)
@@ -63,7 +71,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster import restores
 from ..module_utils.engine import backups
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 
 
 def main() -> None:
@@ -80,9 +88,10 @@ def main() -> None:
     try:
         if module.params["volumes"]:
             engine = Engine(module.params["docker_host"])
-            result["volumes"] = restores.mounted(
-                *map(engine.get, ("/services", "/tasks", "/nodes"))
-            )
+            services, tasks, nodes = map(engine.get, ("/services", "/tasks", "/nodes"))
+            result["volumes"] = restores.mounted(services, tasks, nodes)
+            result["active"] = restores.active(services, tasks)
+            result["founded"] = epoch(engine.get("/swarm")["CreatedAt"])
         if module.params["snapshots"]:
             result.update(json.loads(backups.program("snapshots")))
     except (backups.BackupError, EngineError) as error:

@@ -71,6 +71,7 @@ volumes:
   description:
     - By name, when a container last C(used) it, the running C(containers) of no service that mount
       it, and the C(source) and C(time) of the last restore under C(restored).
+    - A volume also has the time when it was C(created).
     - Host paths are listed once they have been restored.
   returned: with V(found)
   type: dict
@@ -131,6 +132,7 @@ def found(engine: Engine) -> dict[str, Any]:
         mark = Path(volume["Mountpoint"]).parent / MARK
         volumes[name] = {
             "used": max([epoch(volume.get("CreatedAt", "")), *(one["Created"] for one in users)]),
+            "created": epoch(volume.get("CreatedAt", "")),
             "containers": [
                 user["Names"][0].lstrip("/")
                 for user in users

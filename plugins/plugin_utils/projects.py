@@ -57,6 +57,7 @@ class Projects:
         roles = values.get("survey_roles", ()) if flag(values, "survey_join") else ()
         changes_cluster = (
             any(selects(role, (), values) for role in roles)
+            or operation == "add_backups"
             or (locks_cluster and flag(values, "survey_from_record"))
             or (operation == "postgres" and values.get("do") in ("restore_all", "switchover"))
         )

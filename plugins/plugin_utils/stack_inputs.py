@@ -198,7 +198,7 @@ def describe(
     if findings:
         # Stop here, or every variable of the stack file would be reported as missing.
         return Described(definition, findings=findings)
-    env = given.get("env", {})
+    env = postgres.completed_env(templar, stack, given.get("env", {}))
     if name == EDGE:
         own = plain_stacks.values_of(folder, definition, {})
         findings += check_edge_values(env if isinstance(env, Mapping) else {}, own)
@@ -420,6 +420,7 @@ def with_env(
     if not plain_stacks.is_plain(stack["folder"]):
         return templar, {}
     env = of_inventory(templar, stack["name"], ("env",))[0].get("env", {})
+    env = postgres.completed_env(templar, stack, env)
     files = Definition.of({key: content.get(key) for key in ENV_KEYS})
     given = plain_stacks.given_values(env, "")[0]
     values = plain_stacks.values_of(stack["folder"], files, given, stored_files(templar, stack))

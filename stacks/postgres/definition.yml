@@ -15,7 +15,9 @@ stack_definition:
     # It encrypts the backups. The internal passwords and etcd's certificates are derived from it.
     cluster_key: "{{ lookup('monsterstack.swarm.credential', 'cluster_key', folder=credentials_folder, length=48) }}"
   derived_secrets:
-    settings: "{{ {'parameters': postgres_parameters | default({}, true), 'login': postgres_repository_login | default({}, true)} | to_json }}"
+    settings: "{{ {'parameters': postgres_parameters | default({}, true), 'login': postgres_repository_login | default({}, true)
+      or (postgres_default_repository.login
+      if postgres_default_repository.env.REPOSITORY | default(none) in [stack_env.REPOSITORY, stack_env.RESTORE_FROM] else {})} | to_json }}"
   lint:
     ignore:
       health-missing: Swarm resolves only healthy tasks, and etcd needs the names of its peers to become healthy

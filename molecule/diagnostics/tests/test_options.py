@@ -15,6 +15,7 @@ pytestmark = [pytest.mark.machines, pytest.mark.scenario("sight")]
 # Playbook: its words, and what a dry run of it ends with on this cluster of one manager.
 DRY: dict[str, tuple[list[str], int]] = {
     "add": (["-e", "dir={tmp}"], 2),  # the lab's inventory is in no project
+    "add_backups": (["-e", "repository=/mnt/backups"], 2),  # no vault password
     "add_staging": ([], 2),
     "adopt": (["-e", "stack=kiosk"], 2),  # it is no stack of somebody else's
     "backup": (["-e", "backup_dir={tmp}/backups"], 0),

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..cluster.backup_timers import SFTP
 from ..cluster.restores import SNAPSHOT_ID, last_second
 from ..model.compose_values import ComposeError, seconds
 from ..model.definition import FILE
@@ -99,6 +100,22 @@ def _add(asked: Asked) -> list[str]:
     if "dir" in asked.typed:
         return []
     return ["Name the application and its host: -e dir=blog -e new_domain=blog.example.com"]
+
+
+def _add_backups(asked: Asked) -> list[str]:
+    """The messages do not quote the repository, because it may have a password in it."""
+    text = str(asked.typed.get("repository", ""))
+    if re.search(r"^s3:.*@|//[^/]*:[^/]*@", text):
+        return ["repository: take the login out. S3 asks for it, and SFTP needs -e sftp_key=FILE."]
+    is_s3 = re.fullmatch(r"s3:(https?://|//)?[^/]+/[^/].*", text)
+    if not (is_s3 or SFTP.fullmatch(text) or re.fullmatch("/+[^/].*", text)):
+        return [
+            "Name the repository as s3:https://HOST/BUCKET, sftp:USER@HOST:/PATH or a full path: "
+            "ansible-playbook playbooks/add_backups.yml -e repository=REPOSITORY"
+        ]
+    if "sftp_key" in asked.typed and not text.startswith("sftp:"):
+        return ["sftp_key: only an SFTP repository needs a key. Take it out."]
+    return []
 
 
 def _adopt(asked: Asked) -> list[str]:
@@ -338,6 +355,7 @@ def _listed(names: Iterable[str]) -> str:
 # The validation of each playbook's extra variables, which runs before any host is contacted.
 RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "add": _add,
+    "add_backups": _add_backups,
     "adopt": _adopt,
     "exec": _exec,
     "help": _help,

@@ -51,6 +51,7 @@ class Wanted:
     nodes: Sequence[str]
     stacks: Mapping[str, Sequence[Any]]
     sources: Sequence[str]
+    ca: str = ""
 
 
 def problems(wanted: Wanted) -> list[str]:
@@ -105,6 +106,7 @@ def plan(
             "repository": wanted.repository,
             "password": str(wanted.password),
             "environment": wanted.environment,
+            "ca": wanted.ca,
             "ssh_key": wanted.ssh_key,
             "known_hosts": wanted.known_hosts,
             "keep": wanted.keep,

@@ -28,6 +28,8 @@ STACK = "com.docker.stack.namespace"
 # A volume has these lists for each service under `users`, and merged for all its services.
 MERGED = ("stacks", "services", "interrupted", "running", "eligible")
 SNAPSHOT_ID = re.compile("[0-9a-f]{8,64}")
+# For so long, a new swarm counts as the replacement of a lost one that still awaits its data.
+RECOVERY_SECONDS = 7 * 86400
 TIME_FORMATS = {"%Y-%m-%d": 86399, "%Y-%m-%dT%H:%M": 59, "%Y-%m-%dT%H:%M:%S": 0}
 
 
@@ -148,6 +150,18 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
     return {name: _used_by(entry, entry["users"]) for name, entry in found.items()}
 
 
+def active(services: Iterable[Api], tasks: Sequence[Api]) -> dict[str, dict[str, bool]]:
+    """Return the services that may write to a database: {stack: {name: a restore stopped it}}."""
+    found: dict[str, dict[str, bool]] = {}
+    for service in services:
+        spec = service["Spec"]
+        runs = stopped.can_stop(spec) and not is_run(service) and nodes_of(service, tasks)
+        if runs or is_paused(service):
+            stack = (spec.get("Labels") or {}).get(STACK, "")
+            found.setdefault(stack, {})[spec["Name"]] = is_paused(service)
+    return found
+
+
 def _used_by(entry: Api, users: Sequence[Api]) -> dict[str, Any]:
     """Return an entry of `mounted` as if only these services mounted it."""
     merged = {key: sorted({one for user in users for one in user[key]}) for key in MERGED}
@@ -170,11 +184,13 @@ class Source:
     file: str = ""
     stack: str = ""
     path: str = ""
+    is_dump: bool = False
 
     def __str__(self) -> str:
         if self.file:
             return f"{self.id} ({self.host})"
-        return f"snapshot {self.id[:8]} ({shown_time(self.time)} UTC, {self.host})"
+        kind = "the dump in snapshot" if self.is_dump else "snapshot"
+        return f"{kind} {self.id[:8]} ({shown_time(self.time)} UTC, {self.host})"
 
 
 @dataclass(frozen=True)
@@ -197,13 +213,18 @@ class Node:
 
 @dataclass(frozen=True)
 class Request:
-    """The extra variables. `stamp` is the run's time, for the names of the replaced data."""
+    """The extra variables. `stamp` is the run's time, for the names of the replaced data.
+
+    `founded` is when the swarm was created, and `active` the stack's part of `active()`.
+    """
 
     stack: str
     stamp: str
     volume: str = ""
     snapshot: str = ""
     again: bool = False
+    founded: float = 0
+    active: Mapping[str, bool] = field(default_factory=dict)
 
 
 @dataclass
@@ -278,6 +299,8 @@ def plan(
         elif copies[name]:
             volume = {**own[name], "others": _others(path, volumes)}
             result.start += [s for one in (volume, *volume["others"]) for s in one["interrupted"]]
+            if any(one.is_dump for one in copies[name]):
+                result.start += [service for service, waits in request.active.items() if waits]
             _plan_volume(result, request, name, volume, nodes, copies[name])
         elif not by_id:
             result.lines.append(f"{name}: there is no backup of it, so it stays as it is.")
@@ -351,7 +374,6 @@ def _plan_volume(
         if not (usable := own if len(targets) > 1 else [*own, *ours]):
             result.lines.append(f"{name} on {node.name}: no backup is from there, so it stays.")
             continue
-        source = max(usable, key=lambda one: (one.used, one.time, one in own))
         sharing = [
             one
             for one in nodes
@@ -360,6 +382,9 @@ def _plan_volume(
         holders = [one for one in sharing if name in one.volumes]
         marks = [one.volumes[name]["restored"] for one in holders if one.volumes[name]["restored"]]
         last: Api = max(marks, key=lambda mark: mark["time"], default={})
+        ranked = sorted(reversed(usable), key=lambda one: (one.used, one.time, one in own))
+        source, remark = _choose(request, ranked, last, node.volumes.get(name, {}).get("created"))
+        result.lines += [f"{name}: {remark}"] if remark else []
         if last.get("source") == source.id and not request.again:
             result.lines.append(
                 f"{name} was restored from {source} at {shown_time(last['time'])} UTC, and stays "
@@ -384,12 +409,36 @@ def _plan_volume(
         )
         result.remote += [name] if volume["remote"] or len(sharing) > 1 else []
         result.stop += volume["services"]
+        result.stop += list(request.active) if any(one.is_dump for one in copies) else []
         ids = {one.node_id for one in sharing}
         near = [one for one in volume["others"] if ids & set(one["running"] or one["eligible"])]
         result.stop += [service for one in near for service in one["services"]]
         result.lines.append(
             f"{name} on {node.name} gets {source}. Its present data is kept there as {aside}."
         )
+
+
+def _choose(
+    request: Request, ranked: Sequence[Source], restored: Api, created: float | None
+) -> tuple[Source, str]:
+    """Return the copy to restore, and a remark. That is the last of `ranked`, unless a new swarm
+    has backed up its empty volume before the lost swarm's data was restored into it."""
+    newest = ranked[-1]
+    inherited = [one for one in ranked if one.time < request.founded]
+    has_survived = created is not None and created < request.founded
+    is_named = request.snapshot not in ("", "latest") or newest.file
+    if is_named or has_survived or not inherited or newest in inherited:
+        return newest, ""
+    old = inherited[-1]
+    if restored:
+        is_recovered = restored["source"] in [one.id for one in inherited]
+        return old if is_recovered and newest.time < restored["time"] else newest, ""
+    if newest.time > request.founded + RECOVERY_SECONDS:
+        return newest, f"for the data of the cluster before this one, add -e snapshot={old.id[:8]}."
+    return old, (
+        "this cluster is new, so it gets the data of the one before it. For its own newest "
+        f"backup, add -e snapshot={newest.id[:8]}."
+    )
 
 
 def _containers(node: Node, name: str) -> list[str]:
@@ -448,6 +497,7 @@ def plan_from_results(
             snapshot["used"],
             stack=snapshot.get("stack", ""),
             path=snapshot.get("path", ""),
+            is_dump=bool(snapshot.get("dump")),
         )
         for snapshot in snapshots
     ]

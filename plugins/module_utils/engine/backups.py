@@ -19,8 +19,8 @@ LOCK = Path("/run/swarm-backup.lock")
 JOBS = ("backup", "drill", "prune")
 BOOT_UNIT = "swarm-backup-boot.service"
 MISSING = (
-    "Scheduled backups are not set up on this node. Set volume_backup_repository in the inventory "
-    "and run site.yml."
+    "Scheduled backups are not set up on this node. Run add_backups.yml, or site.yml if the "
+    "inventory has volume_backup_repository."
 )
 
 

@@ -85,7 +85,12 @@ STACKS = (
         is_released_first=True,
         reports_stale_images=True,
         subnet_slot=2,
-        variables=("postgres_parameters", "postgres_proxy_image", "postgres_repository_login"),
+        variables=(
+            "postgres_default_repository",
+            "postgres_parameters",
+            "postgres_proxy_image",
+            "postgres_repository_login",
+        ),
         self_backed_volumes=("pgcluster",),
         quorum_services=("member", "etcd"),
         outage_remedies=dict.fromkeys(("member", "etcd"), "Run three members: docs/postgres.md."),

@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 from ..cluster.restores import is_path, plain_name, shown_time
 from ..model import mounts
 from ..model.api import Api
-from ..model.bundled import SELF_BACKED_VOLUMES
+from ..model.bundled import SELF_BACKED_VOLUMES, STACKS, Purpose
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.text import table_lines
 
@@ -89,6 +89,24 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
     return findings
 
 
+def check_unprotected(hosts: Mapping[str, Api], services: Sequence[Api]) -> list[Finding]:
+    """Warn of the applications' data in a cluster without any scheduled backups."""
+    if any(info.get("backups") for info in hosts.values()):
+        return []  # the nodes then report what their backups leave out
+    tools = [one.name for one in STACKS if one.purpose >= Purpose.OBSERVATION]
+    names = {
+        mount.name
+        for service in services
+        if service["Spec"]["Name"].partition("_")[0] not in ("registry", *tools)
+        for mount in mounts.of_spec(service["Spec"])
+        if mount.is_data and not (mount.read_only or mounts.SYSTEM.fullmatch(mount.path))
+    }
+    if not (data := sorted(names - SELF_BACKED_VOLUMES)):
+        return []
+    remedy = "Set one up: ansible-playbook playbooks/add_backups.yml -e repository=REPOSITORY"
+    return [warning("cluster", f"no scheduled backup has the data in {', '.join(data)}", remedy)]
+
+
 def ages(repository: Api, now: float) -> list[dict[str, str]]:
     """Return {volume, age, level, problem} for each volume of a stack that should be backed up, and
     for each host folder that has a snapshot.
@@ -135,7 +153,7 @@ def snapshot_lines(repository: Api) -> list[str]:
             snapshot["id"][:8],
             shown_time(snapshot["time"]),
             snapshot["stack"],
-            snapshot["volume"],
+            snapshot["volume"] + (" (dump)" if snapshot.get("dump") else ""),
             snapshot["host"],
         )
         for snapshot in sorted(

@@ -53,6 +53,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         return skipped(_check_network(case, explained), skip)
     facts = {host.name: host.info for host in case.hosts if host.info}
     neighbours = [Finding.from_json(data) for data in case.status.get("neighbours", ())]
+    specs = (case.status.get("topology") or {}).get("services", ())
     unrepaired = repairs.postponed(case.status) + repairs.unchecked(case.status)
     findings = [
         *named("node-unresponsive", check_responsive(case, explained)),
@@ -78,6 +79,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("image-updates", case.newer_images),
         *named("postgres-status", case.postgres),
         *named("backup-status", backups.check_nodes(facts)),
+        *named("backup-status", backups.check_unprotected(facts, specs)),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),
         *named("image-support", support.check_images(case.status.get("services") or [], case.now)),

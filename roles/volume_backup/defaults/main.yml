@@ -6,6 +6,8 @@ volume_backup_repository: ""
 volume_backup_password: ""
 # Environment variables for restic, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 volume_backup_environment: {}
+# For S3 with a private CA: its certificate, as PEM.
+volume_backup_ca: ""
 # For SFTP: a private key without a passphrase, and the server's lines of known_hosts. Empty: root's own.
 volume_backup_ssh_key: ""
 volume_backup_known_hosts: ""

@@ -20,6 +20,10 @@ argument_specs:
         default: {}
         no_log: true
         description: Environment variables for restic, such as the login for S3.
+      volume_backup_ca:
+        type: str
+        default: ""
+        description: For S3 with a private CA, its certificate as PEM.
       volume_backup_ssh_key:
         type: str
         default: ""

@@ -11,6 +11,7 @@ __volume_backup_wanted:
   repository: "{{ volume_backup_repository }}"
   password: "{{ volume_backup_password }}"
   environment: "{{ volume_backup_environment }}"
+  ca: "{{ volume_backup_ca }}"
   ssh_key: "{{ volume_backup_ssh_key }}"
   known_hosts: "{{ volume_backup_known_hosts }}"
   schedule: "{{ volume_backup_schedule }}"

@@ -7,7 +7,7 @@ usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backu
        swarm-backup left-out [PATTERNS]      the data that no backup takes, as JSON. PATTERNS is
                                              JSON with other lists `include` and `exclude`
        swarm-backup remember                 notes what services mount, for when they are stopped
-       swarm-backup fetch SNAPSHOT FOLDER    restores and verifies one; prints where the data is
+       swarm-backup fetch SNAPSHOT FOLDER    restores one and loads its dump; prints the data's path
        swarm-backup install [create]         tests config.json.new, and makes it the configuration
 """
 
@@ -24,6 +24,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import NoReturn
 
+from .dumps import restore
 from .engine import docker
 from .jobs import JOBS, LOCK, alone, clean_up, record, run_job
 from .left_out import left_out
@@ -76,7 +77,7 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
         if not found:
             return [f"The repository has no snapshot {arguments[0]}."]
         with alone():
-            print(repository.fetch(found[0], Path(arguments[1])))
+            print(restore(repository, found[0], Path(arguments[1])))
     else:
         install(repository, "create" in arguments)
         write(CONFIG, CONFIG.with_suffix(".json.new").read_text("utf-8"))

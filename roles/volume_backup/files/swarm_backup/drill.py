@@ -6,6 +6,7 @@ import os
 import platform
 from pathlib import Path
 
+from .dumps import restore
 from .engine import docker
 from .repository import Repository, newest_of
 from .system import LOCK_SECONDS, BackupError
@@ -25,9 +26,10 @@ def drill(repository: Repository, lines: list[str], errors: list[str]) -> None:
         docker("DELETE", f"/volumes/{DRILL_VOLUME}")
         try:
             scratch = docker("POST", "/volumes/create", {"Name": DRILL_VOLUME})
-            root = repository.fetch(snapshot, Path(scratch["Mountpoint"]))
+            root = restore(repository, snapshot, Path(scratch["Mountpoint"]))
             files = sum(len(names) for _folder, _inner, names in os.walk(root)) + root.is_file()
-            lines.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]} is intact; files: {files}")
+            proof = "its dump loads" if snapshot.dump else f"files: {files}"
+            lines.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]} is intact; {proof}")
         except (BackupError, OSError) as error:
             errors.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]}: {error}")
         finally:

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import socket
+import time
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from .system import ROOT, BackupError, Json
@@ -43,3 +46,46 @@ def docker(method: str, path: str, body: Json | None = None, seconds: float = 12
         raise BackupError(f"Docker does not respond to {path}: {error}") from error
     finally:
         connection.close()
+
+
+def stream(
+    container: str, command: Sequence[str], variables: Mapping[str, str], seconds: float
+) -> Iterator[bytes]:
+    """Yield a command's output. Raises BackupError if it fails, or is silent for `seconds`."""
+    environment = [f"{name}={value}" for name, value in variables.items()]
+    body = {"Cmd": command, "Env": environment, "AttachStdout": True, "AttachStderr": True}
+    if not (made := docker("POST", f"/containers/{container}/exec", body)):
+        raise BackupError("its container has just exited.")
+    connection, errors, path = Connection("localhost", timeout=seconds), b"", f"/exec/{made['Id']}"
+    try:
+        connection.request("POST", f"{path}/start", "{}", {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        if response.status >= 400:
+            raise BackupError(f"Docker: {response.read().decode(errors='replace').strip()}")
+        # A frame's header has the number of its stream first, and its length last.
+        while header := response.read(8):
+            piece = response.read(int.from_bytes(header[4:], "big"))
+            if header[0] == 1:
+                yield piece
+            else:
+                errors = (errors + piece)[-4096:]
+    except (OSError, http.client.HTTPException) as error:
+        raise BackupError(f"the command's output broke off: {error}") from error
+    finally:
+        connection.close()
+    end = time.monotonic() + 30
+    while (state := docker("GET", f"{path}/json") or {}).get("Running") and time.monotonic() < end:
+        time.sleep(0.1)
+    if state.get("Running") or state.get("ExitCode") != 0:
+        # MariaDB's client prints the failed statement, with its data, before the error.
+        lines = errors.decode(errors="replace").strip().splitlines()
+        named = [line for line in lines if re.match(r"(\S+ )?(error|ERROR)", line)] or lines
+        raise BackupError(f"{' '.join(named[-2:])[:400]} (exit code {state.get('ExitCode')})")
+
+
+def output_of(
+    container: str, command: Sequence[str], variables: Mapping[str, str], seconds: float = 300
+) -> str:
+    """Return a command's short output, without the last line breaks."""
+    output = b"".join(stream(container, command, variables, seconds))
+    return output.decode(errors="replace").rstrip("\n")

@@ -11,6 +11,7 @@ from typing import Any
 
 from .backup import backup
 from .drill import DRILL_VOLUME, drill
+from .dumps import discard
 from .engine import docker
 from .hooks import finish
 from .prune import prune
@@ -83,6 +84,7 @@ def clean_up(repository: Repository) -> list[str]:
             for job in killed:
                 record(job, running=False, lines=[], errors=[f"The {job} was interrupted."])
         if killed:
+            discard()
             docker("DELETE", f"/volumes/{DRILL_VOLUME}", seconds=LOCK_SECONDS)
             # Other nodes would take half an hour to see that its lock is stale.
             repository.run("unlock", seconds=repository.config["connect_timeout"])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import time
@@ -10,7 +11,7 @@ from dataclasses import dataclass
 
 from .engine import STACK, docker
 from .repository import ABSENT, TAG, Absence, Repository, Snapshot, newest_of
-from .system import STATE, BackupError, load, write
+from .system import STATE, BackupError, load, seconds_of, write
 from .volumes import SYSTEM, is_path, matches, normal, plain_name
 
 
@@ -89,6 +90,28 @@ def expired(repository: Repository, snapshots: Sequence[Snapshot], lines: list[s
     return ids
 
 
+def founded() -> int:
+    """Return when the swarm was created. Without a quorum, the last known time counts."""
+    file = STATE / "swarm.json"
+    with contextlib.suppress(BackupError):
+        if swarm := docker("GET", "/swarm"):
+            write(file, json.dumps({"founded": seconds_of(swarm["CreatedAt"])}))
+    return int(load(file).get("founded", 0))
+
+
+def inherited(snapshots: Sequence[Snapshot], since: int, horizon: float) -> set[str]:
+    """Return a lost cluster's last snapshots, which those of its empty successor must not evict."""
+    earlier = [one for one in snapshots if one.time < since]
+    return {one.id for one in newest_of(earlier)} if since > horizon else set()
+
+
+def replaced_by_dumps(snapshots: Sequence[Snapshot], horizon: float) -> set[str]:
+    """Return old copies of databases' files. To restic they are a series that never ages."""
+    dumped = {(one.host, one.volume) for one in newest_of(snapshots) if one.dump}
+    old = [one for one in snapshots if not one.dump and one.time < horizon]
+    return {one.id for one in old if (one.host, one.volume) in dumped}
+
+
 def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
     """Applies the retention to each volume's snapshots, of all nodes."""
     snapshots = repository.snapshots()
@@ -97,7 +120,13 @@ def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
         repository.run("forget", "--quiet", *ids)
         repository.run("forget", "--quiet", "--tag", ABSENT, "--group-by", "host", "--keep-last=1")
     keep = [f"--keep-{key}={count}" for key, count in repository.config["keep"].items() if count]
-    repository.run("forget", "--quiet", "--tag", TAG, "--group-by", "host,paths", *keep)
+    policy = ("--dry-run", "--json", "--tag", TAG, "--group-by", "host,paths", *keep)
+    groups = json.loads(repository.run("forget", *policy).partition("\n")[0] or "[]") or ()
+    surplus = {one["id"] for group in groups for one in group["remove"] or ()}
+    horizon = time.time() - repository.config["keep_removed"]
+    surplus |= replaced_by_dumps(snapshots, horizon)
+    if surplus := surplus - inherited(snapshots, founded(), horizon) - set(ids):
+        repository.run("forget", "--quiet", *sorted(surplus))
     repository.run("prune", "--quiet")  # `forget --prune` runs only if it has removed a snapshot
     left = len(repository.snapshots())
     lines.append(f"{before - left} snapshots removed, {left} kept")

@@ -18,6 +18,7 @@ from .system import LOCK_SECONDS, ROOT, BackupError, Json, run, seconds_of, writ
 TAG = "monsterstack.swarm"
 ABSENT = f"{TAG}.absent"  # an empty snapshot whose tags name the volumes that a node no longer has
 SHARED_HOST = "shared-storage"  # one series of snapshots, whichever node takes them
+DUMP_VOLUME = "swarm-backup-dump"  # a scratch volume, and the second path of a dump's snapshot
 SPARE_BYTES = 256 * 2**20  # what a restore leaves free for the engine
 
 # What restic prints, and what it means.
@@ -33,6 +34,7 @@ CAUSES = (
         "access denied|access key|signature",
         "The login was rejected: correct volume_backup_environment",
     ),
+    ("x509:", "The server's certificate is not trusted: check volume_backup_ca"),
     ("host key verification", "The server is unknown: correct volume_backup_known_hosts"),
     ("permission denied \\(", "The login was rejected: correct volume_backup_ssh_key"),
     (
@@ -54,7 +56,7 @@ CAUSES = (
 
 @dataclass(frozen=True)
 class Snapshot:
-    """`node` took it; `host` is that node, or SHARED_HOST."""
+    """`node` took it; `host` is that node, or SHARED_HOST. `dump` is a dump's folder."""
 
     id: str
     time: int
@@ -64,6 +66,7 @@ class Snapshot:
     node: str
     path: str
     used: int
+    dump: str = ""
 
 
 @dataclass(frozen=True)
@@ -117,6 +120,9 @@ class Repository:
             "RESTIC_REPOSITORY": config["repository"],
             "RESTIC_PASSWORD": config["password"],
         }
+        if config.get("ca"):
+            write(folder / "ca.pem", config["ca"])
+            self.command += ["--cacert", str(folder / "ca.pem")]
         if config["repository"].startswith("sftp:"):
             ssh = ["ssh", "-o", "BatchMode=yes", "-o", "ServerAliveInterval=30"]
             for key, option in (("ssh_key", "IdentityFile"), ("known_hosts", "UserKnownHostsFile")):
@@ -149,6 +155,7 @@ class Repository:
         found = []
         for one in json.loads(self.read("snapshots", "--json", "--tag", TAG)) or ():
             tags = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
+            path, *dump = sorted(one["paths"], key=lambda path: DUMP_VOLUME in Path(path).parts)
             found.append(
                 Snapshot(
                     one["id"],
@@ -157,8 +164,9 @@ class Repository:
                     tags["stack"],
                     one["hostname"],
                     tags["node"],
-                    one["paths"][0],
+                    path,
                     int(tags["used"]),
+                    "".join(dump),
                 )
             )
         return sorted(found, key=lambda one: one.time)

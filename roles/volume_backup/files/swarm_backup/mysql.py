@@ -1,0 +1,113 @@
+"""The commands that dump and load a MariaDB or MySQL server."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from .databases import Database, Recipe, Server
+from .engine import output_of
+from .system import BackupError
+
+
+def _program(mariadb: str, mysql: str) -> tuple[str, ...]:
+    """MariaDB 11 has only the first name, and MySQL and old versions of MariaDB only the second."""
+    script = f'exec "$(command -v {mariadb} || echo {mysql})" "$@"'
+    # MYSQL_HOST from an env file that the application shares must not select the server.
+    options = ("--host=localhost", "--default-character-set=utf8mb4", "--max-allowed-packet=1G")
+    return ("sh", "-c", script, "sh", *options)
+
+
+_QUERY = (*_program("mariadb", "mysql"), "--batch", "--raw", "--skip-column-names")
+CLIENT = (*_QUERY, "--user=root", "--binary-mode", "--comments")
+# The image's entrypoint first runs a temporary server without networking.
+READY = (*CLIENT, "-e", "SELECT NOT @@skip_networking")
+LAST_LINE = b"-- Dump completed"
+SYSTEM = ("information_schema", "mysql", "performance_schema", "sys")
+FACTS = f"""
+SELECT @@version, @@lower_case_table_names, @@innodb_page_size, COUNT(*)
+FROM information_schema.tables
+WHERE engine NOT IN ('InnoDB', 'MEMORY') AND table_schema NOT IN {SYSTEM};
+SHOW DATABASES
+"""
+
+
+def is_dumpable(data: Path) -> bool:
+    """False for a member of a Galera cluster."""
+    return (data / "mysql").is_dir() and not (data / "grastate.dat").exists()
+
+
+def is_kept(entry: Path) -> bool:
+    """Whether an entry of the data directory is saved beside the dump, as settings are."""
+    return entry.is_file() and bool({".cnf", ".pem", ".sql"} & set(entry.suffixes))
+
+
+def _is_users(name: str) -> bool:
+    return name not in (*SYSTEM, "lost+found") and not name.startswith(("#", "."))
+
+
+def _both(**values: str) -> dict[str, str]:
+    return {f"{one}_{name}": text for name, text in values.items() for one in ("MARIADB", "MYSQL")}
+
+
+def recipe(database: Database, data: Path) -> Recipe:
+    """Use root, or the application's user if root's password is unknown. Raises BackupError."""
+
+    def setting(name: str) -> str:
+        return database.setting(f"MARIADB_{name}", f"MYSQL_{name}")
+
+    def query(text: str) -> list[str]:
+        command = [*_QUERY, f"--user={user}", "-e", text]
+        return output_of(database.container, command, {"MYSQL_PWD": password}).splitlines()
+
+    user, password = "root", setting("ROOT_PASSWORD")
+    try:
+        facts, *listed = query(FACTS)
+    except BackupError as error:
+        if "Access denied" not in str(error) or not setting("USER"):
+            raise
+        user, password = setting("USER"), setting("PASSWORD")
+        facts, *listed = query(FACTS)
+    version, case, page, without_transactions = facts.split("\t")
+    names = list(filter(_is_users, listed))
+    command = [
+        *_program("mariadb-dump", "mysqldump"),
+        *(f"--user={user}", "--routines", "--events", "--hex-blob", "--no-tablespaces"),
+        "--lock-tables" if int(without_transactions) else "--single-transaction",
+        *(() if "MariaDB" in version else ("--set-gtid-purged=OFF",)),
+        *("--comments", "--flush-privileges", "--databases", "--"),
+    ]
+    login = {"MYSQL_PWD": password}
+    options = [f"--lower-case-table-names={case}", f"--innodb-page-size={page}"]
+    if user == "root":
+        # The accounts come first, because views need their definers.
+        return Recipe([*command, "mysql", *names], login, options, {})
+    folders = [one for one in data.iterdir() if one.is_dir() and _is_users(one.name)]
+    if not names or len(folders) > len(names):
+        raise BackupError(
+            f"root cannot log in, and {user} cannot read all databases. Give the service root's "
+            "password in MYSQL_ROOT_PASSWORD."
+        )
+    statements = query("SHOW GRANTS")
+    if re.fullmatch(r"\*\w{40}", hashed := setting("ROOT_PASSWORD_HASH")):
+        alter = "ALTER USER IF EXISTS root@'{}' IDENTIFIED BY PASSWORD '{}'"
+        statements += [alter.format(host, hashed) for host in ("localhost", "%")]
+    appendix = "".join(f"{one};\n" for one in statements)
+    return Recipe([*command, *names], login, options, _both(USER=user, PASSWORD=password), appendix)
+
+
+def start_options(server: Server) -> list[str]:
+    return [
+        f"--datadir={server.data}",
+        *("--max-allowed-packet=1G", "--event-scheduler=OFF", "--skip-log-bin"),
+        *("--innodb-strict-mode=OFF", "--innodb-flush-log-at-trx-commit=0"),
+    ]
+
+
+def start_variables(_server: Server, password: str) -> dict[str, str]:
+    return _both(ROOT_PASSWORD=password)
+
+
+def load_login(variables: Mapping[str, str]) -> dict[str, str]:
+    return {"MYSQL_PWD": variables["MYSQL_ROOT_PASSWORD"]}
