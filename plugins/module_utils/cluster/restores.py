@@ -382,7 +382,7 @@ def _plan_volume(
         holders = [one for one in sharing if name in one.volumes]
         marks = [one.volumes[name]["restored"] for one in holders if one.volumes[name]["restored"]]
         last: Api = max(marks, key=lambda mark: mark["time"], default={})
-        ranked = sorted(reversed(usable), key=lambda one: (one.used, one.time, one in own))
+        ranked = sorted(usable, key=lambda one: (one.used, one.time, one in own))
         source, remark = _choose(request, ranked, last, node.volumes.get(name, {}).get("created"))
         result.lines += [f"{name}: {remark}"] if remark else []
         if last.get("source") == source.id and not request.again:
