@@ -16,6 +16,7 @@ from tests.machines.command import KEPT, monsterstack
 
 HOME = Path(os.environ.get("GROWTH_HOME", KEPT / "growth"))
 CA = HOME / "edge_ca.pem"  # the clients trust the first apply's CA to the end
+S3_CA = HOME / "s3.pem"
 VARIABLES = "inventory/group_vars/all"
 
 

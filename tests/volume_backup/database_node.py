@@ -5,7 +5,6 @@ the official images create them.
 """
 
 import os
-import shutil
 import signal
 import subprocess
 import tempfile
@@ -19,7 +18,11 @@ from tests.volume_backup.node import Node
 # The servers do not run as root.
 UNPRIVILEGED = ["unshare", "--map-user=65534"] if os.getuid() == 0 else []
 CONDA = {"postgres": "postgresql=17", "mysqld": "mysql-server=9 mysql-client=9"}
-TARGETS = {"postgres": "/var/lib/postgresql", "mariadbd": "/var/lib/mysql", "mysqld": "/var/lib/mysql"}
+TARGETS = {
+    "postgres": "/var/lib/postgresql",
+    "mariadbd": "/var/lib/mysql",
+    "mysqld": "/var/lib/mysql",
+}
 POSTGRES = """
 [ -s "$PGDATA/PG_VERSION" ] || initdb --no-sync -U "$POSTGRES_USER" $POSTGRES_INITDB_ARGS \
   --pwfile=<(echo "$POSTGRES_PASSWORD")
@@ -70,7 +73,10 @@ class Container:
         with (self.home / "log").open("w") as log:
             self.process = subprocess.Popen(
                 [*UNPRIVILEGED, *map(self.mapped, ["bash", "-ec", script, "-", *command])],
-                env=self.variables | files, cwd=self.home, stdout=log, stderr=log,
+                env=self.variables | files,
+                cwd=self.home,
+                stdout=log,
+                stderr=log,
             )
 
     def mapped(self, text):
@@ -128,7 +134,9 @@ class DatabaseNode(Node):
         super().__exit__(*error)
 
     def serve(self, name, data):
-        self.running[name] = Container(self.root, [self.program], self.variables, {self.target: data})
+        self.running[name] = Container(
+            self.root, [self.program], self.variables, {self.target: data}
+        )
         return self.running[name]
 
     def restored(self):
@@ -139,7 +147,12 @@ class DatabaseNode(Node):
     def inspect(self, name):
         code, listed = self.running[name].process.poll(), self.containers[0]
         variables = [f"{key}={text}" for key, text in self.variables.items()]
-        config = {"Cmd": [self.program], "Env": variables, "Image": "db", "Labels": listed["Labels"]}
+        config = {
+            "Cmd": [self.program],
+            "Env": variables,
+            "Image": "db",
+            "Labels": listed["Labels"],
+        }
         state = {"Running": code is None, "ExitCode": code or 0}
         return {**listed, "Image": "sha256:1", "Config": config, "State": state}
 

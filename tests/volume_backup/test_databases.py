@@ -26,7 +26,9 @@ CONTAINERS = {
 }
 
 
-@pytest.mark.parametrize(("program", "command", "mounts", "data"), CONTAINERS.values(), ids=CONTAINERS)
+@pytest.mark.parametrize(
+    ("program", "command", "mounts", "data"), CONTAINERS.values(), ids=CONTAINERS
+)
 def test_only_a_server_with_its_data_in_the_volume_is_recognized(program, command, mounts, data):
     config = {"Cmd": command.split(), "Env": [f"PGDATA={DATA}"], "Labels": {SERVICE: "shop_db"}}
     container = {

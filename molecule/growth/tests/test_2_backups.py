@@ -32,7 +32,9 @@ def snapshots(server):
 
 def run_nightly_backup(server):
     timer = "swarm-backup@backup.timer"
-    server.run(f"systemctl is-active {timer} && systemctl start $(systemctl show -P Unit {timer})", 900)
+    server.run(
+        f"systemctl is-active {timer} && systemctl start $(systemctl show -P Unit {timer})", 900
+    )
 
 
 def test_the_doctor_warns_of_data_without_a_backup(shop):

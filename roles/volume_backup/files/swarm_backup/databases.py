@@ -60,7 +60,8 @@ class Recipe:
     """How a database is dumped, and what an empty server needs to load that dump.
 
     `command` runs with the variables `login`, and the text `appendix` follows its output. The
-    empty server starts with `options` and the variables `accounts`.
+    empty server starts with `options` and the variables `accounts`. Its own files with the names
+    in `renewed` stay.
     """
 
     command: Sequence[str]
@@ -68,6 +69,7 @@ class Recipe:
     options: Sequence[str]
     accounts: Mapping[str, str] = field(repr=False)
     appendix: str = field(default="", repr=False)
+    renewed: Sequence[str] = ()
 
 
 def _name(mount: Json) -> str:

@@ -90,7 +90,8 @@ def dumped(database: Database, root: Path, seconds: float) -> Iterator[list[str]
         if dialect.LAST_LINE not in tail:
             raise BackupError("the dump ends before its last line.")
         (folder / KEPT).mkdir()
-        _copy(list(filter(dialect.is_kept, data.iterdir())), folder / KEPT)
+        kept = [one for one in data.iterdir() if dialect.is_kept(one)]
+        _copy([one for one in kept if one.name not in recipe.renewed], folder / KEPT)
         logs = ("--exclude=pg_wal", "--exclude=*bin*.[0-9]*")
         size = int(run(["du", "-sB1", *logs, str(data)], None)[1].partition("\t")[0] or 0)
         manifest = Manifest(database.server, recipe.options, recipe.accounts, size)

@@ -94,7 +94,9 @@ def recipe(database: Database, data: Path) -> Recipe:
         alter = "ALTER USER IF EXISTS root@'{}' IDENTIFIED BY PASSWORD '{}'"
         statements += [alter.format(host, hashed) for host in ("localhost", "%")]
     appendix = "".join(f"{one};\n" for one in statements)
-    return Recipe([*command, *names], login, options, _both(USER=user, PASSWORD=password), appendix)
+    accounts = _both(USER=user, PASSWORD=password)
+    # MariaDB's image gives its health check a new account, because this dump lacks the old one.
+    return Recipe([*command, *names], login, options, accounts, appendix, [".my-healthcheck.cnf"])
 
 
 def start_options(server: Server) -> list[str]:
