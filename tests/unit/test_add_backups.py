@@ -1,13 +1,19 @@
 """add-backups derives its variables, and a restore picks the right snapshot."""
 
+import json
+import shutil
 import subprocess
 
 import pytest
+import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import backup_setup
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import KEYS, Settings
+from tests.unit.playing import PROJECT, ansible_playbook
+from tests.unit.stand_ins import OURS, Stage
+from tests.unit.test_archives import DECIDED, INFO
 
 LOGIN = dict(zip(KEYS, ("id", "secret"), strict=True))
 
@@ -118,3 +124,66 @@ def test_the_writers_stop_for_a_dump_and_start_after_an_interruption():
     assert plan(is_dump=False).stop == ["shop_db"]
     resumed = plan(restored={"source": "old", "time": 300}, waits=True)
     assert (resumed.stop, resumed.start) == ([], ["shop_web"])
+
+
+@pytest.mark.extended
+def test_the_bundled_postgres_is_released_with_that_folder(tmp_path):
+    new = backup_setup.new_variables(Settings(), Settings("s3:s3.test/b", "own", LOGIN))
+    hosts = {"m1": {"ansible_host": "192.0.2.1", "node_labels": {"postgres": "true"}}}
+    given = {**new, "stacks": ["postgres"], "credentials_dir": str(tmp_path / "credentials")}
+    inventory, file = tmp_path / "hosts.json", tmp_path / "rendered.yml"
+    inventory.write_text(json.dumps({"all": {"vars": given}, "managers": {"hosts": hosts}}))
+    done = ansible_playbook(
+        "-i",
+        inventory,
+        "playbooks/lint.yml",
+        "-e",
+        f"offline=true render_secrets=true render={file}",
+    )
+    assert done.returncode == 0, done.stdout
+    member = yaml.safe_load(file.read_text())["services"]["member"]
+    assert member["environment"]["REPOSITORY"] == "s3://s3.test/b/postgres"
+
+
+def staged(folder):
+    """Return a stage whose role only reports its calls, and fails on w1 the first time."""
+    second = {"step": "main", "host": "w1"}
+    answers = {
+        "host_info": [({}, {**INFO, "backups": None})],
+        "preflight": [({}, {})],
+        "cluster_plan": [({}, DECIDED)],
+        "credentials_plan": [({}, {"folder": str(folder / "credentials"), "kept": {}})],
+        "stack_lock": [({}, {"others_worked": False})],
+        "_credentials_export": [({}, {})],
+        "_volume_backup": [(second, {"failed": True, "msg": "no route"}), ({}, {"report": []})],
+    }
+    stage = Stage(folder, {f"{OURS}.{name}": rows for name, rows in answers.items()})
+    (stage.swarm / "roles").unlink()
+    shutil.copytree(PROJECT / "roles", stage.swarm / "roles")
+    given = {"host": "{{ inventory_hostname }}", "password": "{{ volume_backup_password }}"}
+    for step in ("main", "remove"):
+        tasks = [{f"{OURS}._volume_backup": {"step": step, **given}}]
+        (stage.swarm / f"roles/volume_backup/tasks/{step}.yml").write_text(json.dumps(tasks))
+    return stage
+
+
+@pytest.mark.extended
+def test_a_failed_node_undoes_all_and_the_next_run_has_the_same_password(tmp_path):
+    stage = staged(tmp_path)
+    (tmp_path / "password").write_text("of the vault")
+    words = ("add_backups.yml", "-e", "repository=/mnt/b", "--vault-password-file=password")
+    hosts = {"m1": {"ansible_host": "192.0.2.1"}, "w1": {"ansible_host": "192.0.2.2"}}
+    vault = stage.inventory.parent / "group_vars/all/00-backups.yml"
+
+    done = stage.play(*words, hosts=hosts)
+    removed = {one["host"] for one in done.calls if one["args"].get("step") == "remove"}
+    assert (done.code, removed, vault.exists()) == (2, set(hosts), False), done.output
+    assert not done.of("_credentials_export")
+    texts = set()
+    for _run in range(2):
+        done = stage.play(*words, "-vvv", hosts=hosts)
+        assert done.code == 0, done.output
+        texts.add(vault.read_text())
+    (password,) = {c["args"]["password"] for c in done.calls if c["args"].get("step") == "main"}
+    assert len(texts) == 1
+    assert password not in done.output + vault.read_text()

@@ -76,6 +76,7 @@ def restored(folder, staged):
     volume |= {"running": ["id"], "eligible": ["id"], "driver": "local", "remote": False}
     snapshot = {"id": "a" * 64, "volume": "data", "host": "m1", "time": 1, "used": 1}
     listed = {"volumes": {"data": {**volume, "create": None}}, "snapshots": [snapshot]}
+    listed |= {"founded": 0, "active": {}}
     answers = {
         "host_info": [({}, {**INFO, "hostname": "m1", "stacks": stacks})],
         "preflight": [({}, {})],

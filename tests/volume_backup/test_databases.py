@@ -153,7 +153,8 @@ GRANT ALL ON blog.* TO app; GRANT ALL ON `b-2`.* TO app"""
 TABLES = """USE blog; CREATE TABLE notes (text TEXT, raw BLOB) CHARSET utf8mb4;
 INSERT INTO notes VALUES ('🙂', 0x00ff0d0a);
 CREATE VIEW b AS SELECT * FROM notes; CREATE VIEW a AS SELECT * FROM b;
-CREATE PROCEDURE answer() SELECT 42; CREATE TABLE `b-2`.more ENGINE={} SELECT 7 AS n"""
+CREATE PROCEDURE answer() SELECT 42; CREATE TABLE `b-2`.more (n INT) ENGINE={};
+INSERT INTO `b-2`.more VALUES (7)"""
 
 
 @pytest.mark.extended

@@ -87,7 +87,9 @@ def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server)
     shop.store()
     blog.store()
     run_nightly_backup(server)
-    server.wipe()
+    for verb in ("wipe", "on"):
+        cluster().lab(verb, server.name)
+    server.run("test ! -e /etc/swarm-backup && touch /root/used")
     for site in (shop, blog):
         clone = site.clone(HOME / "clone")
         shutil.rmtree(site.folder)
