@@ -1,6 +1,6 @@
 ---
 release_summary: |
-  One command now adds a second application or staging.
+  A second application, staging, nightly backups and the move to a PostgreSQL with failover now take one command each.
   ``init`` prepares a laptop's Compose file for a server, and each release checks that the site responds.
 
   Your commands, variables, projects and backups keep working. To upgrade:
@@ -13,6 +13,7 @@ release_summary: |
   6. Add ``auto_pull: false`` to ``definition.yml``, so that a deploy upgrades no database.
   7. With Let's Encrypt, run ``monsterstack deploy --stack edge --tag NEW``.
   8. With the bundled PostgreSQL, run ``monsterstack deploy --stack postgres --tag NEW``, and add ``--data lost`` to your recovery steps.
+  9. With nightly backups, leave room on the nodes for a dump of each database. Without them, run ``monsterstack add-backups REPOSITORY``.
 
   ``docs/upgrading.md`` has the details, and the new rules that can reject a release.
 major_changes:

@@ -1,4 +1,4 @@
 ---
 minor_changes:
-  - With several stacks, ``apply`` reports a stack's failure at once, and the full cause at its end.
-  - A release's summary gives a server's inventory name if its host name differs.
+  - Output - with several stacks, ``apply`` reports a stack's failure at once, and the full cause at its end.
+  - Output - a release's summary gives a server's inventory name if its host name differs.
