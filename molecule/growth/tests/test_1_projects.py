@@ -42,10 +42,11 @@ def stacks():
 
 def test_init_and_apply_bring_the_shop_online(shop):
     # The credentials of an earlier run are of use only while its cluster exists.
-    if not cluster().specs():
+    node = cluster().managers[0]
+    if node.docker("info --format json")["Swarm"]["LocalNodeState"] == "inactive":
         shutil.rmtree(HOME, ignore_errors=True)
         shop.create()
-        shop.init(cluster().managers[0])
+        shop.init(node)
     shop.succeed("apply")
     shutil.copy(next(shop.folder.glob("credentials/**/edge_ca.pem")), CA)
     shop.succeed("export-credentials")

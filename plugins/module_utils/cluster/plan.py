@@ -403,7 +403,7 @@ def _check_roles(plan: Plan, nodes: Nodes) -> None:
 def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes, is_guest: bool) -> None:
     ours = {host.swarm.get("node_id"): host.name for host in hosts if not host.fresh}
     known = [entry["id"] for entry in plan.replace + plan.remove]
-    unlisted = []
+    unlisted: list[str] = []
     for node_id, node in nodes.items():
         name = ours.get(node_id, node["hostname"])
         if MAINTENANCE in (node.get("labels") or {}):
@@ -416,7 +416,7 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes, is_guest: boo
             if node.get("reachability") == "unreachable":
                 plan.notices.append(f"the other managers do not reach {name}.")
         elif is_guest and not plan.silent:
-            unlisted.append(name)
+            unlisted.append(str(name))
         elif node_id not in known and not plan.silent:
             state = "down" if node["status"] == "down" else node["status"]
             plan.notices.append(

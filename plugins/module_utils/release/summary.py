@@ -143,8 +143,8 @@ def release_summary(
             lines.append(f"    {service['message']}")
         elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and movable:
             lines.append(f"    all on {service['nodes'][0]}: rebalance.yml spreads its tasks")
-    used = {node for service in result["services"].values() for node in service["nodes"]}
-    aliases = [f"{own} is {n}" for n, own in zip(nodes, hostnames) if own != n and own in used]
+    busy = {node for service in result["services"].values() for node in service["nodes"]}
+    aliases = [f"{own} is {n}" for n, own in zip(nodes, hostnames) if own != n and own in busy]
     if aliases:
         lines.append(f"  in the inventory, {', '.join(aliases)}")
     if deployed and not dry:
