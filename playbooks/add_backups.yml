@@ -27,7 +27,15 @@
         path: "{{ inventory_dir }}/group_vars/all/00-backups.yml"
         key_file: "{{ sftp_key | default(omit) }}"
       register: __setup
+      no_log: true
       run_once: true
+
+    - name: Reject a setup that cannot work
+      monsterstack.swarm.say:
+        lines: "{{ __setup.problem }}"
+        refuse: true
+      run_once: true
+      when: __setup.problem is defined
 
     - name: Set up all nodes or none
       vars:

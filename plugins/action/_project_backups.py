@@ -11,10 +11,12 @@ from dataclasses import asdict, fields, replace
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
+
 from ..module_utils.engine.owners import CLUSTER
 from ..module_utils.engine.private_files import ensure
 from ..module_utils.model.postgres_proxy import POSTGRES
-from ..plugin_utils import _compat, backup_setup, encrypted_files, postgres, printing
+from ..plugin_utils import backup_setup, encrypted_files, postgres, printing
 from ..plugin_utils.backup_setup import FOR_POSTGRES, PREFIX, Settings
 from ..plugin_utils.context import Context
 from ..plugin_utils.controller_action import ControllerAction
@@ -41,12 +43,13 @@ class ActionModule(ControllerAction):
         try:
             if args["store"] is None:
                 plan = self._plan(args["repository"], args["key_file"], path)
-                return {"changed": False, "_ansible_no_log": True, **plan}
+                return {"changed": False, **plan}
             ensure(path, args["store"], self._task.check_mode)
             if not self._task.check_mode:
                 self._pending.unlink(missing_ok=True)
         except (OSError, ValueError) as problem:
-            return printing.refuse(self, f"The backups were not set up: {problem}")
+            text = f"The backups were not set up: {problem}"
+            return printing.refuse(self, text) if args["store"] else {"problem": text}
         verb = "would get" if self._task.check_mode else "now has"
         printing.say(self._display, f"{path} {verb} the repository, its login and its password.")
         return {"changed": True}
@@ -93,9 +96,10 @@ class ActionModule(ControllerAction):
         encrypted_files.check_place(path)
 
     def _ask(self, name: str) -> str:
-        options = {"prompt": name, "echo": False}
-        answer = _compat.run_action(self, "ansible.builtin.pause", options, self._templar)
-        return str(answer.get("user_input", ""))
+        try:
+            return str(self._display.prompt_until(f"{name} (hidden):", private=True).decode())
+        except (AnsiblePromptInterrupt, AnsiblePromptNoninteractive):
+            return ""
 
     def _advice(self, new: dict[str, Any]) -> list[str]:
         context = self._context

@@ -10,6 +10,7 @@ short_description: "[PRIVATE] Add a backup repository and its login to the proje
 description:
   - Returns the C(settings) for the role C(volume_backup), the encrypted text of the C(vault) file,
     and C(advice). The text is empty if the inventory already has this repository.
+  - That call needs C(no_log), so it returns a C(problem) instead of failing.
   - A new password waits in the credentials folder until that text is stored.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private

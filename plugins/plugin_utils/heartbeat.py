@@ -120,7 +120,8 @@ class CallbackModule(CallbackBase):
         progress.set_status(host.get_name(), "")
         # Ansible's prompt switches the terminal to raw mode.
         action = task.action.rpartition(".")[2]
-        if not (action == "_project_files" or (action == "pause" and "prompt" in task.args)):
+        asks = action in ("_project_files", "_project_backups")
+        if not (asks or (action == "pause" and "prompt" in task.args)):
             self._heartbeat.running[host.get_name()] = (self._title, time.monotonic())
 
     def v2_runner_on_ok(self, result: Any) -> None:
