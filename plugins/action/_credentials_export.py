@@ -69,7 +69,8 @@ class ActionModule(ControllerAction):
         except (OSError, ValueError) as problem:
             return printing.refuse(self, f"The credentials were not exported: {problem}")
         verb = "would get" if dry else "now has"
-        lines = [] if added else [f"{path} needs no change."]
+        unchanged = f"{path} needs no change." if vault else "The inventory has the credentials."
+        lines = [] if added else [unchanged]
         lines += [f"{file} {verb} {', '.join(names)}." for file, (_text, names) in changes.items()]
         if changes.keys() - {path}:
             lines.append("Releases read the vault's copies, not these files on the disk.")

@@ -40,6 +40,8 @@ from ..plugin_utils.subcommand_advice import reworded
 from ..plugin_utils.subcommands import Invocation
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
+# These actions run as a manager for its variables, but write only the project's files.
+ON_CONTROLLER = ("_project_add", "_project_backups", "_project_staging", "_credentials_export")
 
 
 class Concise(heartbeat.CallbackModule):
@@ -89,7 +91,8 @@ class Concise(heartbeat.CallbackModule):
         elif answer.get("changed") and not self._quiet:
             verb = "would change" if result.task.check_mode else "changed"
             title = heartbeat.short_title(result.task)
-            self._changed.setdefault(f"{title}: {verb}", []).append(host)
+            place = "localhost" if action in ON_CONTROLLER else host
+            self._changed.setdefault(f"{title}: {verb}", []).append(place)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         super().v2_runner_on_failed(result, ignore_errors)

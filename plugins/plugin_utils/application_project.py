@@ -273,7 +273,8 @@ def state(folder: Path, stack: str) -> tuple[list[str], list[Finding]]:
         app = Application(listed_files(home / FILE), values, None, written.get("profiles", ()))
         routes = [one for one in written.get("routes", ()) if one.get("edge_only") == "true"]
         closed = [f"{route['service']}:{route['port']}" for route in routes]
-        return [public_ports(app, closed)], list(example_env.known_passwords(app))
+        findings = [*example_env.known_passwords(app), *example_env.built_in(app)]
+        return [public_ports(app, closed)], findings
     return [], []
 
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from ..module_utils.model.findings import Finding, warning
 from ..module_utils.model.stack_schema import as_list, as_mapping
 from .application_model import Application, Service
+from .env_files import is_kept_from_git
 
 _WORDS = ("example", "sample", "template", "dist")
 _SECRET = re.compile(
@@ -81,6 +82,18 @@ def unused_example(application: Application) -> Iterator[Finding]:
     if is_built and is_missing and (example := example_of(file)):
         remedy = "If the application needs its settings, copy it, and name it under `env_file`."
         yield warning(str(example), "there is no .env beside this example", remedy)
+
+
+def built_in(application: Application) -> Iterator[Finding]:
+    """Report a .env that an image gets and a clone lacks. The application may read that copy."""
+    text = (
+        "git ignores it, but the Dockerfile copies it: the image has its secrets, and a clone "
+        "builds an image without it"
+    )
+    remedy = "List it in .dockerignore. If the application reads it, pass it with `env_file`."
+    for path in sorted({f for one in application.services.values() for f in one.copied_files}):
+        if path.is_file() and is_kept_from_git(path, path.parent):
+            yield warning(str(path), text, remedy)
 
 
 def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, str]:

@@ -134,8 +134,11 @@ class Shop(Repository):
         }
 
     def init(self, node):
-        """Run `init`, and add the lab's key, mirror and heartbeat."""
-        self.succeed("init", ".", "--host", f"ops@{node.address}", "--domain", self.domain)
+        """Run `init`, follow its warning, and add the lab's key, mirror and heartbeat."""
+        run = self.succeed("init", ".", "--host", f"ops@{node.address}", "--domain", self.domain)
+        assert f"[WARNING]: {self.folder.resolve()}/.env:" in run.output
+        with (self.folder / ".dockerignore").open("a") as file:
+            file.write(".env\n")
         lab = cluster().inventory / "group_vars/all"
         shutil.copytree(lab, self.folder / VARIABLES / "lab")
 

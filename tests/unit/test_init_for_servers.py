@@ -372,6 +372,17 @@ def test_the_passwords_of_the_example_are_named_and_not_printed(tmp_path):
     assert (tmp_path / ".env").read_text() == own
 
 
+@pytest.mark.parametrize(
+    ("lists", "count"), [([".gitignore"], 1), ([".gitignore", ".dockerignore"], 0), ([], 0)]
+)
+def test_a_dotenv_that_only_this_copy_builds_into_the_image_is_reported(tmp_path, lists, count):
+    files = {"Dockerfile": "FROM scratch\nCOPY . /app", ".env": "A=1\n"}
+    files["compose.yml"] = compose(web={"build": ".", "ports": ["81:81"]})
+    Site(tmp_path, files | dict.fromkeys(lists, ".env\n"))
+    found = application_project.state(tmp_path, "blog")[1]
+    assert [one.where for one in found] == [str(tmp_path / ".env")] * count
+
+
 def test_every_context_with_the_secrets_ignores_them(tmp_path):
     files = {
         "compose.prod.yml": compose(web={"build": "app", "ports": ["81:81"]}),

@@ -131,6 +131,8 @@ def test_staging_gets_its_own_values_and_data(shop, staging):
     own, production = variables(f"{STAGING}_web"), variables("shop_web")
     for name in ("SECRET_KEY", "DATABASE_URL", "ALLOWED_HOSTS"):
         assert own[name] not in ("", production[name])
+    listing = f"docker exec $(docker ps -qf name={STAGING}_web) ls -A"
+    assert ".env" not in cluster().managers[0].run(listing).split()
     staging.store()
     assert not staging.stored() & shop.stored()
 
