@@ -115,7 +115,10 @@ class ActionModule(ControllerAction):
         # What the inventory says is evaluated only when nothing that was typed is bad.
         unknown = sorted(set(typed) - set(words) - set(others))
         try:
-            listed = [one.name for one in listed_stacks(task_vars, self._templar)]
+            entries = listed_stacks(task_vars, self._templar)
+            if "add_staging.yml" in (run or ()):  # an instance cannot have staging of its own
+                entries = [one for one in entries if one.name == one.folder]
+            listed = [one.name for one in entries]
             # A run from the cluster's record goes on without a definition; preflight says so.
             recorded = bool(task_vars.get("survey_from_record"))
             judging = args["reads_stack"] and not recorded

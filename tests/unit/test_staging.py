@@ -182,6 +182,7 @@ def test_staging_gets_its_own_host_and_none_of_productions_secrets(tmp_path):
     }
     write(tmp_path, plan(tmp_path, files, domain="blog.test"))
     assert "production\n" not in run(tmp_path, "add-staging", "try.test")
+    assert "changed=1" not in run(tmp_path, "add-staging", "try.test")
     found = rendered(tmp_path, "blog-staging")
     assert "production" not in json.dumps(found)
     environment = found["environment"]
