@@ -233,7 +233,10 @@ def around(
     copies = {os.path.relpath(file, folder): text for file, text in planned.items()}
     files |= {name: File(text.encode, 0o600) for name, text in copies.items()}
     ignored = [*IGNORED, *(f"/{name}" for name in copies if not name.startswith("../"))]
-    return Plan(files, ignored, lines, findings, _docker_ignored(folder, paths), stack)
+    docker_ignored = _docker_ignored(folder, paths)
+    if foreign := _foreign_env_files(folder, source, app):
+        docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
+    return Plan(files, ignored, lines, findings, docker_ignored, stack)
 
 
 def existing(folder: Path, stack: str) -> Plan:
@@ -333,6 +336,15 @@ def _docker_ignored(folder: Path, paths: Sequence[Path]) -> dict[Path, list[str]
             services = Application(files, profiles=["*"]).services.values()
             builds += [(s.context, s.dockerfile) for s in services if s.context and s.dockerfile]
     return build_contexts.missing_lines(folder, builds, IGNORED)
+
+
+def _foreign_env_files(folder: Path, source: Path, app: Application) -> list[str]:
+    """Return the lines that keep a subfolder's values out of the first application's images."""
+    file, services = folder / ".dockerignore", app.services.values()
+    if source == folder or not file.is_file() or any(one.context == folder for one in services):
+        return []
+    paths = {app.dotenv, *(path for one in services for path in one.env_files)}
+    return build_contexts.unignored(file, folder, [str(p) for p in paths if source in p.parents])
 
 
 def _reject_other_options(

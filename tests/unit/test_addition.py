@@ -92,6 +92,17 @@ def test_a_taken_name_or_host_is_rejected(home, stack, domain, problem):
         addition.in_project(home, home.root / "wiki", stack, Options(domain=domain), str)
 
 
+@pytest.mark.parametrize(("context", "is_ignored"), [(".", True), ("..", False)])
+def test_a_subfolders_values_stay_out_of_the_other_applications_images(home, context, is_ignored):
+    notes, file = home.root / "notes", home.root / ".dockerignore"
+    notes.mkdir()
+    file.touch()
+    (notes / context / "Dockerfile").write_text("FROM scratch")
+    (notes / "compose.yml").write_text(f"services: {{web: {{build: {context}, expose: [80]}}}}")
+    planned = addition.in_project(home, notes, "notes", Options(domain="notes.test"), str)
+    assert ("/notes/.env" in planned.docker_ignored[file]) == is_ignored
+
+
 def test_a_project_of_another_cluster_gets_no_credentials(home, tmp_path):
     other = tmp_path / "other"
     other.mkdir()
