@@ -125,6 +125,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_backup_info:
       action_plugin: monsterstack.swarm._print_failure
+    _database_copy:
+      action_plugin: monsterstack.swarm.service_spread
     _volume_services:
       action_plugin: monsterstack.swarm.service_spread
     _project_owners:

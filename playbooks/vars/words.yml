@@ -49,6 +49,7 @@ playbooks:
   volume_backup.yml: runs the scheduled backup or a restore drill now, or lists the snapshots
   volume_restore.yml: restores a volume or a stack's volumes into the running cluster
   postgres.yml: lists, backs up, restores or drops the databases of the stack postgres
+  move_database.yml: stops the writers, and moves a Compose file's PostgreSQL into the stack postgres
   registry_prune.yml: removes images that no recorded release names from the registry
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
   restore.yml: restores a cluster from a backup onto empty machines
@@ -162,6 +163,7 @@ commands:
     suggests: {do: [list, backup, drill, switchover]}
     asks_if: {do: resync}
     reads_if: {do: ["", list]}
+  move_database.yml: {required: [from_service], asks: true}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
   recover_quorum.yml: {optional: [survivor], asks: true}
@@ -194,7 +196,7 @@ words:
        maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, postgres.yml, probe.yml,
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
-       volume_import.yml]
+       volume_import.yml, move_database.yml]
   stacks_dir:
     kind: path
     help: the folder that contains the stacks; by default the bundled ones
@@ -203,7 +205,7 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -213,7 +215,7 @@ words:
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       volume_restore.yml, volume_import.yml]
+       volume_restore.yml, volume_import.yml, move_database.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -481,6 +483,11 @@ words:
       for volume_backup.yml backup, list, drill or prune; for jobs.yml list, logs or run;
       for postgres.yml list, backup, drill, restore, restore_all, load, drop, switchover or resync
     playbooks: [jobs.yml, maintenance.yml, postgres.yml, volume_backup.yml]
+  from_service:
+    kind: name
+    scoped: true
+    help: the PostgreSQL service whose data moves, such as db
+    playbooks: [move_database.yml]
   on_database:
     kind: text
     asks: true

@@ -338,10 +338,19 @@ class ActionModule(ActionBase):
             self._register(**self._snapshot())  # the roles' inputs are derived from it
         self._register(survey_work=self._call(work_plan, roles=roles) if roles else {})
 
+    def _continues_move(self) -> bool:
+        """Return whether a deploy replaces a database, whose move may have stopped services."""
+        context = self._context
+        running = context.hosts.facts(context.hosts.primary)["stacks"][context.run.stack]
+        databases = context.stack.definition.databases.values()
+        is_due = any(one.get("replaces") in running["services"] for one in databases)
+        return is_due and context.values.get("survey_operation") == "rolling_update"
+
     def _groups(self) -> None:
         context = self._context
         run, values, hosts = context.run, context.values, context.hosts
-        if flag(values, "survey_started") and run.stack in context.cluster.stopped:
+        is_stopped = flag(values, "survey_started") and run.stack in context.cluster.stopped
+        if is_stopped and not self._continues_move():
             text = f"The stack {run.stack} is stopped. Start it first: "
             text += f"ansible-playbook playbooks/start.yml -e stack={run.stack}"
             raise RejectedError(printing.refuse(self, rejections("stack-stopped", [text])))

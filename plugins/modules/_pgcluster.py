@@ -46,7 +46,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.postgres import LONG_COMMANDS
 from ..module_utils.engine import progress
-from ..module_utils.engine.commands import run
+from ..module_utils.engine.commands import container_of, run
 from ..module_utils.model.postgres_proxy import MEMBER
 
 # The exit codes of pgcluster for a command that needs another member, and of timeout.
@@ -56,13 +56,6 @@ SECONDS = 180
 UNKNOWN_FIELD = re.compile(r"TypeError: Request\S* got an unexpected keyword argument '(\w+)'")
 UNKNOWN_COMMAND = "Give one of these commands"
 PROGRESS = "pgcluster: "
-
-
-def find_member(must_be_healthy: bool) -> str:
-    """Return the ID of this node's member, or an empty text."""
-    filters = [f"--filter=label=com.docker.swarm.service.name={MEMBER}"]
-    filters += ["--filter=health=healthy"] if must_be_healthy else []
-    return run(["timeout", "30", "docker", "ps", "--quiet", *filters])[1].partition("\n")[0]
 
 
 def run_reporting(program: list[str], request: str, dump: str) -> tuple[int, str, str]:
@@ -100,7 +93,7 @@ def main() -> None:
     params, command = module.params, module.params["command"]
     request = {"dry": module.check_mode, **params["request"]}
     code, output, errors = OTHER_MEMBER, "", ""
-    if container := find_member(must_be_healthy=command not in ("status", "leave")):
+    if container := container_of(MEMBER, must_be_healthy=command not in ("status", "leave")):
         enter = ["docker", "exec", "--interactive", container]
         if command in LONG_COMMANDS:
             program = [*enter, "pgcluster", command]

@@ -59,8 +59,8 @@ class Override:
     changes: list[Change] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
 
-    def text(self) -> str:
-        lines, opened = ["---", HEADING.rstrip()], set()
+    def text(self, heading: str = HEADING) -> str:
+        lines, opened = ["---", heading.rstrip()], set()
         for change in sorted(self.changes, key=lambda one: one.path[:-1]):
             *parents, key = change.path
             for depth, parent in enumerate(parents):
@@ -69,7 +69,7 @@ class Override:
                     lines.append(f"{'  ' * depth}{_key(parent)}:")
             tag = "" if not change.replaces else "!reset " if change.value == [] else "!override "
             indent, value = "  " * len(parents), json.dumps(change.value, ensure_ascii=False)
-            lines.append(f"{indent}# {' '.join(change.reason.split())}")
+            lines += [f"{indent}# {' '.join(change.reason.split())}"] if change.reason else []
             lines.append(f"{indent}{_key(key)}: {tag}{value}")
         return "\n".join([*lines, *([] if self.changes else ["services: {}"]), ""])
 

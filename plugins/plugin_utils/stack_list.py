@@ -25,7 +25,7 @@ def with_entry(inventory: Path, entry: Entry) -> tuple[Path, str]:
     written = _flow(entry)
     if len(found) == 1 and isinstance(node := found[0][1], yaml.SequenceNode) and node.value:
         file = found[0][0]
-        text = _inserted(texts[file], node, written)
+        text = inserted(texts[file], node, written)
         # Anchors and block scalars can move the insertion, so the result is read again.
         with suppress(yaml.YAMLError):
             before, after = (yaml.load(one, yaml.BaseLoader) for one in (texts[file], text))
@@ -50,7 +50,8 @@ def _flow(entry: Entry) -> str:
     return entry if ":" not in entry and yaml.safe_load(entry) == entry else json.dumps(entry)
 
 
-def _inserted(text: str, node: yaml.SequenceNode, written: str) -> str:
+def inserted(text: str, node: yaml.SequenceNode, written: str) -> str:
+    """Return YAML with one more entry in the list `node`, which must not be empty."""
     last = node.value[-1]
     if node.flow_style:
         end = last.end_mark.index

@@ -89,10 +89,14 @@ class Task:
         checked = Path(f"/proc/{self.pid}/root/tmp/healthy")
         return self.running and (self.service != "member" or os.path.exists(checked))
 
+    @property
+    def enter(self):
+        spaces = ("-m", "-u", "-i", "-n", "-p", "-r", "-w")
+        return ["nsenter", f"--target={self.pid}", *spaces, *CONFINED]
+
     def run(self, *command, text=""):
-        enter = ("nsenter", f"--target={self.pid}", "-m", "-u", "-i", "-n", "-p", "-r", "-w")
         return subprocess.run(
-            [*enter, *CONFINED, *command],
+            [*self.enter, *command],
             input=text,
             capture_output=True,
             text=True,

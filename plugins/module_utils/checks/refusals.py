@@ -289,6 +289,11 @@ def _teardown(asked: Asked) -> list[str]:
     return [f"This removes the stack {name}. To confirm, add -e confirm={name}"]
 
 
+def _move_database(asked: Asked) -> list[str]:
+    is_named = "from_service" in asked.typed
+    return [] if is_named else ["Name the PostgreSQL service: -e from_service=db."]
+
+
 def _volume_move(asked: Asked) -> list[str]:
     to = str(asked.typed.get("to"))
     if {"volume", "to"} - set(asked.typed):
@@ -372,6 +377,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "scale": _scale,
     "teardown": _teardown,
     "volume_import": _volume_import,
+    "move_database": _move_database,
     "volume_move": _volume_move,
     "volume_backup": _volume_backup,
     "volume_restore": _volume_restore,

@@ -37,6 +37,13 @@ def run(
     return done.returncode, done.stdout, done.stderr
 
 
+def container_of(service: str, must_be_healthy: bool = False) -> str:
+    """Return the ID of a service's container on this node, or an empty text."""
+    filters = [f"--filter=label=com.docker.swarm.service.name={service}"]
+    filters += ["--filter=health=healthy"] if must_be_healthy else []
+    return run(["timeout", "30", "docker", "ps", "--quiet", *filters])[1].partition("\n")[0]
+
+
 def follow(
     command: Sequence[str], read: Callable[[str], None], folder: str | None = None
 ) -> tuple[int, str]:

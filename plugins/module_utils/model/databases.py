@@ -12,7 +12,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from . import deferrals, objects, passwords, start_order
+from . import deferrals, objects, passwords, replaced, start_order
 from .findings import Finding, error
 from .postgres_proxy import MEMBERS_NETWORK, PORT, POSTGRES, PROXY, proxy_service
 from .stack_schema import as_list, as_mapping, networks_of
@@ -126,6 +126,9 @@ def check_document(
         if name in used
     ]
     for name, database in databases.items():
+        if (old := database.get("replaces")) in services:
+            remedy = "Leave it out with a profile, as move_database.yml does in its override file."
+            findings.append(error(f"{where}.{name}.replaces", f"the stack still has {old}", remedy))
         for service in database["services"]:
             if service not in services and service not in resting:
                 remedy = did_you_mean(service, services) or f"Use {', '.join(services)}."
@@ -141,6 +144,11 @@ def _proxy(databases: Databases) -> dict[str, Any]:
             labels[f"{SETTINGS_LABEL}.{name}.extensions"] = " ".join(sorted(map(str, extensions)))
         if connections := database.get("connections"):
             labels[f"{SETTINGS_LABEL}.{name}.connections"] = str(connections)
+        if service := database.get("replaces"):
+            labels[f"{replaced.LABEL}{service}"] = name
+    # Start scripts often wait for the old service by its name.
+    if aliases := sorted(replaced.replaced_in(labels)):
+        proxy["networks"][PROXY] = {"aliases": aliases}
     proxy["deploy"]["labels"] |= labels
     return proxy
 

@@ -267,6 +267,10 @@ SCHEMA = Key(
                         required=True,
                         each=TEXT,
                     ),
+                    "replaces": Key(
+                        "text",
+                        "the PostgreSQL service whose data a release moves in, if it still runs",
+                    ),
                     "extensions": Key(
                         "list", "extensions to create before the stack's jobs run", each=TEXT
                     ),

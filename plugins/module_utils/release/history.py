@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..engine.client import short_name
-from ..model import compose, mounts, stopped
+from ..model import compose, mounts, replaced, stopped
 from ..model.api import Api
 from ..model.compose_values import ComposeError
 from ..model.held import resumed
@@ -72,7 +72,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
     Each has {image, tag, digest, mode, replicas (None for global services), spec_hash, version,
     update_state, stopped, mounts (names of secrets and configs)}. One that mounts data also has
     {volumes (names by path), has_data (whether it can write)}. A stopped service is described as
-    it will be once started.
+    it will be once started. The database proxy may have {replaced}: see model/replaced.py.
     """
     state: dict[str, dict[str, Any]] = {}
     for service in services:
@@ -101,6 +101,8 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
             ],
             **_data_of(spec),
         }
+        if services_replaced := replaced.replaced_in(spec.get("Labels") or {}):
+            state[short_name(stack, spec["Name"])]["replaced"] = services_replaced
     return dict(sorted(state.items()))
 
 

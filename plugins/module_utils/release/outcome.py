@@ -166,6 +166,8 @@ class ReleaseOutcome:
         what = f"the job {names} did not complete" if step["job"] else f"{names} did not start"
         lines = [_headline(plan, what), *result.get("report", [comparison.redacted_error(result)])]
         changed = step.get("changed")
+        if move := plan.prepare.move:
+            changed = sorted({*(changed or ()), move.service, *move.writers})
         lines += [f"Updated by then: {', '.join(changed)}."] if changed else []
         lines.append("No other service was changed.")
         if step["made"] and not changed:  # the rollback removes them
@@ -186,6 +188,8 @@ class ReleaseOutcome:
 
     def rolls_back(self, plan: ReleasePlan) -> bool:
         """Whether the last good release is redeployed; Swarm rolls back only single services."""
+        if plan.prepare.move and plan.prepare.move.is_switched:
+            return False
         return self.deployed and not self.good and plan.current is not None
 
     def next_step(self, plan: ReleasePlan, after: FollowUp = FollowUp.NONE) -> FollowUp:
@@ -261,6 +265,8 @@ class ReleaseOutcome:
             lines = ["This run deployed nothing: the stack was like that before.", DOCTOR]
         elif plan.current is None:
             lines = ["There is no earlier release to roll back to, so the services stay.", RETRY]
+        elif not self.rolls_back(plan):
+            lines = ["The services stay, because the new database may have newer data.", RETRY]
         else:
             number = plan.current.number
             name = f"release {number} ({plan.current.tag})"

@@ -11,8 +11,10 @@ from ansible.module_utils.common.dict_transformations import dict_merge
 
 from ..model import compose, passwords, relay, routes
 from ..model.held import Hold
+from . import database_move
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
+from .database_move import Move
 from .manager_calls import STEP_FILE
 from .outage import OutagePlan
 
@@ -79,6 +81,7 @@ class Prepare:
     databases: bool  # they are created if they are missing
     restore_point: int  # this release's number if it may change them, else 0
     holds: dict[str, Any]  # each service's Hold while a node is down
+    move: Move | None = None
 
 
 @dataclass(frozen=True)
@@ -190,6 +193,7 @@ class _Phases:
         self.hooks = request.config.hooks if deploys else {}
         self.obstacles = comparison.obstacles if deploys else {}
         self.holds = holds if deploys else {}
+        self.move = next(iter(_moves(request, comparison)), None) if deploys else None
         self.paced = deploys and comparison.pace is not None
 
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
@@ -222,6 +226,7 @@ class _Phases:
             databases=databases,
             restore_point=(last.number or 0) + 1 if migrates else 0,
             holds={name: asdict(hold) for name, hold in self.holds.items()},
+            move=self.move,
         )
 
     def step(self, number: int, step: dict[str, Any]) -> dict[str, Any]:
@@ -257,11 +262,13 @@ class _Phases:
         existing = [name for name in comparison.services if name in request.state.versions]
         requests = _releases(request) and _has_routes(comparison)
         changed = [*comparison.with_action("new"), *comparison.with_action("changed")]
+        smoke = _smoke(request, comparison)
         return Verify(
             canary_timeout=request.canary_seconds + comparison.first_seconds if has_canary else 0,
             services=existing if request.dry else comparison.services,
             timeout=request.timeout or comparison.seconds_needed,
-            smoke=_smoke(request, comparison),
+            # During a move the edge serves the maintenance page.
+            smoke=smoke | {"edge": None} if smoke and self.move else smoke,
             requests_routes=requests,
             changed=changed if requests else [],
         )
@@ -310,7 +317,12 @@ def _lines(request: ReleaseRequest, comparison: Comparison, lint: LintResult) ->
     config = request.config
     title = f"Plan for release {config.tag} of the stack {config.name}:"
     lines = [title, *comparison.plan_lines, *lint.room] if comparison.deploy_needed else []
+    lines += [move.describe() for move in _moves(request, comparison)]
     return lines + (lint.errors if config.force else [])
+
+
+def _moves(request: ReleaseRequest, comparison: Comparison) -> list[Move]:
+    return database_move.due(request.config.name, comparison.compose, request.state.running)
 
 
 def compares_routes(request: ReleaseRequest) -> bool:
@@ -348,7 +360,13 @@ def _rejections(request: ReleaseRequest, comparison: Comparison) -> list[str]:
     config, state = request.config, request.state
     if request.purpose is Purpose.EVALUATE:
         return []
-    if request.locked and any(service.get("stopped") for service in state.running.values()):
+    if rejected := database_move.rejections(config, comparison.compose, state.running):
+        return rejected
+    # An interrupted move leaves its own services stopped.
+    moved = {name for move in _moves(request, comparison) for name in (move.service, *move.writers)}
+    if request.locked and any(
+        state.running[n].get("stopped") for n in state.running.keys() - moved
+    ):
         return [
             f"The stack {config.name} was stopped while this run waited for its lock, so nothing "
             "of it is released."

@@ -12,3 +12,7 @@
     break_when: [stack_provided is failed or stack_provided.lines is defined]
   delegate_to: "{{ item }}"
   register: stack_provided
+
+- name: Databases | Copy the data of the service that a database replaces
+  ansible.builtin.include_tasks: database_move.yml
+  when: __stack_database is truthy and not __stack_database.is_switched

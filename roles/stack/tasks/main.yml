@@ -95,6 +95,10 @@
       ansible.builtin.include_tasks: follow_up.yml
       when: stack_record.next | length > 0
   always:
+    - name: End the move of a database
+      ansible.builtin.include_tasks: database_end.yml
+      when: __stack_database is truthy
+
     - name: Run the hook after the release
       ansible.builtin.include_tasks: hook.yml
       vars:

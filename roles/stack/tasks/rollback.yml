@@ -3,6 +3,13 @@
 # deployed whole; what it used is kept until a release converges.
 - name: Rollback | To the last good release
   block:
+    # A rollback has no start order, and a writer may exit without its database.
+    - name: Rollback | Start the database that the bad release was to replace
+      ansible.builtin.include_tasks: start.yml
+      vars:
+        stack_services: ["{{ __stack_database.service }}"]
+      when: __stack_database is truthy
+
     - name: Rollback | Read the last good release
       monsterstack.swarm.stack_release:
         stack: "{{ stack_plan.work.stack }}"

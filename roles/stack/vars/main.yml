@@ -10,3 +10,6 @@ __stack_aborted: "{{ __stack_deployed is failed or __stack_watched.verdict | def
 __stack_move: "{{ __stack_move_plan.move }}"
 __stack_move_nodes: "{{ [__stack_move.sender, __stack_move.receiver] | select | unique }}"
 __stack_move_network: monsterstack-move
+
+# The Move of module_utils/release/database_move.py, if the release has one.
+__stack_database: "{{ stack_plan.work.prepare.move }}"

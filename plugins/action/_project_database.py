@@ -1,0 +1,178 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""_project_database: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ..module_utils.cluster.database_copy import BY_HAND, Database
+from ..module_utils.model.databases import full_name
+from ..module_utils.model.definition import FILE
+from ..module_utils.model.hosts import inventory_labels
+from ..module_utils.model.postgres_proxy import POSTGRES
+from ..module_utils.model.stack_definition import Definition
+from ..plugin_utils import database_files, further_run, printing, project, stack_list
+from ..plugin_utils.application_model import Application
+from ..plugin_utils.application_project import listed_files
+from ..plugin_utils.context import Context
+from ..plugin_utils.controller_action import ControllerAction
+from ..plugin_utils.database_files import Replacement
+from ..plugin_utils.projects import Projects
+from ..plugin_utils.stack_files import defined
+from ..plugin_utils.stack_reader import read_stack
+
+SPEC: dict[str, Any] = {
+    "service": {"type": "str", "required": True},
+    "found": {"type": "dict", "required": True},
+    "state": {"type": "str", "choices": ["moved", "reverted"], "default": "moved"},
+}
+
+
+class ActionModule(ControllerAction):
+    """Write the files on the controller, and start the runs that release them."""
+
+    spec = SPEC
+
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        context = self._context = Context(self._loader, self._templar, task_vars)
+        self._service, self._stack = args["service"], context.run.stack
+        self._definition = Path(context.stack.folder, FILE)
+        self._saved = printing.run_file(FILE)
+        self._stacks = context.hosts.facts(context.hosts.primary).get("stacks") or {}
+        found = {n: Database(**r["database"]) for n, r in args["found"].items() if "database" in r}
+        try:
+            if args["state"] == "reverted":
+                return printing.refuse(self, self._revert(is_running=bool(found)))
+            return self._move(found)
+        except (AnsibleError, OSError, ValueError) as problem:
+            return printing.refuse(self, str(problem))
+
+    def _move(self, found: Mapping[str, Database]) -> dict[str, Any]:
+        service, stack, dry = self._service, self._stack, self._task.check_mode
+        databases = self._context.stack.definition.databases
+        key = next((key for key, one in databases.items() if one.get("replaces") == service), "")
+        services = self._stacks.get(stack, {}).get("services", {})
+        if key and service not in services:
+            text = f"{service}: the database {full_name(stack, key)} has replaced it already."
+            return printing.say(self._display, text) | {"is_moved": True}
+        if not key and len(found) != 1:
+            raise ValueError(
+                f"service {service}: the stack {stack} must run exactly one task of it. Name its "
+                f"PostgreSQL service. It has: {', '.join(sorted(services)) or 'no services'}."
+            )
+        further_run.check_options()
+        new = Replacement(service, key) if key else Replacement.of(service, list(databases))
+        files = {} if key else self._files(new, *next(iter(found.items())))
+        for path, text in files.items():
+            self._write(path, text)
+        for text in (text for database in found.values() for text in database.warnings()):
+            printing.say(self._display, f"[WARNING]: service {service}: {text}", quoted=True)
+        if not (dry or self._release()):
+            return {"changed": True, "is_moved": False}
+        lines = [
+            f"{service}: its data {'would move' if dry else 'has moved'} into the database "
+            f"{full_name(stack, new.key)}. The old volume is kept.",
+            *([] if dry or key else ["Commit the changed files: every later deploy needs them."]),
+            *(f"The stack {name} has the same files, and moves with its next release."
+              for name in self._other_instances()),
+        ]  # fmt: skip
+        return printing.say(self._display, lines) | {"changed": True, "is_moved": True}
+
+    def _other_instances(self) -> list[str]:
+        context = self._context
+        return [
+            name
+            for name in context.listed
+            if name != self._stack
+            and self._service in self._stacks.get(name, {}).get("services", ())
+            and context.locate(name)["folder"] == context.stack.folder
+        ]
+
+    def _files(self, new: Replacement, node: str, database: Database) -> dict[Path, str]:
+        """Return the texts to write, with the definition last. Raises ValueError."""
+        context, paths = self._context, listed_files(self._definition)
+        templar, keys = context.values.templar, ("dialect", "profiles")
+        own = Definition.of(
+            defined(self._loader, templar, str(self._definition), keys) if paths else {}
+        )
+        if not own.is_compose:
+            raise ValueError(
+                f"{self._definition}: this needs `files` and `dialect: compose`. {BY_HAND}"
+            )
+        files, override = self._inventory(node), self._definition.with_name(new.file)
+        if override.exists():
+            printing.say(self._display, f"kept {os.path.relpath(override)}")
+        else:
+            plain = read_stack(
+                self._loader, templar, context.locate(self._stack), context.stack.tag
+            )
+            application = Application(paths, profiles=own.profiles)
+            if self._service not in application.services:
+                raise ValueError(
+                    f"service {self._service}: the Compose files lack it. Put it back."
+                )
+            files[override] = new.override(application, plain)
+        clients = new.clients(files.get(override) or override.read_text("utf-8"))
+        printing.say(self._display, f"These services stop for the copy: {', '.join(clients)}.")
+        text = self._definition.read_bytes()
+        self._saved.write_bytes(text)
+        return files | {
+            self._definition: new.definition(text.decode(), clients, database.extensions)
+        }
+
+    def _inventory(self, node: str) -> dict[Path, str]:
+        """Return the inventory's files with the stack postgres. Raises ValueError."""
+        context = self._context
+        inventory, files = Path(context.values["inventory_dir"]), {}
+        if not Projects(context).is_guest:
+            labels = {
+                name: inventory_labels(
+                    {"node_labels": context.values.of_host(name).get("node_labels")}
+                )
+                for name in context.run.nodes
+            }
+            files = database_files.member_labels(inventory, labels, context.run.managers, node)
+        elif POSTGRES not in self._stacks:
+            raise ValueError(
+                "stack postgres: only the project that owns the cluster can add it. Do that there "
+                'first: "Set it up by hand" in docs/postgres.md.'
+            )
+        if POSTGRES not in context.listed:
+            files.update([stack_list.with_entry(inventory, POSTGRES)])
+        return files
+
+    def _write(self, path: Path, text: str) -> None:
+        verb, write = ("change", project.rewrite) if path.exists() else ("create", project.create)
+        if not self._task.check_mode:
+            write(path, project.File(text.encode))
+        done = f"would {verb}" if self._task.check_mode else f"{verb}d"
+        printing.say(self._display, f"{done} {os.path.relpath(path)}")
+
+    def _release(self) -> bool:
+        """Release PostgreSQL, and then the stack with the images that it runs."""
+        run = partial(further_run.run, show=partial(printing.say, self._display, quoted=True))
+        if not (Projects(self._context).is_guest or run("site", stack=POSTGRES)):
+            return False
+        return run("rolling_update", stack=self._stack, build="false", pull="false", probe="false")
+
+    def _revert(self, is_running: bool) -> list[str]:
+        """Restore the definition if the old service runs, and return the message."""
+        again = f"ansible-playbook playbooks/move_database.yml -e from_service={self._service}"
+        if not (is_running and self._saved.exists()):
+            return [f"The move is not complete. Fix the cause above, and continue with: {again}"]
+        project.rewrite(self._definition, project.File(self._saved.read_bytes))
+        new = Replacement.of(self._service, list(self._context.stack.definition.databases))
+        return [
+            f"The move failed. The stack {self._stack} keeps its service {self._service}, and "
+            f"{FILE} is as it was.",
+            f"The next try uses {os.path.relpath(self._definition.with_name(new.file))} again, so "
+            "you can correct the variables there.",
+            f"Fix the cause above, and run: {again}",
+        ]

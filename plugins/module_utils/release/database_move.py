@@ -1,0 +1,107 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide whether a release moves a service's data into the stack postgres.
+
+The proxy's labels name the services that databases replace. A move is due while such a service
+still exists, and the release that completes the move removes that service.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from ..model.api import Api
+from ..model.databases import full_name
+from ..model.postgres_proxy import PROXY
+from ..model.relay import labels_of
+from ..model.replaced import replaced_in
+from ..model.stack_schema import as_list, as_mapping, source_of
+from .config import StackConfig
+
+Running = Mapping[str, Api]  # history.running_state
+
+
+@dataclass(frozen=True)
+class Move:
+    """The data of `service` goes into `database`, while the `writers` are stopped.
+
+    With `is_switched`, an interrupted release has given a writer the new database. That one may
+    have newer data, so the release neither copies again nor returns to the old one.
+    """
+
+    service: str
+    database: str
+    writers: list[str]
+    is_switched: bool = False
+
+    def describe(self) -> str:
+        if self.is_switched:
+            return f"{self.service}: its data is in {self.database}; this release ends that move."
+        return (
+            f"{self.service}: its data moves into the database {self.database}, and its volume is "
+            f"kept. Stopped meanwhile: {', '.join(self.writers) or 'nothing else'}."
+        )
+
+
+def due(stack: str, document: Api, running: Running) -> list[Move]:
+    """Return the moves that the release of a stack file needs."""
+    services, moves = as_mapping(document.get("services")), []
+    for service, key in replaced_in(labels_of(services.get(PROXY) or {})).items():
+        if service not in running:
+            continue
+        database = full_name(stack, key)
+        users = [
+            name
+            for name, body in services.items()
+            if f"{key}_url" in map(source_of, as_list(body.get("secrets")))
+        ]
+        writers = sorted(set(users) & set(running))
+        is_switched = service in _switched(stack, document, running)
+        moves.append(Move(service, database, writers, is_switched))
+    return moves
+
+
+def _uses(service: Api, database: str) -> bool:
+    return any(name.startswith(f"{database}_url_") for name in service.get("mounts", ()))
+
+
+def _switched(stack: str, document: Api, running: Running) -> dict[str, str]:
+    """Return the databases that services use already, by the service that each has replaced."""
+    # The document has no jobs. One that was left behind has only changed a copy that nobody uses.
+    services = [running[name] for name in as_mapping(document.get("services")) if name in running]
+    return {
+        service: full_name(stack, key)
+        for service, key in running.get(PROXY, {}).get("replaced", {}).items()
+        if any(_uses(one, full_name(stack, key)) for one in services)
+    }
+
+
+def rejections(config: StackConfig, document: Api, running: Running) -> list[str]:
+    """Reject a return to a database that has moved, and a move that the run cannot make."""
+    stack = config.name
+    found = [
+        f"{service}: its data has moved into the database {database}, and this release would "
+        "return to the outdated volume. Pull the commit with that move, or choose a later release. "
+        'To go back on purpose, see "Move in from a container" in docs/postgres.md.'
+        for service, database in _switched(stack, document, running).items()
+        if service in as_mapping(document.get("services")) and not config.force
+    ]
+    moves = due(stack, document, running)
+    names = ", ".join(move.service for move in moves)
+    if moves and (config.recorded or config.keep_images):
+        found.append(
+            f"{names}: this release replaces it, so its data must move first: ansible-playbook "
+            f"playbooks/move_database.yml -e from_service={moves[0].service}"
+        )
+    elif len(moves) > 1:
+        found.append(f"{names}: a release moves one database. Release each move's commit in turn.")
+    for move in (one for one in moves if one.is_switched and not config.force):
+        behind = [name for name in move.writers if not _uses(running[name], move.database)]
+        if started := [name for name in behind if not running[name]["stopped"]]:
+            found.append(
+                f"{', '.join(started)}: started on {move.service} after an interrupted move, while "
+                f"other services use {move.database}. Both databases may have new data. Stop "
+                f"{', '.join(started)}, save what was written to {move.service}, and run this again."
+            )
+    return found

@@ -1,0 +1,78 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _database_copy
+short_description: "[PRIVATE] Copy a PostgreSQL service's database into the stack postgres"
+description:
+  - Returns the facts of the service's C(database), or nothing if this node has no task of it.
+  - In check mode, it only validates the source and the target.
+extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
+options:
+  service:
+    description: The full name of the old service.
+    type: str
+    required: true
+  target:
+    description: The database to replace. Without it, the module only inspects the service.
+    type: str
+  lock_owner:
+    description: Filled in by the action plugin, and not used. The controller renews the locks.
+    type: dict
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+from dataclasses import asdict
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.cluster import database_copy
+from ..module_utils.cluster.database_copy import CopyError, Server
+from ..module_utils.engine import progress
+from ..module_utils.engine.commands import container_of
+from ..module_utils.model.postgres_proxy import MEMBER
+
+
+def server_of(service: str) -> Server | None:
+    container = container_of(service)
+    return Server(["docker", "exec", "--interactive", container]) if container else None
+
+
+def work(service: str, target: str | None, dry: bool) -> dict[str, object]:
+    if not (source := server_of(service)):
+        if target and not dry:
+            raise CopyError("its task has ended. Run this again when it is healthy.")
+        return {}
+    database = database_copy.inspect(source)
+    if not target:
+        return {"database": asdict(database)}
+    if not (member := server_of(MEMBER)):
+        raise CopyError(database_copy.NO_MEMBER)
+    database_copy.check_target(database, member)
+    lines = [] if dry else database_copy.copy(source, database, member, target, progress.event)
+    return {"changed": not dry, "database": asdict(database), "lines": lines}
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "service": {"type": "str", "required": True},
+            "target": {"type": "str"},
+            "lock_owner": {"type": "dict"},
+        },
+        supports_check_mode=True,
+    )
+    service = module.params["service"]
+    try:
+        module.exit_json(**work(service, module.params["target"], module.check_mode))
+    except CopyError as problem:
+        module.fail_json(msg=f"service {service}: {problem}")
+
+
+if __name__ == "__main__":
+    main()

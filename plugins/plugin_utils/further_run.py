@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run another playbook with this run's options, so that it reads the project's files anew."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from collections.abc import Callable
+
+from . import _compat
+
+_PROMPTS = ("ask_pass", "ask_vault_pass", "become_ask_pass")
+
+
+def check_options() -> None:
+    """Raise ValueError if a further run would ask for a password, as it has no terminal."""
+    asks = any(one.endswith("prompt") for one in _compat.cli_option("vault_ids") or ())
+    if asks or any(map(_compat.cli_option, _PROMPTS)):
+        raise ValueError(
+            "This command starts further runs, which cannot ask for a password. Name a file with "
+            "ANSIBLE_VAULT_PASSWORD_FILE or ANSIBLE_BECOME_PASSWORD_FILE in the environment."
+        )
+
+
+def run(playbook: str, show: Callable[[str], object], **variables: str) -> bool:
+    """Pass each line of the playbook's output to `show`, and return whether it succeeded."""
+    options = [word for word in sys.argv[1:] if word not in _compat.cli_option("args")]
+    command = [sys.executable, "-P", "-m", "ansible", "playbook", f"monsterstack.swarm.{playbook}"]
+    settings = {"ANSIBLE_STDOUT_CALLBACK": "monsterstack.swarm.concise", "PYTHONUNBUFFERED": "1"}
+    with subprocess.Popen(
+        [*command, *options, "-e", json.dumps(variables)],
+        env=os.environ | settings,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        errors="replace",
+    ) as process:
+        for line in process.stdout or ():
+            show(line.rstrip())
+    return process.returncode == 0
