@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/move_database.yml -e from_service=db [-e stack=shop]: replaces a PostgreSQL service with a
-# database of the stack postgres. The release moves the data: see roles/stack/tasks/database_move.yml.
+# database of the stack postgres. The release moves the data: see database_move.yml of the role stack.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:

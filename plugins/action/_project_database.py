@@ -28,6 +28,7 @@ from ..plugin_utils.projects import Projects
 from ..plugin_utils.stack_files import defined
 from ..plugin_utils.stack_reader import read_stack
 
+EXPORTED = "group_vars/all/00-credentials.yml"
 SPEC: dict[str, Any] = {
     "service": {"type": "str", "required": True},
     "found": {"type": "dict", "required": True},
@@ -158,8 +159,13 @@ class ActionModule(ControllerAction):
     def _release(self) -> bool:
         """Release PostgreSQL, and then the stack with the images that it runs."""
         run = partial(further_run.run, show=partial(printing.say, self._display, quoted=True))
-        if not (Projects(self._context).is_guest or run("site", stack=POSTGRES)):
-            return False
+        if not Projects(self._context).is_guest:
+            if not run("site", stack=POSTGRES):
+                return False
+            # A recovery from git needs the key of PostgreSQL's backups.
+            exported = Path(self._context.values["inventory_dir"], EXPORTED)
+            if exported.exists() and not run("export_credentials", stack=POSTGRES):
+                return False
         return run("rolling_update", stack=self._stack, build="false", pull="false", probe="false")
 
     def _revert(self, is_running: bool) -> list[str]:

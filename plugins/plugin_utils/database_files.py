@@ -111,7 +111,8 @@ class Replacement:
 
 def _keys(definition: str) -> dict[str, tuple[yaml.Node, yaml.SequenceNode]]:
     """Return the nodes of each key of a definition and of its value."""
-    top = {key.value: value for key, value in yaml.compose(definition).value}
+    root = yaml.compose(definition)
+    top = {key.value: value for key, value in root.value} if root else {}
     return {key.value: (key, value) for key, value in top[VARIABLE].value}
 
 

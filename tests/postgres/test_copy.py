@@ -91,6 +91,7 @@ def test_a_client_that_stays_connected_fails_the_copy(stack, source):
 
 
 @pytest.mark.parametrize("facts", [{"version": 99}, {"version": 17, "extensions": ["postgis"]}])
-def test_a_member_without_the_version_or_an_extension_is_rejected(stack, source, facts):
+@pytest.mark.usefixtures("source")
+def test_a_member_without_the_version_or_an_extension_is_rejected(stack, facts):
     with pytest.raises(database_copy.CopyError, match=r"99|postgis"):
         database_copy.check_target(database_copy.Database("a", **facts), server(stack.member))

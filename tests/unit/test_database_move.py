@@ -159,7 +159,9 @@ RELEASES = {
 
 @pytest.mark.parametrize(("files", "running", "given", "expected"), RELEASES.values(), ids=RELEASES)
 def test_no_release_takes_the_older_data(documents, files, running, given, expected):
-    rejected = database_move.rejections(StackConfig("shop", **given), documents[files], running)
+    rejected = database_move.rejections(
+        StackConfig("shop", "1", **given), documents[files], running
+    )
     assert bool(rejected) == (expected == "rejected")
     if not rejected:
         move = database_move.Move("db", "shop_main", ["web", "worker"], expected == "completes")

@@ -102,6 +102,6 @@ def rejections(config: StackConfig, document: Api, running: Running) -> list[str
             found.append(
                 f"{', '.join(started)}: started on {move.service} after an interrupted move, while "
                 f"other services use {move.database}. Both databases may have new data. Stop "
-                f"{', '.join(started)}, save what was written to {move.service}, and run this again."
+                f"{', '.join(started)}, save the new data of {move.service}, and run this again."
             )
     return found

@@ -23,4 +23,4 @@
 
 - name: Database page | Wait until the edge has read the routes
   ansible.builtin.wait_for:
-    timeout: "{{ 5 if __stack_page_set is changed else 0 }}"
+    timeout: "{{ stack_plan.request.config.cluster.edge.refresh_seconds + 2 if __stack_page_set is changed else 0 }}"

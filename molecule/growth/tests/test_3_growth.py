@@ -1,0 +1,144 @@
+"""The shop's database moves into PostgreSQL, two managers join, and a server loses power."""
+
+import contextlib
+import http.client
+import re
+import threading
+import uuid
+
+import pytest
+
+from tests.machines import postgres
+from tests.machines.cluster import cluster, note, until
+
+pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
+
+MOVE = ("move-database", "db", "--yes")
+OVERRIDE, DEFINITION = "stacks/shop/compose.postgres.yml", "stacks/shop/definition.yml"
+# The web service starts on the copy, and the worker then fails with its old login.
+FORGETS_THE_WORKER = """\
+services:
+  db: {profiles: [not-on-server]}
+  web: {environment: &new {DATABASE_URL: "${DATABASE_MAIN_URL}"}}
+  migrate: {environment: *new, depends_on: !reset []}
+  worker: {}
+"""
+
+
+@contextlib.contextmanager
+def orders(shop, node=None):
+    """Place an order each second, from before the block until one succeeds after it."""
+    done = threading.Event()
+
+    def place():
+        for _second in range(3600):
+            with contextlib.suppress(AssertionError, OSError, http.client.HTTPException):
+                shop.store(node)
+            if done.wait(1):
+                return
+
+    def wait_for_orders():
+        count = len(shop.acknowledged())
+        until(lambda: len(shop.acknowledged()) > count + 2, 420, "new orders")
+
+    client = threading.Thread(target=place)
+    client.start()
+    try:
+        wait_for_orders()
+        yield
+        wait_for_orders()
+    finally:
+        done.set()
+        client.join()
+    shop.assert_intact(node, 120)
+
+
+def services():
+    return set(cluster().managers[0].run("docker service ls --format {{.Name}}").split())
+
+
+def assert_working(shop):
+    order = shop.store()
+    until(lambda: shop.orders()[order], 120, "the worker's receipt")
+
+
+def test_a_dry_run_and_another_service_change_nothing(shop, blog):
+    assert shop.change_nothing(*MOVE, "--dry-run").changed
+    shop.change_nothing("move-database", "bd", "--yes", code=2)
+    blog.change_nothing(*MOVE, code=2)
+
+
+def test_a_failed_move_leaves_the_shop_on_its_old_database(shop, undo):
+    shop.write(OVERRIDE, FORGETS_THE_WORKER)
+    undo((shop.folder / OVERRIDE).unlink)
+    with orders(shop):
+        run = shop.run(*MOVE)
+        assert run.code == 2, run.output
+        assert_working(shop)
+    copied = "psql -At shop_main -c 'SELECT count(*) FROM orders_order'"
+    assert int(postgres.inside(postgres.primary(), postgres.MEMBER, copied)), run.output
+    assert services() & {"shop_db", "shop_postgres-proxy", "shop-maintenance"} == {"shop_db"}
+    assert not shop.git("diff", "HEAD", DEFINITION)
+
+
+def test_the_move_keeps_every_order_the_volume_and_the_compose_file(shop):
+    with orders(shop):
+        note("growth", "move-database", seconds=shop.succeed(*MOVE).seconds)
+        assert_working(shop)
+    assert "shop_db" not in services()
+    assert cluster().managers[0].run("cat /var/lib/docker/volumes/shop_db/_data/PG_VERSION")
+    assert not shop.git("diff", "HEAD", "compose.yml")
+    shop.commit("Move the database")
+    assert shop.change_nothing(*MOVE).changed == 0
+
+
+def test_a_rollback_and_an_outdated_clone_cannot_return_to_the_old_data(shop, tmp_path):
+    clone = shop.clone(tmp_path / "colleague")
+    clone.git("checkout", "HEAD~", "--", DEFINITION)
+    for run in (shop.change_nothing("rollback", code=2), clone.change_nothing("deploy", code=2)):
+        assert "shop_main" in run.errors
+
+
+def test_the_moved_database_has_backups_and_its_key_is_in_git(shop, tmp_path):
+    clone = shop.clone(tmp_path / "colleague")
+    clone.change_nothing("apply")
+    clone.succeed("postgres", "backup")
+    clone.succeed("postgres", "drill")
+
+
+def test_two_lines_of_the_inventory_give_three_managers_and_members(shop):
+    for node in cluster().managers[1:]:
+        line = f"    {node.name}: {{ansible_host: {node.address}, ansible_user: ops}}\n"
+        if line not in (shop.folder / "inventory/hosts.yml").read_text():
+            shop.edit("inventory/hosts.yml", "workers:", f"{line}workers:")
+        cluster().lab("on", node.name)
+    with orders(shop):
+        run = shop.succeed("apply")
+        postgres.wait_for_members()
+        shop.succeed("scale", "web=3")
+    shop.commit("Add two servers")
+    releases = {release["stack"]: release["services"] for release in run.result["releases"]}
+    for stack, service in (("postgres", "member"), ("shop", "postgres-proxy")):
+        assert releases[stack][service]["desired"] == 3, run.output
+    for node in cluster().managers:
+        assert node.get("/.well-known/edge-health", 80)[0] == 200
+
+
+def test_the_blog_still_deploys_from_its_own_repository(blog):
+    edition, text = f"edition-{uuid.uuid4().hex}", (blog.folder / "docker-compose.yml").read_text()
+    blog.write("docker-compose.yml", re.sub(r"edition-\w+", edition, text))
+    blog.succeed("deploy")
+    assert blog.browser(cluster().managers[2]).read() == (edition, blog.acknowledged())
+
+
+def test_a_power_loss_of_the_primary_loses_no_acknowledged_write(shop, blog, undo):
+    primary = postgres.primary()
+    undo(cluster().lab, "on", primary.name)
+    with orders(shop, postgres.others(primary)[0]):
+        blog.store()
+        cluster().lab("off", primary.name)
+    cluster().lab("on", primary.name)
+    postgres.wait_for_members()
+    for site in (shop, blog):
+        site.assert_intact(primary, 600)
+    assert_working(shop)
