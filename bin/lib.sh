@@ -183,6 +183,7 @@ _build_conda() (
   rm -rf "$1"
   RATTLER_CACHE_DIR=$CACHE_DIR/conda/packages python - "$@" <<'PYTHON' >&2 && touch "$1/complete"
 import asyncio
+import os
 import sys
 
 import rattler
@@ -195,5 +196,6 @@ async def install(prefix: str, specs: list[str]) -> None:
 
 
 asyncio.run(install(sys.argv[1], sys.argv[2:]))
+os._exit(0)  # rattler's threads can crash the interpreter while it shuts down
 PYTHON
 )

@@ -158,7 +158,9 @@ class ActionModule(ControllerAction):
 
     def _release(self) -> bool:
         """Release PostgreSQL, and then the stack with the images that it runs."""
-        run = partial(further_run.run, show=partial(printing.say, self._display, quoted=True))
+        show = partial(printing.say, self._display, quoted=True)
+        others = [*(self._context.values.get("other_variables") or ()), "from_service"]
+        run = partial(further_run.run, show=show, other_variables=others)
         if not Projects(self._context).is_guest:
             if not run("site", stack=POSTGRES):
                 return False

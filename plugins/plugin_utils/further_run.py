@@ -6,12 +6,15 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable
 
 from . import _compat
 
+# Only the outer run prints a recap.
+_RECAP = re.compile(r".* : \S*ok=\d+ .*changed=|\S*Finished in \d+ s")
 _PROMPTS = ("ask_pass", "ask_vault_pass", "become_ask_pass")
 
 
@@ -25,7 +28,7 @@ def check_options() -> None:
         )
 
 
-def run(playbook: str, show: Callable[[str], object], **variables: str) -> bool:
+def run(playbook: str, show: Callable[[str], object], **variables: object) -> bool:
     """Pass each line of the playbook's output to `show`, and return whether it succeeded."""
     options = [word for word in sys.argv[1:] if word not in _compat.cli_option("args")]
     command = [sys.executable, "-P", "-m", "ansible", "playbook", f"monsterstack.swarm.{playbook}"]
@@ -39,5 +42,6 @@ def run(playbook: str, show: Callable[[str], object], **variables: str) -> bool:
         errors="replace",
     ) as process:
         for line in process.stdout or ():
-            show(line.rstrip())
+            if not _RECAP.match(line):
+                show(line.rstrip())
     return process.returncode == 0

@@ -10,11 +10,16 @@ import pytest
 
 from tests.machines import postgres
 from tests.machines.cluster import cluster, note, until
+from tests.machines.growth import VARIABLES
 
 pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
 
 MOVE = ("move-database", "db", "--yes")
 OVERRIDE, DEFINITION = "stacks/shop/compose.postgres.yml", "stacks/shop/definition.yml"
+FROM_THE_MIRROR = """\
+postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"}
+postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
+"""
 # The web service starts on the copy, and the worker then fails with its old login.
 FORGETS_THE_WORKER = """\
 services:
@@ -63,6 +68,7 @@ def assert_working(shop):
 
 
 def test_a_dry_run_and_another_service_change_nothing(shop, blog):
+    shop.write(f"{VARIABLES}/lab/postgres.yml", FROM_THE_MIRROR)
     assert shop.change_nothing(*MOVE, "--dry-run").changed
     shop.change_nothing("move-database", "bd", "--yes", code=2)
     blog.change_nothing(*MOVE, code=2)
