@@ -23,7 +23,7 @@ def server():
 def backup_problems(shop):
     shop.run("doctor")
     findings = json.loads((shop.folder / "artifacts/doctor.json").read_text())["findings"]
-    return [one for one in findings if one["check"] == "backup-status" and one["level"] != "notice"]
+    return [one for one in findings if "backup" in str(one) and one["level"] != "notice"]
 
 
 def snapshots(server):
@@ -39,7 +39,7 @@ def run_nightly_backup(server):
 
 def test_the_doctor_warns_of_data_without_a_backup(shop):
     (found,) = backup_problems(shop)
-    assert found["level"] == "warning"
+    assert (found["level"], found["check"]) == ("warning", "backup-status")
     assert {"shop_db", "blog_db"} <= set(found["problem"].replace(",", "").split())
 
 

@@ -104,7 +104,8 @@ def check_unprotected(hosts: Mapping[str, Api], services: Sequence[Api]) -> list
     if not (data := sorted(names - SELF_BACKED_VOLUMES)):
         return []
     remedy = "Set one up: ansible-playbook playbooks/add_backups.yml -e repository=REPOSITORY"
-    return [warning("cluster", f"no scheduled backup has the data in {', '.join(data)}", remedy)]
+    problem = f"no scheduled backup has the data in {', '.join(data)}"
+    return [warning("cluster", problem, remedy, LEFT_OUT)]
 
 
 def ages(repository: Api, now: float) -> list[dict[str, str]]:
