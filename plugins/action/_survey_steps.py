@@ -341,7 +341,7 @@ class ActionModule(ActionBase):
     def _continues_move(self) -> bool:
         """Return whether a deploy replaces a database, whose move may have stopped services."""
         context = self._context
-        running = context.hosts.facts(context.hosts.primary)["stacks"][context.run.stack]
+        running = context.hosts.facts(context.hosts.plan["primary"])["stacks"][context.run.stack]
         databases = context.stack.definition.databases.values()
         is_due = any(one.get("replaces") in running["services"] for one in databases)
         return is_due and context.values.get("survey_operation") == "rolling_update"
