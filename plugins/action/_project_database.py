@@ -80,7 +80,7 @@ class ActionModule(ControllerAction):
         lines = [
             f"{service}: its data {'would move' if dry else 'has moved'} into the database "
             f"{full_name(stack, new.key)}. The old volume is kept.",
-            *([] if dry or key else ["Commit the changed files: every later deploy needs them."]),
+            *([] if dry else ["Commit the changed files: every later deploy needs them."]),
             *(f"The stack {name} has the same files, and moves with its next release."
               for name in self._other_instances()),
         ]  # fmt: skip
