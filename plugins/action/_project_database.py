@@ -21,6 +21,7 @@ from ..module_utils.model.stack_definition import Definition
 from ..plugin_utils import database_files, further_run, printing, project, stack_list
 from ..plugin_utils.application_model import Application
 from ..plugin_utils.application_project import listed_files
+from ..plugin_utils.backup_setup import FOR_POSTGRES, with_default_repository
 from ..plugin_utils.context import Context
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.database_files import Replacement
@@ -29,6 +30,10 @@ from ..plugin_utils.stack_files import defined
 from ..plugin_utils.stack_reader import read_stack
 
 EXPORTED = "group_vars/all/00-credentials.yml"
+NO_BACKUPS = (
+    "its data leaves the nightly backups, and the stack postgres has no repository. Set one up: "
+    '"Backups" in docs/postgres.md.'
+)
 SPEC: dict[str, Any] = {
     "service": {"type": "str", "required": True},
     "found": {"type": "dict", "required": True},
@@ -73,7 +78,8 @@ class ActionModule(ControllerAction):
         files = {} if key else self._files(new, *next(iter(found.items())))
         for path, text in files.items():
             self._write(path, text)
-        for text in (text for database in found.values() for text in database.warnings()):
+        warnings = [text for database in found.values() for text in database.warnings()]
+        for text in warnings + ([NO_BACKUPS] if self._loses_backups() else []):
             printing.say(self._display, f"[WARNING]: service {service}: {text}", quoted=True)
         if not (dry or self._release()):
             return {"changed": True, "is_moved": False}
@@ -85,6 +91,12 @@ class ActionModule(ControllerAction):
               for name in self._other_instances()),
         ]  # fmt: skip
         return printing.say(self._display, lines) | {"changed": True, "is_moved": True}
+
+    def _loses_backups(self) -> bool:
+        values = self._context.values
+        default = (values.get(FOR_POSTGRES) or {}).get("env", {})
+        env = with_default_repository(values.get("postgres_env") or {}, default)
+        return bool(values.get("volume_backup_repository") and not env.get("REPOSITORY"))
 
     def _other_instances(self) -> list[str]:
         context = self._context
