@@ -15,7 +15,7 @@ initdb --no-sync --auth=trust --encoding=UTF8 --username="$POSTGRES_USER" /data/
 exec postgres -D /data/old -c TimeZone=Asia/Tokyo -c DateStyle=German -c bytea_output=escape
 """
 MORE = """
-RESET ROLE;
+RESET ROLE; DROP PUBLICATION everything;
 CREATE TABLE "it's ""odd""; %s" (gone int, at timestamptz, f float8, b bytea, j json, i interval);
 ALTER TABLE "it's ""odd""; %s" DROP gone;
 INSERT INTO "it's ""odd""; %s" VALUES (now(), 0.1::float8 + 0.2, 'é', '"\\u0000"', '1 mon -3 s');
