@@ -4,6 +4,7 @@
   monsterstack.swarm._volume_services:
     state: started
     services: "{{ __plan.start }}"
+    first: "{{ __plan.first | default(omit) }}"
   register: __started
   delegate_to: "{{ survey_plan.primary }}"
   run_once: true

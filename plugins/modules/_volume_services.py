@@ -25,6 +25,11 @@ options:
     type: list
     elements: str
     default: []
+  first:
+    description: Those of them that start first, because the others connect to them.
+    type: list
+    elements: str
+    default: []
   timeout:
     description: Seconds to wait.
     type: int
@@ -76,7 +81,12 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     lines = [f"{name}: {'would be ' * module.check_mode}{state}" for name in changes]
     if module.check_mode:
         return {"changed": bool(changes), "services": list(changes), "lines": lines}
-    specs = {name: update(engine, f"/services/{name}", one) for name, one in changes.items()}
+    first = [name for name in changes if name in module.params["first"]]
+    specs = {name: update(engine, f"/services/{name}", changes[name]) for name in first}
+    for name, spec in specs.items():
+        until(functools.partial(starting, engine, name, drain.replicas_of({"Spec": spec})))
+    others = [name for name in changes if name not in first]
+    specs |= {name: update(engine, f"/services/{name}", changes[name]) for name in others}
     runs = job_runs.cancel(
         engine, services, module.params["services"] if state == "stopped" else ()
     )
@@ -100,6 +110,7 @@ def main() -> None:
         argument_spec={
             "state": {"type": "str", "choices": ["stopped", "started"], "required": True},
             "services": {"type": "list", "elements": "str", "default": []},
+            "first": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 300},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,

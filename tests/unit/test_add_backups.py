@@ -120,7 +120,7 @@ def test_an_empty_servers_snapshot_does_not_hide_the_good_one(case, chosen):
 
 
 def test_the_writers_stop_for_a_dump_and_start_after_an_interruption():
-    assert plan().stop == ["shop_db", "shop_web"]
+    assert (plan().stop, plan().first) == (["shop_db", "shop_web"], ["shop_db"])
     assert plan(is_dump=False).stop == ["shop_db"]
     resumed = plan(restored={"source": "old", "time": 300}, waits=True)
     assert (resumed.stop, resumed.start) == ([], ["shop_web"])

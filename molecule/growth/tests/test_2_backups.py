@@ -73,11 +73,14 @@ def test_a_second_run_changes_nothing_and_the_doctor_is_content(shop, bucket):
 @pytest.mark.parametrize("name", ["shop", "blog"])
 def test_one_command_restores_a_dump_and_keeps_the_old_data(request, name, server):
     site = request.getfixturevalue(name)
+    run_nightly_backup(server)
     site.send("after-the-backup")
+    inode = f"stat -c %i /var/lib/docker/volumes/{name}_db{{}}/_data"
+    old = server.run(inode.format("")).strip()
     site.succeed("volume", "restore", "db", "--stack", name)
     site.assert_intact(seconds=120)
     assert "after-the-backup" not in site.stored()
-    assert server.run(f"grep -rl after-the-backup /var/lib/docker/volumes/{name}_db.before.*")
+    assert old in server.run(inode.format(".before.*")).split()
     site.store()
     site.change_nothing("volume", "restore", "db", "--stack", name)
     site.assert_intact()

@@ -230,12 +230,13 @@ class Request:
 @dataclass
 class Plan:
     """`hosts`: the option `volumes` of volume_restore, by host. `remote`: volumes that other nodes
-    may have cached. `stop` and `start` are services."""
+    may have cached. `stop` and `start` are services, of which `first` are the databases."""
 
     hosts: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
     remote: list[str] = field(default_factory=list)
     stop: list[str] = field(default_factory=list)
     start: list[str] = field(default_factory=list)
+    first: list[str] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
     errors: list[str] = field(default_factory=list)
 
@@ -300,6 +301,7 @@ def plan(
             volume = {**own[name], "others": _others(path, volumes)}
             result.start += [s for one in (volume, *volume["others"]) for s in one["interrupted"]]
             if any(one.is_dump for one in copies[name]):
+                result.first += volume["services"]
                 result.start += [service for service, waits in request.active.items() if waits]
             _plan_volume(result, request, name, volume, nodes, copies[name])
         elif not by_id:
