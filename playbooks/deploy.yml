@@ -39,6 +39,19 @@
     release_probe: true
     release_pull: "{{ tag is not defined }}"
 
+# Also on a node without backups, because the owner may add them later.
+- name: Pass a second project's backup commands to the nodes
+  hosts: "{{ 'backup_commands_work' if 'backup_commands_work' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  tags: [stack]
+  tasks:
+    - name: Write the stack's before and after commands
+      monsterstack.swarm._text_files:
+        folders: {/etc/swarm-backup/stacks: "0700"}
+        secrets: "{{ {'/etc/swarm-backup/stacks/' ~ item ~ '.json': survey_backup_commands[inventory_hostname][item]} }}"
+      loop: "{{ survey_backup_commands[inventory_hostname] | list }}"
+
 - name: Report on the certificates
   hosts: "{{ 'edge_names_work' if 'edge_names_work' in groups
     else 'swarm_primary' if stack | default('') == 'edge' and 'swarm_primary' in groups else 'all:!all' }}"

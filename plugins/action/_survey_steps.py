@@ -383,6 +383,10 @@ class ActionModule(ActionBase):
         if records := projects.records():
             groups[hosts.plan["primary"]].append("owners_work")
             self._register(survey_owners=records)
+        if commands := projects.backup_commands():
+            for name in commands:
+                groups.setdefault(name, []).append("backup_commands_work")
+            self._register(survey_backup_commands=commands)
         done = not stacks and "needs_lock" not in (*own, *hosts.groups)
         self._result = {
             "groups": groups,

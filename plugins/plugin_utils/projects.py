@@ -10,6 +10,7 @@ from typing import Any
 
 from ..module_utils.checks import projects
 from ..module_utils.checks.projects import Ownership, Request
+from ..module_utils.cluster.backup_timers import outdated_commands
 from ..module_utils.cluster.credentials import in_use
 from ..module_utils.engine.lock import config_name
 from ..module_utils.model.check_names import skipped
@@ -96,6 +97,18 @@ class Projects:
             return {}
         wanted = projects.new_records(self._state, self._request)
         return {"wanted": wanted, "seen": dict(self._state.records)} if wanted else {}
+
+    def backup_commands(self) -> dict[str, dict[str, str]]:
+        """Return the commands that a guest's deploy must write, by node and stack.
+
+        The owner's site.yml writes only those of its own stacks.
+        """
+        context = self._context
+        if not (self.is_guest and self._values.get("survey_operation") == "rolling_update"):
+            return {}
+        files = {name: context.hosts.facts(name)["files"] for name in context.cluster.present}
+        found = {name: outdated_commands(files[name], context.cluster.backups) for name in files}
+        return {name: texts for name, texts in found.items() if texts}
 
     @property
     def is_guest(self) -> bool:

@@ -112,3 +112,14 @@ def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server)
     order = shop.store()
     shop.change_nothing("volume", "restore", "--stack", "shop")
     until(lambda: shop.orders()[order], 60, "the worker's receipt")
+
+
+def test_the_blogs_own_backup_command_reaches_the_server(blog, server, tmp_path, undo):
+    clone = blog.clone(tmp_path / "blog")
+    entry = "  backup: [{name: db, service: db, after: [touch, /tmp/saved]}]\n"
+    clone.edit("stacks/blog/definition.yml", "  routes:", f"{entry}  routes:")
+    undo(blog.succeed, "deploy")
+    assert clone.succeed("deploy").changed
+    assert clone.change_nothing("deploy").changed == 0
+    run_nightly_backup(server)
+    server.run("docker exec $(docker ps -q --filter name=blog_db) rm /tmp/saved")

@@ -53,6 +53,7 @@ RESULTS = (
     "survey_new_certificates",
     "survey_new_hosts",
     "survey_owners",
+    "survey_backup_commands",
     "survey_plan",
     "survey_together",
     "survey_work",

@@ -132,13 +132,7 @@ def plan(
     outdated = there.get(DONE) != sha256(digest) or there.get(CONFIG) != sha256(config)
     jobs = [job for job, schedule in timers.items() if schedule]
     outdated |= any(unit(job, "timer") in stopped for job in jobs)
-    # A file for each stack, because a run may be about one stack alone. No file means no commands.
-    texts = {name: _as_json(entries) for name, entries in wanted.stacks.items()}
-    stacks = {
-        name: text
-        for name, text in texts.items()
-        if there.get(f"{FOLDER}/stacks/{name}.json", sha256("[]")) != sha256(text)
-    }
+    stacks = outdated_commands(there, wanted.stacks)
     return {
         "work": outdated or bool(stacks),
         "outdated": outdated,
@@ -147,6 +141,19 @@ def plan(
         "jobs": jobs,
         "digest": digest,
         "stacks": stacks,
+    }
+
+
+def outdated_commands(
+    there: Mapping[str, str], stacks: Mapping[str, Sequence[object]]
+) -> dict[str, str]:
+    """Return the texts of the stacks' `backup` entries that differ from a node's, by stack."""
+    # A file for each stack, because a run may be about one stack alone. No file means no commands.
+    texts = {name: _as_json(entries) for name, entries in stacks.items()}
+    return {
+        name: text
+        for name, text in texts.items()
+        if there.get(f"{FOLDER}/stacks/{name}.json", sha256("[]")) != sha256(text)
     }
 
 
