@@ -35,7 +35,11 @@ def run(request: Request, project: Project) -> NoReturn:
         line = [] if project.root == Path.cwd() else ["cd", shlex.quote(str(project.root)), "&&"]
         click.echo(" ".join([*line, PLAYBOOK_PROGRAM, shlex.join(shown)]), err=True)
     os.chdir(project.root)
-    os.execve(program, [program, *arguments], {**os.environ, **settings})
+    command = [program, *arguments]
+    if sys.flags.ignore_environment:  # pipx starts its programs with -E
+        warnings = [f"-W{one}" for one in settings["PYTHONWARNINGS"].split(",") if one]
+        command = [sys.executable, "-E", *warnings, *command]
+    os.execve(command[0], command, {**os.environ, **settings})
 
 
 def find_program() -> str:

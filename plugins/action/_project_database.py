@@ -83,9 +83,10 @@ class ActionModule(ControllerAction):
             printing.say(self._display, f"[WARNING]: service {service}: {text}", quoted=True)
         if not (dry or self._release()):
             return {"changed": True, "is_moved": False}
+        kept = ", ".join(services[service]["volumes"]) or "its folder on the node"
         lines = [
             f"{service}: its data {'would move' if dry else 'has moved'} into the database "
-            f"{full_name(stack, new.key)}. The old volume is kept.",
+            f"{full_name(stack, new.key)}. The old data stays in {kept}.",
             *([] if dry else ["Commit the changed files: every later deploy needs them."]),
             *(f"The stack {name} has the same files, and moves with its next release."
               for name in self._other_instances()),
@@ -178,8 +179,12 @@ class ActionModule(ControllerAction):
                 return False
             # A recovery from git needs the key of PostgreSQL's backups.
             exported = Path(self._context.values["inventory_dir"], EXPORTED)
-            if exported.exists() and not run("export_credentials", stack=POSTGRES):
-                return False
+            lines: list[str] = []
+            if exported.exists():
+                if not run("export_credentials", stack=POSTGRES, show=lines.append):
+                    show(lines)
+                    return False
+                show(f"{os.path.relpath(exported)} has the key of PostgreSQL's backups.")
         return run("rolling_update", stack=self._stack, build="false", pull="false", probe="false")
 
     def _revert(self, is_running: bool) -> list[str]:

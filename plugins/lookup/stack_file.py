@@ -137,7 +137,8 @@ class LookupModule(LookupBase):
             there = ", ".join(sorted(stack_names([str(stacks)]))) or "none"
             raise AnsibleOptionsError(
                 f"stack: there is no stack {file.parent.name} in {stacks}; it has {there}. Correct "
-                "the name, or name the folder that the stack's folder is in with stacks_dir."
+                "the name, or name the folder that the stack's folder is in with stacks_dir. For "
+                "another project's stack, run the command in that project."
             )
         try:
             docker = has_services(former) or is_stack_file(self._read(former))

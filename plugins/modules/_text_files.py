@@ -127,7 +127,7 @@ def main() -> None:
             mode = "0600" if name in secrets else module.params["modes"].get(name, "0644")
             before = path.read_bytes().decode(errors="replace") if path.exists() else None
             differs = before != text or path.is_symlink()
-            if differs and name not in secrets:
+            if differs and module._diff and name not in secrets:
                 diffs.append({"before": before or "", "after": text, "after_header": name})
             writes = differs and not module.check_mode
             if writes and (backup := replace(module, path, text, int(mode, 8))):

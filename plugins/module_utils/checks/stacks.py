@@ -96,7 +96,8 @@ def check_asked(
     if others := sorted(set(run) - set(of_all)):
         if len(own) == 1:
             return []
-        text = f"{there}, and {others[0]} is about one of them"
+        names = ", ".join(own or stacks)
+        text = f"this inventory has several ({names}), and {others[0]} is about one of them"
         return [error("stack", text, f"Name one: {remedy}")]
     findings = [
         error(word, f"it applies to one stack, and {there}", f"Name one: {remedy}")
