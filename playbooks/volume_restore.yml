@@ -105,3 +105,8 @@
 
     - name: Start the services and unlock the cluster
       ansible.builtin.import_tasks: tasks/volumes_resume.yml
+
+    - name: Print the restored volumes
+      monsterstack.swarm.say:
+        lines: "Restored on {{ inventory_hostname }}: {{ __own | map(attribute='name') | join(', ') }}."
+      when: __own | length > 0 and not ansible_check_mode

@@ -11,9 +11,10 @@ import subprocess
 import sys
 from collections.abc import Callable
 
-from . import _compat
+from . import _compat, progress
 
-# Only the outer run prints a recap.
+# The output has only the outer run's clock and recap.
+_CLOCK = re.compile(r"^ ?\d+:\d\d  ")
 _RECAP = re.compile(r".* : \S*ok=\d+ .*changed=|\S*Finished in \d+ s")
 _PROMPTS = ("ask_pass", "ask_vault_pass", "become_ask_pass")
 
@@ -43,5 +44,5 @@ def run(playbook: str, show: Callable[[str], object], **variables: object) -> bo
     ) as process:
         for line in process.stdout or ():
             if not _RECAP.match(line):
-                show(line.rstrip())
+                show(_CLOCK.sub(progress.stamped(""), line.rstrip(), count=1))
     return process.returncode == 0

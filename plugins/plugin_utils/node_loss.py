@@ -22,7 +22,7 @@ class Outcome(Enum):
     RESTARTS = "restarts"
 
 
-MORE_MANAGERS = "Keep three managers running: docs/nodes.md."
+MORE_MANAGERS = "Keep three managers running: docs/three-servers.md."
 REMEDIES = {
     Cause.NO_NODE: (
         "Let a second node meet its constraints. Files then need shared storage "

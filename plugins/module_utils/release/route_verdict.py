@@ -123,7 +123,7 @@ def judged(
 def response_line(result: RouteResult) -> str:
     """Return a route's response for people: `200, certificate verified`."""
     response = str(result.status or result.state.value.replace("_", " "))
-    response += " behind the edge's access rules" if result.guarded else ""
+    response += " behind the edge's access rules or maintenance page" if result.guarded else ""
     verified = "certificate verified" if result.certificate is Certificate.VERIFIED else ""
     return ", ".join(filter(None, [response, verified or certificate_problem(result)]))
 

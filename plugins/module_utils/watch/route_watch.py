@@ -182,7 +182,7 @@ class RouteWatch:
             followed.streak = Streak()
         else:
             if not streak.bad:
-                progress.event(f"{result.url}: {route_verdict.problem(result)}")
+                progress.event(f"{result.url}: {route_verdict.problem(result)} (trying again)")
             streak.add_bad(sent.at)
             seconds = route_verdict.tolerated_seconds(result, self._release.patience, has_checks)
             # Traefik may not have read the route's labels yet.
