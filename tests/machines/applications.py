@@ -90,6 +90,11 @@ class WordPress(Browser):
     def store(self, text):
         self.upload(self.MEDIA, text, self._log_in())
 
+    def titles(self):
+        """Return the uploads' titles, which are in the database."""
+        files = json.loads(self.request(f"{self.MEDIA}&per_page=100", headers=self._log_in()))
+        return {file["title"]["rendered"] for file in files}
+
     def read(self):
         listing = f"{self.MEDIA}&context=edit&per_page=100"
         files = json.loads(self.request(listing, headers=self._log_in()))

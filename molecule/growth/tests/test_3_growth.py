@@ -137,14 +137,18 @@ def test_the_blog_still_deploys_from_its_own_repository(blog):
     assert blog.browser(cluster().managers[2]).read() == (edition, blog.acknowledged())
 
 
-def test_a_power_loss_of_the_primary_loses_no_acknowledged_write(shop, blog, undo):
+def test_a_power_loss_of_the_primary_loses_no_commit_and_no_earlier_upload(shop, blog, undo):
     primary = postgres.primary()
     undo(cluster().lab, "on", primary.name)
     with orders(shop, postgres.others(primary)[0]):
-        blog.store()
+        # WordPress never syncs an upload, so only its row is durable in the first half minute.
+        blog.send("just before the power loss")
+        rows = blog.browser().titles()
         cluster().lab("off", primary.name)
     cluster().lab("on", primary.name)
     postgres.wait_for_members()
     for site in (shop, blog):
         site.assert_intact(primary, 600)
+    assert len(rows) > len(blog.acknowledged())
+    assert blog.browser().titles() == rows
     assert_working(shop)
