@@ -152,3 +152,14 @@ def test_a_power_loss_of_the_primary_loses_no_commit_and_no_earlier_upload(shop,
     assert len(rows) > len(blog.acknowledged())
     assert blog.browser().titles() == rows
     assert_working(shop)
+
+
+def test_a_clone_brings_the_moved_database_back_on_one_new_server(shop, tmp_path):
+    shop.succeed("postgres", "backup")
+    cluster().lab("wipe", *(node.name for node in cluster().nodes))
+    cluster().lab("on", cluster().managers[0].name)
+    clone = shop.clone(tmp_path / "shop")
+    clone.git("checkout", "HEAD~", "--", "inventory/hosts.yml")
+    clone.succeed("apply", "--data", "lost")
+    clone.assert_intact()
+    assert_working(clone)
