@@ -32,6 +32,7 @@ __scheduled_jobs_sources:
   - model/discovery.py
   - model/postgres_proxy.py
   - model/references.py
+  - model/replaced.py
   - model/run_labels.py
   - model/schedule.py
   - model/stack_yaml.py
