@@ -269,6 +269,8 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         for name, lines in drifted.items():
             entries[name]["by_hand"] = lines
     comparison = _compare_document(view, document, entries, found, steps)
+    unchecked = image_configs.awaiting_check(document) if options.defer else []
+    unchecked = [name for name in unchecked if entries[name]["action"] == "unchanged"]
     return replace(
         comparison,
         text=text,
@@ -278,7 +280,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         compose_sha256=hashlib.sha256(text.encode()).hexdigest(),
         registries=sorted({references.registry_of(image.name) for image in images}),
         client_warnings=warnings,
-        waiting=sorted([*deferral.waiting, *_old_relays(document)]),
+        waiting=sorted({*deferral.waiting, *_old_relays(document), *unchecked}),
         touched=touched,
         data_questions=questions,
         plan_lines=[

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from . import deferrals
@@ -68,6 +68,11 @@ def listening_check(port: int) -> dict[str, Any]:
     )
     test = ["CMD", "/bin/sh", "-c", script]
     return {"test": test, "interval": "10s", "start_period": START_PERIOD}
+
+
+def is_old_check(test: Sequence[str]) -> bool:
+    """Return whether a command is the default check of version 1.0, which accepts loopback."""
+    return any(word.startswith("for table in /proc/net/tcp /proc/net/tcp6; do ") for word in test)
 
 
 def completed(document: Mapping[str, Any], images: Mapping[str, ImageConfig]) -> dict[str, Any]:

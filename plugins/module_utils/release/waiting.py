@@ -11,6 +11,7 @@ from typing import Any
 from ..engine import host
 from ..model import deferrals, relay
 from ..model.api import Api
+from ..model.dialect_images import is_old_check
 from ..model.findings import Finding, warning
 from ..model.stack_schema import pairs
 
@@ -42,6 +43,7 @@ def service_facts(listed: Collection[Api]) -> dict[str, Any]:
             stacks[stack]["services"][spec["Name"].removeprefix(f"{stack}_")] |= {
                 "deferred": labels.get(deferrals.LABEL, "").split(),
                 "old_relay": is_old_relay(labels, container.get("Env"), container.get("Args")),
+                "old_check": is_old_check((container.get("Healthcheck") or {}).get("Test") or ()),
             }
     return stacks
 
@@ -56,6 +58,7 @@ def services(document: Api, running: Mapping[str, Api]) -> list[str]:
         name
         for name, facts in running.items()
         if facts.get("old_relay")
+        or (facts.get("old_check") and not (bodies.get(name) or {}).get("healthcheck"))
         or set(deferrals.entries_of(bodies.get(name) or {})) - set(facts.get("deferred", ()))
     )
 

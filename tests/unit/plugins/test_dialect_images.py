@@ -12,12 +12,17 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import c
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
     compose,
+    dialect,
     dialect_images,
     routes,
     stack_file,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
     ComposeError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    image_configs,
+    waiting,
 )
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import ROUTES, read, web
 from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import (
@@ -164,6 +169,28 @@ def test_a_running_service_keeps_its_earlier_check_until_its_next_image(manager,
     manager.record(released)
     assert manager.plan("plain:1").compose["services"] == released["services"]
     assert "loopback" in service(manager.plan("plain:2")).healthcheck.test[-1]
+
+
+@pytest.mark.parametrize(("has_shell", "named"), [(None, ["web"]), (False, [])])
+def test_a_check_waits_until_the_image_is_known_to_lack_a_shell(has_shell, named):
+    notes = dialect.Notes(ready_port=80, image=dialect.ImageConfig("a:1", has_shell=has_shell))
+    document = dialect.with_notes({"services": {"web": {"image": "a:1"}}}, {"web": notes})
+    assert image_configs.awaiting_check(document) == named
+
+
+def test_the_check_of_version_1_0_is_named_as_a_waiting_update():
+    old = ["CMD", "/bin/sh", "-c", "for table in /proc/net/tcp /proc/net/tcp6; do while read …"]
+    checks = {"old": old, "new": dialect_images.listening_check(80)["test"]}
+    specs = [
+        {
+            "Name": f"shop_{name}",
+            "Labels": {"com.docker.stack.namespace": "shop"},
+            "TaskTemplate": {"ContainerSpec": {"Healthcheck": {"Test": test}}},
+        }
+        for name, test in checks.items()
+    ]
+    running = waiting.service_facts([{"Spec": spec} for spec in specs])["shop"]["services"]
+    assert waiting.services({"services": {"old": {}, "new": {}}}, running) == ["old"]
 
 
 def start_interval(found):
