@@ -13,10 +13,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis_case import Case
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import reports
 from monsterstack.collection import all_variables
+from tests.unit import test_cli
 from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import Stage
-from tests.unit.test_cli import invoke, project  # noqa: F401  # the fixture applies to each test
+from tests.unit.test_cli import invoke
 from tests.unit.test_compose_render import HOSTS
+
+project = test_cli.project  # the fixture applies to each test
 
 OURS = [
     ("report", json.dumps(diagnosis.report(Case([], {}, {}, 0), []), indent=1)),
