@@ -84,7 +84,7 @@ def test_each_outage_is_reported_with_a_remedy(places, template, outcomes):
     [
         ("edge_proxy", "edge.md"),
         ("my_shop_edge-relay", "edge.md"),
-        ("shop_proxy", "nodes.md"),
+        ("shop_proxy", "three-servers.md"),
         ("postgres_member", "postgres.md"),
     ],
 )

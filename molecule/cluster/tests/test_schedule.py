@@ -113,6 +113,7 @@ def a_manual_run_pulls_its_image_and_has_a_timeout(cron):
 def only_failed_runs_are_reported(cron):
     until(lambda: cron.runs("broken") and cron.container("long"), 90, "the first runs")
     about = [found for found in Doctor().report["findings"] if "cron_" in str(found)]
+    about = [found for found in about if found["check"] != "backup-status"]  # names cron_data
     assert all(found["where"].startswith("job ") for found in about), about
     errors = {found["where"] for found in about if found["level"] == "error"}
     assert errors == {"job cron_broken", "job cron_slow"}
