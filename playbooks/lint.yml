@@ -45,6 +45,7 @@
         jobs: "{{ __inputs.before }}"
         volumes: "{{ __inputs.volumes }}"
         strict: "{{ __inputs.lint.strict | default(false) }}"
+        errors: "{{ __inputs.lint.errors | default([]) }}"
         ignore: "{{ __inputs.lint.ignore | default({}) }}"
         remarks: "{{ __inputs.remarks | default([]) }}"
         report: "{{ __run.lint_report }}"

@@ -48,7 +48,7 @@ class ActionModule(printing.Speaking):
     def _planned(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Lint against the swarm that the inventory describes, and return the result."""
         _validation, args = self.validate_argument_spec(argument_spec=lint.SPEC)
-        wishes = {key: args[key] for key in ("strict", "ignore")}
+        wishes = {key: args[key] for key in lint.WISHES}
         if wrong := rejections("stack-files", check_lint("lint", wishes)):
             return printing.refuse(self, wrong)
         swarm = lint.of_inventory(task_vars, args["pins"])

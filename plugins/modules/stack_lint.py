@@ -47,6 +47,12 @@ options:
     description: Take warnings for errors.
     type: bool
     default: false
+  errors:
+    description: Rules whose warnings count as errors.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   ignore:
     description:
       - Rules that this stack may break, each with the reason.
@@ -216,7 +222,7 @@ from ..module_utils.model.text import as_lines, headline
 def main() -> None:
     module = AnsibleModule(argument_spec={**lint.SPEC, **ENGINE_OPTIONS}, supports_check_mode=True)
     stack = module.params["stack"]
-    wishes = {key: module.params[key] for key in ("strict", "ignore")}
+    wishes = {key: module.params[key] for key in lint.WISHES}
     if wrong := [str(one) for one in check_lint("lint", wishes)]:
         module.fail_json(msg=headline(wrong), findings=as_lines(wrong))
     try:

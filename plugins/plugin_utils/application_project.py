@@ -79,6 +79,8 @@ stack_definition:
   auto_tag: true  # a deploy without a tag builds the changed sources
   auto_pull: false  # upstream and base images change only with `deploy --pull`
   tag_variable: RELEASE_TAG  # TAG keeps the value that it has under Compose
+  lint:
+    errors: [container-database]  # these findings reject a release
 """
 
 

@@ -211,7 +211,7 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     if not params.get("restores"):  # a recorded release has its values
         found += lost_variables.check(engine, stack, given)
     has_workers = any(node.role == "worker" for node in swarm.free)
-    wishes = {key: params[key] for key in ("strict", "ignore")}
+    wishes = {key: params[key] for key in lint.WISHES if key in params}
     skip = params.get("skip_checks", ())
     result = lint.outcome(lint.judge(found, wishes, params["remarks"], skip))
     result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])

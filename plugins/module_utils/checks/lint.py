@@ -19,7 +19,7 @@ from ..model.deprecation import old_name
 from ..model.findings import Finding, Level
 from ..model.hosts import InventoryHost, inventory_host
 from ..model.placement import read_constraints
-from ..model.rules import GUESSES, excused
+from ..model.rules import GUESSES, excused, raised
 from ..release import volumes
 from . import data
 from .capacity import check_room, inventory_nodes
@@ -60,6 +60,8 @@ from .lint_volumes import (
 )
 from .writers import check_writers
 
+# The keys of `lint` in definition.yml, which are options of the module too.
+WISHES = ("strict", "errors", "ignore")
 # The options of the module stack_lint and its action, apart from the engine's address.
 SPEC: dict[str, Any] = {
     "stack": {"type": "str", "required": True},
@@ -67,6 +69,7 @@ SPEC: dict[str, Any] = {
     "images": {"type": "list", "elements": "dict", "default": []},
     "updating": {"type": "list", "elements": "str", "default": []},
     "strict": {"type": "bool", "default": False},
+    "errors": {"type": "list", "elements": "str", "default": []},
     "ignore": {"type": "dict", "default": {}},
     "client_warnings": {"type": "list", "elements": "str", "default": []},
     "remarks": {"type": "list", "elements": "dict", "default": []},
@@ -215,17 +218,18 @@ def judge(
     remarks: Iterable[Mapping[str, str]] = (),
     skip: Collection[str] = (),
 ) -> list[Finding]:
-    """Apply the key `lint` of definition.yml to findings: {strict: bool, ignore: {rule: reason}}.
+    """Apply the key `lint` of definition.yml to findings. WISHES lists its keys.
 
     `remarks` are further findings, as data. An entry of `ignore` that no finding needs becomes a
     notice. The errors of the rules in `skip` become warnings, also under `strict`.
     """
     ignore = wishes.get("ignore") or {}
     findings = [*findings, *(Finding.from_json(one) for one in remarks)]
-    # These rules depend on other stacks and on unreachable nodes, so ignoring them is never
-    # reported as unused.
+    # These rules depend on other stacks, unreachable nodes or running tasks, so ignoring them is
+    # never reported as unused.
     broken = {finding.rule for finding in findings} | {"route-neighbour", "place-away"}
-    adjusted = list(findings)
+    broken |= {"container-database", "container-data"}
+    adjusted = raised(findings, wishes.get("errors") or ())
     if wishes.get("strict"):
         adjusted = [
             replace(finding, level=Level.ERROR)

@@ -423,6 +423,12 @@ SCHEMA = Key(
             "how the stack file is linted",
             keys={
                 "strict": Key("truth", "whether warnings reject a release as errors do"),
+                "errors": Key(
+                    "list",
+                    "rules whose warnings reject a release; `init` lists those that protect data "
+                    "or access",
+                    each=Key("text", like="a lint rule's name", fits=lambda name: name in RULES),
+                ),
                 "ignore": Key(
                     "dictionary",
                     "rules that this stack may break, each with the reason; [the lint](lint.md) "

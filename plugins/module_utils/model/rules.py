@@ -42,6 +42,7 @@ GUESSES = (
     "data-image-update",
     "volume-hides",
     "volume-renewed",
+    "container-data",
     *("compose-meaning", "compose-built", "bind-host"),
     "health-own-name",
     "route-one-node",
@@ -62,6 +63,16 @@ def is_forceable(rule: str) -> bool:
     A port that locks SSH out cannot be taken back, so only the stack's `lint.ignore` excuses it.
     """
     return rule in RULES and rule != "port-reserved"
+
+
+def raised(findings: Iterable[Finding], errors: Collection[str]) -> list[Finding]:
+    """Turn the warnings of the rules in `errors` into errors."""
+    return [
+        replace(finding, level=Level.ERROR)
+        if finding.level == Level.WARNING and finding.rule in errors
+        else finding
+        for finding in findings
+    ]
 
 
 def excused(
@@ -203,6 +214,12 @@ RULES: dict[str, Rule] = {
     "bind-missing": _error("a path of the host that an eligible node does not have"),
     "bind-host": _warning(
         "offline with `dialect: compose`, a path that the nodes must have; not raised by `strict`"
+    ),
+    "container-database": _warning(
+        "a database outside the volumes of a task that the command would replace"
+    ),
+    "container-data": _warning(
+        "other data outside the volumes of such a task; not raised by `strict`"
     ),
     "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),

@@ -68,6 +68,11 @@ class StackConfig:
         return list(self.lint_rules.get("ignore") or ())
 
     @property
+    def error_rules(self) -> list[str]:
+        """The rules whose warnings reject a release."""
+        return list(self.lint_rules.get("errors") or ())
+
+    @property
     def encryption(self) -> bool:
         return bool(self.cluster.get("encryption", True))
 

@@ -298,6 +298,7 @@ def lint_options(request: ReleaseRequest, comparison: Comparison) -> dict[str, A
         "stack": config.name,
         "compose": dict_merge(with_jobs, comparison.pace or {}),
         "strict": config.lint_rules.get("strict", False),
+        **({"errors": config.error_rules} if config.error_rules else {}),
         "ignore": config.lint_rules.get("ignore") or {},
         "remarks": config.lint_remarks,
         "client_warnings": comparison.client_warnings,

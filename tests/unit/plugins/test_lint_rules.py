@@ -697,6 +697,17 @@ def test_strict_takes_warnings_for_errors_and_leaves_notices() -> None:
     assert levels == {"health-missing": "error", "update-pause": "error", "restart-none": "notice"}
 
 
+def test_errors_raises_only_the_warnings_of_the_listed_rules() -> None:
+    found = broken(web(deploy={"restart_policy": {"condition": "none"}}), KNOWN)
+    judged = judge(found, {"errors": ["health-missing", "restart-none"]})
+    levels = {finding.rule: finding.level for finding in judged}
+    assert levels == {
+        "health-missing": "error",
+        "update-pause": "warning",
+        "restart-none": "notice",
+    }
+
+
 def test_an_inventory_is_enough() -> None:
     """What only hosts could tell is not judged: their hardware, and names that they give
     themselves."""
