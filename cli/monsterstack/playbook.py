@@ -10,6 +10,7 @@ import shutil
 import sys
 import sysconfig
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import NoReturn
 
@@ -115,4 +116,4 @@ def _settings(request: Request, project: Project) -> dict[str, str]:
     stack = {name: request.values[name] for name in STACK_VARIABLES if name in request.values}
     quiet = request.command.only_reads(request.values)
     invocation = Invocation(request.access.repeatable(), stack, list(request.replicas), quiet)
-    return settings | invocation.environment()
+    return settings | replace(invocation, yes=request.yes).environment()

@@ -32,6 +32,7 @@ class Request:
     skip_tags: Sequence[str]
     dry_run: bool
     verbosity: int
+    yes: bool = False
 
     @classmethod
     def parse(cls, command: Subcommand, params: Mapping[str, Any]) -> Request:
@@ -53,6 +54,7 @@ class Request:
             skip_tags=params.get("skip_tags", ()),
             dry_run=params["dry_run"],
             verbosity=params["verbose"],
+            yes=params["yes"],
         )
 
 

@@ -60,13 +60,14 @@ class Invocation:
 
     `access` has the options that select and open the cluster, and `stack` the STACK_VARIABLES, both
     as the user typed them. `scaled` has the services that `monsterstack scale` was given. With
-    `quiet`, the run ends without Ansible's recap.
+    `quiet`, the run ends without Ansible's recap. With `yes`, the playbook asks no question.
     """
 
     access: Sequence[str] = ()
     stack: Mapping[str, str] = field(default_factory=dict)
     scaled: Sequence[str] = ()
     quiet: bool = False
+    yes: bool = False
 
     def environment(self) -> dict[str, str]:
         return {INVOCATION_VARIABLE: json.dumps(asdict(self))}
