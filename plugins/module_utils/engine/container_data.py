@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Describe the data that a task wrote outside its volumes. The backup program runs this too."""
+
+from __future__ import annotations
+
+import posixpath
+import shlex
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from typing import Any
+
+DISPOSABLE = "monsterstack.swarm.disposable"
+DATABASE_RULE, DATA_RULE = "container-database", "container-data"
+
+
+@dataclass(frozen=True)
+class Written:
+    """A database or a folder of other data. `database` is the kind, such as SQLite, or empty.
+
+    `path` is a file if the data is one file. `folder` is where a volume would keep it, and
+    `among_sources` is whether that volume would hide files of the image.
+    """
+
+    path: str
+    folder: str
+    files: int
+    size: int
+    database: str = ""
+    among_sources: bool = False
+
+    @property
+    def rule(self) -> str:
+        return DATABASE_RULE if self.database else DATA_RULE
+
+
+@dataclass(frozen=True)
+class TaskWrites:
+    """One container's data. `service` has its stack's prefix, and `slot` is 0 in global mode.
+
+    Unless it is `complete`, the scan reached a limit, and the numbers are lower bounds.
+    """
+
+    stack: str
+    service: str
+    task: str
+    slot: int
+    container: str
+    running: bool
+    written: tuple[Written, ...] = ()
+    complete: bool = True
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> TaskWrites:
+        """Rebuild the result of `dataclasses.asdict`."""
+        return cls(**{**data, "written": tuple(Written(**one) for one in data["written"])})
+
+
+def disposable_paths(labels: Mapping[str, str]) -> list[str]:
+    """Return the paths and patterns of the label, which separates them with commas."""
+    paths = (one.strip() for one in str(labels.get(DISPOSABLE) or "").split(","))
+    return [posixpath.normpath(one) for one in paths if one.startswith("/")]
+
+
+def is_under(path: str, patterns: Iterable[str]) -> bool:
+    """Return whether a path is one of these paths or patterns, or lies below one."""
+    return any(
+        f"{path}/".startswith(f"{one.rstrip('/')}/") or fnmatchcase(f"{path}/", f"{one}/*")
+        for one in patterns
+    )
+
+
+def describe(found: Written, complete: bool = True) -> str:
+    """Return the data as a message names it, such as `30 files (1.2 MB) in /app/media`."""
+    size, unit = float(found.size), "bytes"
+    for larger in ("kB", "MB", "GB", "TB"):
+        if size >= 1000:
+            size, unit = size / 1000, larger
+    amount = f"{size:.0f} {unit}" if unit == "bytes" else f"{size:.1f} {unit}"
+    if found.database:
+        return f"the {found.database} database {found.path} ({amount})"
+    least = "" if complete else "at least "
+    if found.path != found.folder:
+        return f"{least}1 file ({amount}), {found.path}"
+    return f"{least}{found.files} file{'s' * (found.files != 1)} ({amount}) in {found.path}"
+
+
+def remedy(task: TaskWrites, found: Written) -> str:
+    """Return how to keep the data, and how to declare it disposable."""
+    service = task.service.removeprefix(f"{task.stack}_")
+    path = found.path if found.among_sources else found.folder
+    command = f"volume keep {shlex.quote(path)} --service {service} --stack {task.stack}"
+    keep = f"run: monsterstack {command}" if task.stack else "copy it into a volume."
+    return (
+        f"If it may be lost, add {found.path} to the label {DISPOSABLE} under the service's "
+        f"'labels'. To keep it, {keep}"
+    )

@@ -1,0 +1,301 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Walk a container's layer, and tell its data from the rest. The backup program runs this too."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+import stat
+import time
+from collections import deque
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Any
+
+from . import database_headers
+from .container_data import (
+    Written,
+    disposable_paths,
+    is_under,
+)
+from .container_layers import START_SECONDS, Layers, seconds_of
+
+# A server prepares its own files for this long after its process has begun.
+GRACE_SECONDS = 3
+# This limit bounds the memory of a walk.
+MOST_ENTRIES = 250_000
+# So many files of each folder are read before the rest of any folder.
+FIRST_FILES = 16
+
+CACHES = re.compile(r"(.*[._-])?caches?|__pycache__|\.npm|\.pm2|\.?pnpm-store", re.IGNORECASE)
+TEMPORARY = re.compile(r"\.?te?mp|logs?", re.IGNORECASE)
+TEMPORARY_PATHS = re.compile(
+    r"(/var)?/(run|lock)|/var/lib/(apt|dpkg|nginx|php/sessions?)|.*/storage/framework"
+)
+THROWAWAY = re.compile(
+    r".*\.(py[co]|pid|lock|te?mp|swp|cache|log([.-][\d.-]+)?(\.gz)?)|\.\w+_history|\.(viminfo|lesshst)"
+    r"|nohup\.out|celerybeat-schedule.*|.*-(shm|wal|journal)"
+)
+ASSETS = (".css", ".js")
+# These folders belong to the system even where an image leaves them empty.
+SYSTEM = re.compile(r"/(home(/[^/]+)?|media|mnt|opt|root|srv|usr(/[^/]+)?|var(/[^/]+)?)?")
+
+
+@dataclass
+class _Tally:
+    """A folder's files and bytes by the second after the container's start, up to START_SECONDS."""
+
+    seconds: dict[int, list[int]] = field(default_factory=dict)
+    assets: set[int] = field(default_factory=set)
+    newest: tuple[int, str] = (-1, "")
+
+    def after(self, end: float) -> tuple[int, int]:
+        """Return the files and bytes from after a start that ended at this second."""
+        counts = [count for second, count in self.seconds.items() if second > end]
+        return sum(one[0] for one in counts), sum(one[1] for one in counts)
+
+
+class Walk:
+    """Reads one tree: all folders with their first files, and then the remaining files."""
+
+    def __init__(self, layers: Layers, top: str, container: Mapping[str, Any], end: float) -> None:
+        self.layers, self.top, self.end = layers, top.rstrip("/"), end
+        self.created = seconds_of(container["Created"])
+        self.started = seconds_of(container["State"].get("StartedAt")) or self.created
+        self.disposable = disposable_paths(container["Config"].get("Labels") or {})
+        self.mounts = {one["Destination"] for one in container.get("Mounts") or ()}
+        self.mounts |= {"/proc", "/sys", "/dev"}
+        self.tallies: dict[str, _Tally] = {}
+        # The databases by path, each with its format and the time of its last change.
+        self.databases: dict[str, tuple[database_headers.Format, float, int]] = {}
+        self.temporary: set[str] = set()
+        self.entries, self.complete = 0, True
+        self.lower_with = cache(self._lower_with)
+        self.image_names = cache(self._image_names)
+
+    def run(self) -> None:
+        folders, temporary = deque([self.top]), deque[str]()
+        rest: deque[tuple[str, list[str]]] = deque()
+        while (folders or rest or temporary) and self._has_time():
+            if folders or not rest:
+                folder = (folders or temporary).popleft()
+                names = self._list(folder, folders, temporary)
+                likely = list(filter(database_headers.LIKELY_NAME.search, names))
+                known = set(likely)
+                others = [name for name in names if name not in known]
+                self._inspect(folder, likely + others[:FIRST_FILES], True)
+                if others[FIRST_FILES:] and folder not in self.temporary:
+                    rest.append((folder, others[FIRST_FILES:]))
+            else:
+                folder, names = rest.popleft()
+                self._inspect(folder, names[-1000:], False)
+                del names[-1000:]
+                rest += [(folder, names)] if names else []
+        self.complete = self.complete and not (folders or rest)
+
+    def _has_time(self) -> bool:
+        return time.monotonic() < self.end
+
+    def _on_host(self, path: str) -> str:
+        return self.layers.upper + path[len(self.top) :]
+
+    def _list(self, folder: str, folders: deque[str], temporary: deque[str]) -> list[str]:
+        """Queue a folder's subfolders, and return the names of its regular files."""
+        names, is_temporary = [], folder in self.temporary
+        with (
+            suppress(FileNotFoundError, NotADirectoryError),
+            os.scandir(self._on_host(folder) or "/") as entries,
+        ):
+            for entry in entries:
+                self.entries += 1
+                if self.entries > MOST_ENTRIES or not (self.entries % 1024 or self._has_time()):
+                    self.complete = self.complete and is_temporary
+                    break
+                if entry.is_file(follow_symlinks=False):
+                    names.append(entry.name)
+                elif entry.is_dir(follow_symlinks=False) and not CACHES.fullmatch(entry.name):
+                    path = f"{folder}/{entry.name}"
+                    if path in self.mounts or is_under(path, self.disposable):
+                        continue
+                    if (
+                        is_temporary
+                        or TEMPORARY.fullmatch(entry.name)
+                        or TEMPORARY_PATHS.fullmatch(path)
+                    ):
+                        self.temporary.add(path)
+                    (temporary if path in self.temporary else folders).append(path)
+        return names
+
+    def _inspect(self, folder: str, names: Sequence[str], reads_all: bool) -> None:
+        on_host, is_temporary = self._on_host(folder), folder in self.temporary
+        for number, name in enumerate(names, 1):
+            if not (number % 64 or self._has_time()):
+                self.complete = self.complete and is_temporary
+                return
+            path, file = f"{folder}/{name}", f"{on_host}/{name}"
+            if path in self.mounts or (self.disposable and is_under(path, self.disposable)):
+                continue
+            try:
+                status = os.lstat(file)
+            except OSError:
+                continue
+            changed = self._changed(folder, name, status)
+            # All formats but Redis's consist of whole pages, or have a file with a known name.
+            is_read = status.st_size and (reads_all or status.st_size % 512 == 0)
+            if is_read and self._note_database(path, file, changed, status.st_size):
+                continue
+            if changed and not is_temporary and not THROWAWAY.fullmatch(name):
+                self._count(folder, name, changed, status.st_size)
+
+    def _changed(self, folder: str, name: str, status: os.stat_result) -> float:
+        """Return when the container wrote a file, or 0 if it still is the image's.
+
+        `chown`, or opening a file for writing, copies it into the layer with its old mtime.
+        """
+        if status.st_ctime < self.created:
+            return 0
+        if status.st_mtime < self.created and status.st_ctime > self.started + GRACE_SECONDS:
+            for layer in self.lower_with(folder):
+                with suppress(OSError):
+                    old = os.lstat(f"{layer}{folder}/{name}")
+                    same = (old.st_size, int(old.st_mtime)) == (
+                        status.st_size,
+                        int(status.st_mtime),
+                    )
+                    return 0 if same else status.st_ctime
+        return status.st_ctime
+
+    def _note_database(self, path: str, file: str, changed: float, size: int) -> bool:
+        """Return whether the file is a whole database, or a cache in a database's format."""
+        head, name = database_headers.read_head(file), posixpath.basename(path)
+        if not (found := database_headers.recognise(name, head)):
+            return False
+        if name.startswith("celerybeat-schedule") or (
+            found.kind == database_headers.SNAPSHOT and database_headers.only_expiring_keys(head)
+        ):
+            return True
+        # SQLite and DuckDB write to a log beside the file, and change the file itself later.
+        for suffix in ("-wal", ".wal"):
+            with suppress(OSError):
+                log = os.lstat(file + suffix)
+                if log.st_size and stat.S_ISREG(log.st_mode):
+                    changed, size = max(changed, log.st_ctime), size + log.st_size
+        for _step in range(found.up):
+            path = posixpath.dirname(path)
+        if changed and path != "/":
+            self.databases.setdefault(path, (found, changed, size))
+        return not found.up
+
+    def _count(self, folder: str, name: str, changed: float, size: int) -> None:
+        tally = self.tallies.get(folder) or self.tallies.setdefault(folder, _Tally())
+        second = min(int(changed - self.started) + 1, START_SECONDS + 1)
+        count = tally.seconds.setdefault(second, [0, 0])
+        count[0] += 1
+        count[1] += size
+        if second > tally.newest[0]:
+            tally.newest = second, name
+        if second <= START_SECONDS and name.endswith(ASSETS):
+            tally.assets.add(second)
+
+    def _lower_with(self, folder: str) -> list[str]:
+        """Return the image's layers that have this folder."""
+        above = (
+            self.lower_with(posixpath.dirname(folder).rstrip("/")) if folder else self.layers.lower
+        )
+        return [layer for layer in above if os.path.isdir(layer + folder)]
+
+    def _image_names(self, folder: str) -> set[str]:
+        """Return up to two visible names that the image has in a folder."""
+        names: set[str] = set()
+        for layer in self.lower_with(folder):
+            with suppress(OSError), os.scandir(layer + folder or "/") as entries:
+                for entry in entries:
+                    if len(names) > 1:
+                        return names
+                    if not entry.name.startswith("."):
+                        names.add(entry.name)
+        return names
+
+    def folder_for(self, folder: str) -> str:
+        """Return the highest folder around this one in which the image has nothing else."""
+        if self.top:
+            return self.top
+        while folder and not self.image_names(folder) - self._only_child(folder):
+            above, name = posixpath.split(folder)
+            if SYSTEM.fullmatch(above) or self.image_names(above) - {name}:
+                break
+            folder = above
+        return folder or "/"
+
+    def _only_child(self, folder: str) -> set[str]:
+        """Return the image's only entry of a folder if that is an empty tree of folders."""
+        names = self.image_names(folder)
+        path = f"{folder}/{next(iter(names), '')}"
+        is_empty = (
+            len(names) == 1
+            and self.lower_with(path)
+            and self.image_names(path) == self._only_child(path)
+        )
+        return names if is_empty else set()
+
+    def written(self, path: str, folder: str, files: int, size: int, kind: str = "") -> Written:
+        own = {posixpath.basename(path)} if path != folder else set()
+        shared = self.image_names(folder.rstrip("/")) - self._only_child(folder.rstrip("/")) - own
+        return Written(path, folder, files, size, kind, bool(shared))
+
+
+def findings(walk: Walk, certain: float, probable: float, is_cache: bool) -> list[Written]:
+    """Return the databases and the other data from after the start, which ended at these times."""
+    found, tallies = [], dict(walk.tallies)
+    whole = [path for path, (one, *_rest) in walk.databases.items() if one.up]
+    for path, (one, changed, size) in sorted(walk.databases.items()):
+        folder = path if one.up else posixpath.dirname(path)
+        if any(path.startswith(f"{other}/") for other in whole):
+            continue
+        files = 1
+        if one.up:
+            parts = [
+                tallies.pop(name) for name in list(tallies) if f"{name}/".startswith(f"{path}/")
+            ]
+            files, size = (sum(part.after(-START_SECONDS)[n] for part in parts) for n in (0, 1))
+        elif changed <= certain:
+            continue
+        # Redis writes a snapshot into its image's volume by default, also where it is a cache.
+        if one.kind.startswith("Redis") and (
+            is_cache or (walk.top and one.kind == database_headers.SNAPSHOT)
+        ):
+            continue
+        # In a temporary folder, only a guess says that somebody needs the database.
+        kind = "" if folder in walk.temporary else one.kind
+        found.append(walk.written(path, walk.top or folder, files, size, kind))
+    groups: dict[str, dict[str, _Tally]] = {}
+    end = probable - walk.started + 1
+    for name, tally in tallies.items():
+        if max(tally.seconds) > end:
+            groups.setdefault(walk.folder_for(name), {})[name] = tally
+    for folder, members in groups.items():
+        built = _asset_build(members.values())
+        late = {name: tally.after(max(end, built)) for name, tally in members.items()}
+        files, size = (sum(count[n] for count in late.values()) for n in (0, 1))
+        path = folder
+        if files == 1 and late.get(folder.rstrip("/"), (0, 0))[0]:
+            path = posixpath.join(folder, members[folder.rstrip("/")].newest[1])
+        found += [walk.written(path, folder, files, size)] if files else []
+    return found
+
+
+def _asset_build(tallies: Iterable[_Tally]) -> int:
+    """Return the last second of a folder's first run of writes if it built scripts and styles.
+
+    This recognises `collectstatic` and its like where no process shows when the start ended.
+    """
+    tallies = list(tallies)
+    seconds = sorted({second for one in tallies for second in one.seconds})
+    gaps = (one for one, following in zip(seconds, seconds[1:]) if following - one > 2)
+    last = next(gaps, seconds[-1])
+    with_assets = sum(any(second <= last for second in one.assets) for one in tallies)
+    return last if with_assets > 1 and last <= START_SECONDS else 0

@@ -1,0 +1,145 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the data that tasks wrote outside their volumes, which is lost when they are replaced.
+
+The backup program runs this file too, and the files that it imports.
+"""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+from typing import Any
+
+from . import container_layers
+from .container_data import (
+    DATA_RULE,
+    DATABASE_RULE,
+    TaskWrites,
+    Written,
+)
+from .container_layers import START_SECONDS, Layers, seconds_of
+from .container_walk import GRACE_SECONDS, Walk, findings
+
+STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
+TASK, TASK_NAME = "com.docker.swarm.task.id", "com.docker.swarm.task.name"
+
+MOST_FINDINGS = 12
+EVICTS = re.compile(r"maxmemory-policy[ =]+allkeys")
+
+# Returns the engine's parsed response to a GET request, or None if there is none.
+Get = Callable[[str], Any]
+
+
+def _trees(container: Mapping[str, Any]) -> list[tuple[Layers | None, str]]:
+    """Return the layer and the anonymous volumes, which the next task does not get either."""
+    anonymous = [
+        (Layers(one["Source"]), one["Destination"])
+        for one in container.get("Mounts") or ()
+        if one.get("Type") == "volume" and re.fullmatch("[0-9a-f]{64}", one.get("Name", ""))
+    ]
+    return [*anonymous, (container_layers.layers_of(container), "")]
+
+
+class Scanner:
+    """Scans containers of this node, as root."""
+
+    def __init__(self, get: Get) -> None:
+        self._get = get
+        self._processes = cache(container_layers.processes)
+
+    def tasks(self, seconds: float, stacks: Sequence[str] = ()) -> list[TaskWrites]:
+        """Return the running tasks that have data or an incomplete scan, of these stacks or all."""
+        end = time.monotonic() + seconds
+        listed = [
+            one["Id"]
+            for one in self._get("/containers/json") or ()
+            if TASK in (labels := one.get("Labels") or {})
+            and (not stacks or labels.get(STACK) in stacks)
+        ]
+        found: dict[str, TaskWrites] = {}
+        # Each container gets its share first, so that a large one cannot take the others' time.
+        inspected = {name: one for name in listed if (one := self._get(f"/containers/{name}/json"))}
+        end = max(end, time.monotonic() + seconds / 2)
+        share = seconds / (1 if len(inspected) == 1 else 4 * max(1, len(inspected)))
+        for name, container in inspected.items():
+            found[name] = self.container(container, share)
+        large = [name for name, one in found.items() if not one.complete]
+        for number, name in enumerate(large):
+            if (left := (end - time.monotonic()) / (len(large) - number)) > share:
+                found[name] = self.container(inspected[name], left)
+        return [one for one in found.values() if one.written or not one.complete]
+
+    def container(self, container: Mapping[str, Any], seconds: float) -> TaskWrites:
+        """Scan an inspected container, running or ended, for about `seconds` at most."""
+        labels, state = container["Config"].get("Labels") or {}, container["State"]
+        end, found, complete = time.monotonic() + seconds, list[Written](), True
+        is_cache = bool(EVICTS.search(" ".join(container.get("Args") or ())))
+        trees = _trees(container)
+        for number, (layers, top) in enumerate(trees):
+            if not layers or not os.access(layers.upper, os.R_OK):
+                complete = False
+                continue
+            now = time.monotonic()
+            walk = Walk(layers, top, container, now + (end - now) / (len(trees) - number))
+            try:
+                walk.run()
+            except OSError:  # such as a path that is too long
+                walk.complete = False
+            complete = complete and walk.complete
+            earliest = walk.started + GRACE_SECONDS
+            if findings(walk, walk.started, earliest, is_cache):
+                found += findings(walk, *self._start_ended(container, walk.started), is_cache)
+        found.sort(key=lambda one: (not one.database, -one.size, one.path))
+        slot = labels.get(TASK_NAME, "..").rsplit(".", 2)[-2]
+        return TaskWrites(
+            stack=labels.get(STACK, ""),
+            service=labels.get(SERVICE, ""),
+            task=labels.get(TASK, ""),
+            slot=int(slot) if slot.isdigit() else 0,
+            container=container["Id"],
+            running=bool(state.get("Running")),
+            written=tuple(map(_printable, _shortened(found))),
+            complete=complete,
+        )
+
+    def _start_ended(self, container: Mapping[str, Any], started: float) -> tuple[float, float]:
+        """Return the times up to which databases, and other files, belong to the start."""
+        state, certain, probable = container["State"], started, started
+        if state.get("Pid"):
+            certain, probable = container_layers.start_ended(
+                state["Pid"], started, self._processes()
+            )
+        probable += GRACE_SECONDS
+        # Swarm sends no request to a task before it is healthy. Only a manager has that time.
+        task = (container["Config"].get("Labels") or {}).get(TASK)
+        if state.get("Health") and task:
+            status = (self._get(f"/tasks/{task}") or {}).get("Status") or {}
+            healthy = seconds_of(status.get("Timestamp", ""))
+            if status.get("State") == "running" and started < healthy < started + START_SECONDS:
+                return healthy, max(healthy - 1, min(probable, healthy + GRACE_SECONDS))
+        return certain, probable
+
+
+def _shortened(found: Sequence[Written]) -> list[Written]:
+    """Return the first findings, and one for the rest of each rule."""
+    kept, rest = list(found[:MOST_FINDINGS]), found[MOST_FINDINGS:]
+    for rule in (DATABASE_RULE, DATA_RULE):
+        if more := [one for one in rest if one.rule == rule]:
+            folder = posixpath.commonpath([one.folder for one in more])
+            files, size = sum(one.files for one in more), sum(one.size for one in more)
+            kept.append(Written(folder, folder, files, size, more[0].database, True))
+    return kept
+
+
+def _printable(found: Written) -> Written:
+    """Replace what a terminal or JSON cannot take with `?`, which the label reads as a pattern."""
+    path, folder = (
+        "".join(c if c.isprintable() else "?" for c in text) for text in (found.path, found.folder)
+    )
+    return replace(found, path=path, folder=folder)
