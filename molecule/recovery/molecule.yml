@@ -1,0 +1,4 @@
+---
+# Each machine is a cluster of one server. The tests run `init` and `apply`, so nothing converges before.
+scenario:
+  test_sequence: [destroy, create, verify, destroy]
