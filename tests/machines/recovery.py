@@ -96,7 +96,7 @@ class Shop(OnServer, growth.Shop):
         found["orders"] = [row["text"] for row in found["orders"]]
         return {place: set(texts) for place, texts in found.items()}
 
-    def stored(self, node=None):
+    def stored(self, _node=None):
         return set.intersection(*self.places().values())
 
     def assert_has(self, texts):
