@@ -32,6 +32,12 @@ options:
     description: With V(install), create the repository if it is missing.
     type: bool
     default: false
+  take_over:
+    description:
+      - With V(survey), first let this swarm write to a repository that is another swarm's.
+      - A node with C(volume_backup_read_only) does not.
+    type: bool
+    default: false
   jobs:
     description: The jobs.
     type: list
@@ -150,6 +156,21 @@ def survey(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | 
     return backups.left_out()
 
 
+def claim(take_over: bool, dry: bool) -> tuple[bool, list[dict[str, str]]]:
+    """Return whether the swarm took the repository over, and a gap if it may not write there."""
+    barred = ("FOREIGN", "TWIN")
+    was_barred = backups.access().get("access") in barred
+    if was_barred and not dry and take_over:
+        backups.program("take-over")
+    elif was_barred and not dry:  # another node may have claimed the repository since
+        commands.run([backups.PROGRAM, "claim"])
+    now = backups.access()
+    if now.get("access") not in barred or (dry and take_over):
+        return was_barred and take_over, []
+    gap = {"name": "all volumes", "problem": "they get no backup", "remedy": now["problem"]}
+    return False, [gap]
+
+
 def run(module: AnsibleModule) -> dict[str, Any]:
     params, dry = module.params, module.check_mode
     if params["command"] == "install":
@@ -162,7 +183,9 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return prove(dry)
     if params["command"] == "survey":
         patterns = {key: params[key] for key in ("include", "exclude")}
-        return {"changed": False, "gaps": survey(patterns, dry)}
+        changed, barred = claim(params["take_over"], dry)
+        gaps = survey(patterns, dry)
+        return {"changed": changed, "gaps": [*barred, *(gaps or ())] if barred else gaps}
     report = [line for job in params["jobs"] for line in run_job(job, dry)]
     return {"changed": bool(report) and params["jobs"] != ["drill"], "report": report}
 
@@ -177,6 +200,7 @@ def main() -> None:
             },
             "config": {"type": "str", "no_log": True},
             "create": {"type": "bool", "default": False},
+            "take_over": {"type": "bool", "default": False},
             "jobs": {
                 "type": "list",
                 "elements": "str",

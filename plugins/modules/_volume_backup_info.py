@@ -37,6 +37,16 @@ snapshots:
   returned: with O(snapshots)
   type: list
   elements: dict
+cluster:
+  description:
+    - This swarm's ID. Each snapshot has its C(cluster) too, which is empty if it is unknown.
+    - The time when a cluster began to use the repository is C(joined), here and in each snapshot.
+  returned: with O(snapshots), unless the node's program is older
+  type: str
+writes:
+  description: Whether this swarm may write to the repository.
+  returned: with RV(cluster)
+  type: bool
 active:
   description: By stack, its running services, and whether a restore has stopped each.
   returned: with O(volumes)

@@ -52,6 +52,7 @@ class Wanted:
     stacks: Mapping[str, Sequence[Any]]
     sources: Sequence[str]
     ca: str = ""
+    read_only: bool = False
 
 
 def problems(wanted: Wanted) -> list[str]:
@@ -109,6 +110,7 @@ def plan(
             "ca": wanted.ca,
             "ssh_key": wanted.ssh_key,
             "known_hosts": wanted.known_hosts,
+            "read_only": wanted.read_only,
             "keep": wanted.keep,
             "keep_removed": int(_removed_days(wanted) * 86400),
             "include": _patterns(wanted.include),
@@ -128,6 +130,7 @@ def plan(
         "drill": wanted.drill_schedule,
         "prune": "" if place else wanted.prune_schedule,
     }
+    timers = dict.fromkeys(timers, "") if wanted.read_only else timers
     digest = sha256(_as_json([config, timers, wanted.timeout, sorted(wanted.sources)]))
     outdated = there.get(DONE) != sha256(digest) or there.get(CONFIG) != sha256(config)
     jobs = [job for job, schedule in timers.items() if schedule]

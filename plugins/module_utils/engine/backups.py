@@ -49,6 +49,14 @@ def status(job: str) -> dict[str, Any]:
         return {}
 
 
+def access() -> dict[str, str]:
+    """Return the node's last known {access, problem}: whether it may write to the repository."""
+    try:
+        return dict(json.loads((STATE / "access.json").read_text("utf-8")))
+    except (OSError, ValueError):
+        return {}
+
+
 def running_timers() -> list[str]:
     """The jobs whose timers run."""
     states = commands.run(["systemctl", "is-active", *(unit(job, "timer") for job in JOBS)])[1]

@@ -11,6 +11,8 @@ volume_backup_ca: ""
 # For SFTP: a private key without a passphrase, and the server's lines of known_hosts. Empty: root's own.
 volume_backup_ssh_key: ""
 volume_backup_known_hosts: ""
+# For a rehearsal: the cluster restores from the repository, has no timers, and writes nothing there.
+volume_backup_read_only: false
 
 # When to back up, to run a drill, and to apply the retention: systemd calendar events, in the node's time zone.
 # Empty: only by hand.

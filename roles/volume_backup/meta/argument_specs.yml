@@ -33,6 +33,10 @@ argument_specs:
         type: str
         default: ""
         description: For SFTP, the server's lines of known_hosts. If empty, root's own are used.
+      volume_backup_read_only:
+        type: bool
+        default: false
+        description: For a rehearsal. The cluster restores from the repository, has no timers, and writes nothing there.
       volume_backup_schedule:
         type: str
         default: "02:30"

@@ -14,6 +14,7 @@ __volume_backup_wanted:
   ca: "{{ volume_backup_ca }}"
   ssh_key: "{{ volume_backup_ssh_key }}"
   known_hosts: "{{ volume_backup_known_hosts }}"
+  read_only: "{{ volume_backup_read_only | bool }}"
   schedule: "{{ volume_backup_schedule }}"
   drill_schedule: "{{ volume_backup_drill_schedule }}"
   prune_schedule: "{{ volume_backup_prune_schedule }}"

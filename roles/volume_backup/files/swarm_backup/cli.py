@@ -3,7 +3,9 @@
 usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backup@JOB` runs it too
        swarm-backup restic ARGUMENT...       restic, with the repository and its password
        swarm-backup finish                   runs `after` commands that a killed backup left
-       swarm-backup snapshots                the repository's snapshots, as JSON
+       swarm-backup snapshots                the snapshots of all clusters, as JSON
+       swarm-backup claim                    tests whether this swarm may write to the repository
+       swarm-backup take-over                lets it write to the repository of the swarm before it
        swarm-backup left-out [PATTERNS]      the data that no backup takes, as JSON. PATTERNS is
                                              JSON with other lists `include` and `exclude`
        swarm-backup remember                 notes what services mount, for when they are stopped
@@ -20,7 +22,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
@@ -28,8 +30,9 @@ from .dumps import restore
 from .engine import docker
 from .jobs import JOBS, LOCK, alone, clean_up, record, run_job
 from .left_out import left_out
+from .ownership import Access, joined
 from .repository import CAUSES, Repository
-from .system import CONFIG, STATE, BackupError, load, run, write
+from .system import CONFIG, STATE, BackupError, Json, load, run, write
 from .volumes import remember
 
 
@@ -45,9 +48,24 @@ def install(repository: Repository, create: bool) -> None:
     try:
         repository.read("cat", "config")
     except BackupError as error:
-        if not (create and str(error).startswith(CAUSES[-1][1])):
+        if config.get("read_only") or not (create and str(error).startswith(CAUSES[-1][1])):
             raise
         repository.run("init", seconds=4 * config["connect_timeout"])
+
+
+def described(repository: Repository) -> Json:
+    """Return the snapshots of all clusters, and this swarm's place among those."""
+    listing, cluster = repository.listing(), repository.member.cluster
+    return {
+        "snapshots": [
+            {**asdict(replace(one, tags={})), "tagged": "cluster" in one.tags}
+            for one in listing.snapshots
+        ],
+        "cluster": cluster,
+        "joined": joined(listing.writers).get(cluster, 0),
+        "writes": repository.access(listing) is Access.OWNER,
+        **{key: repository.config[key] for key in ("exclude", "max_age")},
+    }
 
 
 def interrupted(number: int, _frame: object) -> NoReturn:
@@ -63,23 +81,26 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
     if command == "finish":
         return clean_up(repository)
     if command == "restic":
-        sys.exit(subprocess.call([*repository.command, *arguments], env=repository.environment))
+        words = [*repository.command, *repository.locking, *arguments]
+        sys.exit(subprocess.call(words, env=repository.environment))
     if command == "snapshots":
-        listed = [asdict(one) for one in repository.snapshots()]
-        print(json.dumps({"snapshots": listed, **{k: config[k] for k in ("exclude", "max_age")}}))
+        print(json.dumps(described(repository)))
+    elif command in ("claim", "take-over"):
+        print(repository.claim(command == "take-over").value or "This cluster may write there.")
     elif command == "left-out":
         patterns = {**config, **json.loads(arguments[0])} if arguments else config
         print(json.dumps([asdict(one) for one in left_out(patterns)]))
     elif command == "remember":
         remember(docker("GET", "/containers/json?all=true"))
     elif command == "fetch":
-        found = [one for one in repository.snapshots() if one.id == arguments[0]]
+        found = [one for one in repository.listing().snapshots if one.id == arguments[0]]
         if not found:
             return [f"The repository has no snapshot {arguments[0]}."]
         with alone():
             print(restore(repository, found[0], Path(arguments[1])))
     else:
         install(repository, "create" in arguments)
+        repository.claim()
         write(CONFIG, CONFIG.with_suffix(".json.new").read_text("utf-8"))
         since = load(STATE / "backup.status").get("configured", int(time.time()))
         record("backup", configured=since, max_age=config["max_age"])
@@ -88,7 +109,7 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
 
 def main(command: str = "", *arguments: str) -> int:
     others = ("finish", "restic", "snapshots", "left-out", "remember", "fetch", "install")
-    if command not in (*JOBS, *others):
+    if command not in (*JOBS, *others, "claim", "take-over"):
         print(__doc__, file=sys.stderr)
         return 2
     for number in (signal.SIGTERM, signal.SIGHUP):

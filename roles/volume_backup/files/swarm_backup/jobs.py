@@ -63,6 +63,8 @@ def run_job(job: str, repository: Repository) -> list[str]:
     with alone():
         record(job, running=True, started=time.time())
         try:
+            if job != "drill" and (problem := repository.claim().value):
+                raise BackupError(problem)
             work[job](repository, lines, errors)
         except (BackupError, OSError) as error:
             errors.append(str(error))

@@ -10,7 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .engine import STACK, docker
-from .repository import ABSENT, TAG, Absence, Repository, Snapshot, newest_of
+from .lineage import awaited
+from .repository import ABSENT, TAG, Absence, Listing, Repository, Snapshot, newest_of
 from .system import STATE, BackupError, load, seconds_of, write
 from .volumes import SYSTEM, is_path, matches, normal, plain_name
 
@@ -22,6 +23,12 @@ class Swarm:
     nodes: frozenset[str]
     stacks: frozenset[str]
     mounts: frozenset[str]
+    cluster: str = ""
+
+
+def is_mounted(last: Snapshot, swarm: Swarm) -> bool:
+    patterns = [one for one in swarm.mounts if not SYSTEM.fullmatch(one)]
+    return matches(plain_name(last.volume), patterns)
 
 
 def removed(
@@ -30,25 +37,26 @@ def removed(
     """Return the last snapshot of each copy that is gone, and that no service can need.
 
     Age proves nothing, because a node may be down or its backups may fail. A copy is gone only if
-    its node has left the swarm or has reported it absent.
+    it is another cluster's, or its node has left the swarm or has reported it absent.
     """
-    newest, found = newest_of(snapshots), []
+    newest, found, waiting = newest_of(snapshots), [], awaited(snapshots)
     for last in newest:
-        name, report = plain_name(last.volume), absences.get(last.node)
+        name, is_own = plain_name(last.volume), last.cluster == swarm.cluster
+        report = absences.get(last.node) if is_own else None
         deleted = bool(report and report.time >= last.time and last.volume in report.volumes)
-        mounted = matches(name, [one for one in swarm.mounts if not SYSTEM.fullmatch(one)])
-        needed = mounted or (last.stack in swarm.stacks and not deleted)
-        replaced = any(
+        needed = is_mounted(last, swarm) or (last.stack in swarm.stacks and not deleted)
+        replaced = last not in waiting and any(
             plain_name(one.volume) == name and one.used > last.used
             for one in newest
             if one.stack == last.stack or not is_path(name)
+            if one.cluster in (swarm.cluster, last.cluster)
         )
-        if (deleted or last.node not in swarm.nodes) and (replaced or not needed):
+        if (deleted or last.node not in swarm.nodes or not is_own) and (replaced or not needed):
             found.append(last)
     return found
 
 
-def read_swarm() -> Swarm:
+def read_swarm(cluster: str) -> Swarm:
     """Raise BackupError unless this node is a manager with a quorum."""
     nodes, services = docker("GET", "/nodes"), docker("GET", "/services")
     if not nodes or services is None:
@@ -63,30 +71,41 @@ def read_swarm() -> Swarm:
         frozenset(one.get("Description", {}).get("Hostname", "") for one in nodes),
         frozenset((spec.get("Labels") or {}).get(STACK, "") for spec in specs),
         frozenset(re.sub("{{.*?}}", "*", plain_name(normal(source))) for source in sources),
+        cluster,
     )
 
 
-def expired(repository: Repository, snapshots: Sequence[Snapshot], lines: list[str]) -> list[str]:
+def expired(repository: Repository, listing: Listing, lines: list[str]) -> set[str]:
     """Return the IDs of the snapshots whose copy has been gone for `keep_removed` seconds.
 
     That time counts from the first prune that missed the copy, so that a new cluster on an old
-    repository has all of it for its restore.
+    repository has all of it for its restore. Another cluster must have been silent for as long.
     """
+    own, keep = repository.member.cluster, repository.config["keep_removed"]
     try:
-        swarm = read_swarm()
+        swarm = read_swarm(own)
     except BackupError as error:
         lines.append(f"snapshots of removed volumes stay, as the swarm cannot be read: {error}")
-        return []
-    file, now, ids = STATE / "removed.json", int(time.time()), []
-    gone, known = removed(snapshots, repository.absences(), swarm), load(file)
+        return set()
+    file, now, snapshots = STATE / "removed.json", int(time.time()), listing.snapshots
+    reports = {one.node: one for one in listing.absences if one.cluster == own}
+    gone, known = removed(snapshots, reports, swarm), load(file)
     since = {last.id: known.get(last.id, now) for last in gone}
     write(file, json.dumps(since))
+    heard = {one.cluster: one.time for one in snapshots if one.cluster != own}
+    ids: set[str] = set()
     for last in gone:
-        end = since[last.id] + repository.config["keep_removed"]
+        end = max(since[last.id], heard.get(last.cluster, 0)) + keep
         if now >= end:
-            ids += [s.id for s in snapshots if (s.host, s.volume) == (last.host, last.volume)]
+            ids |= {one.id for one in snapshots if one.copy == last.copy}
         fate = "have expired" if now >= end else time.strftime("expire on %F", time.gmtime(end))
-        lines.append(f"{last.volume} from {last.host} is gone: its snapshots {fate}")
+        whose = (
+            "" if last.cluster == own else f" of the cluster {last.cluster or 'before this one'}"
+        )
+        lines.append(f"{last.volume} from {last.host}{whose} is gone: its snapshots {fate}")
+    for last in awaited(snapshots):
+        if is_mounted(last, swarm) or (last.stack in swarm.stacks and last not in gone):
+            ids.discard(last.id)
     return ids
 
 
@@ -107,26 +126,42 @@ def inherited(snapshots: Sequence[Snapshot], since: int, horizon: float) -> set[
 
 def replaced_by_dumps(snapshots: Sequence[Snapshot], horizon: float) -> set[str]:
     """Return old copies of databases' files. To restic they are a series that never ages."""
-    dumped = {(one.host, one.volume) for one in newest_of(snapshots) if one.dump}
+    dumped = {one.copy for one in newest_of(snapshots) if one.dump}
     old = [one for one in snapshots if not one.dump and one.time < horizon]
-    return {one.id for one in old if (one.host, one.volume) in dumped}
+    return {one.id for one in old if one.copy in dumped}
+
+
+def outnumbered(repository: Repository, own: Sequence[Snapshot]) -> set[str]:
+    """Return those of this swarm's snapshots that volume_backup_keep does not keep."""
+    keep = [f"--keep-{key}={count}" for key, count in repository.config["keep"].items() if count]
+    # restic cannot select snapshots that lack a tag, so all snapshots count against those.
+    filters: dict[str, set[str]] = {}
+    for one in own:
+        tags = f"{TAG},cluster={one.cluster}" if "cluster" in one.tags else TAG
+        filters.setdefault(tags, set()).add(one.id)
+    surplus: set[str] = set()
+    for tags, ids in filters.items():
+        policy = ("--dry-run", "--json", "--tag", tags, "--group-by", "host,paths", *keep)
+        groups = json.loads(repository.run("forget", *policy).partition("\n")[0] or "[]") or ()
+        surplus |= ids & {one["id"] for group in groups for one in group["remove"] or ()}
+    return surplus
 
 
 def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
-    """Applies the retention to each volume's snapshots, of all nodes."""
-    snapshots = repository.snapshots()
-    before = len(snapshots)
-    if ids := expired(repository, snapshots, lines):
-        repository.run("forget", "--quiet", *ids)
-        repository.run("forget", "--quiet", "--tag", ABSENT, "--group-by", "host", "--keep-last=1")
-    keep = [f"--keep-{key}={count}" for key, count in repository.config["keep"].items() if count]
-    policy = ("--dry-run", "--json", "--tag", TAG, "--group-by", "host,paths", *keep)
-    groups = json.loads(repository.run("forget", *policy).partition("\n")[0] or "[]") or ()
-    surplus = {one["id"] for group in groups for one in group["remove"] or ()}
-    horizon = time.time() - repository.config["keep_removed"]
-    surplus |= replaced_by_dumps(snapshots, horizon)
-    if surplus := surplus - inherited(snapshots, founded(), horizon) - set(ids):
-        repository.run("forget", "--quiet", *sorted(surplus))
+    """Applies the retention to each volume's snapshots, of all nodes of this swarm."""
+    listing, cluster = repository.latest(), repository.member.cluster
+    snapshots, horizon = listing.snapshots, time.time() - repository.config["keep_removed"]
+    own = [one for one in snapshots if one.cluster == cluster]
+    surplus = outnumbered(repository, own) | replaced_by_dumps(own, horizon)
+    surplus -= inherited(own, founded(), horizon) | {one.id for one in awaited(snapshots)}
+    surplus -= {one.id for one in newest_of(own)}  # another cluster's snapshots may outnumber it
+    ids = expired(repository, listing, lines)
+    if surplus | ids:
+        repository.run("forget", "--quiet", *sorted(surplus | ids))
+    if ids:
+        reports = f"{ABSENT},cluster={cluster}" if cluster else ABSENT
+        repository.run("forget", "--quiet", "--tag", reports, "--group-by", "host", "--keep-last=1")
     repository.run("prune", "--quiet")  # `forget --prune` runs only if it has removed a snapshot
-    left = len(repository.snapshots())
-    lines.append(f"{before - left} snapshots removed, {left} kept")
+    lines.append(
+        f"{len(surplus | ids)} snapshots removed, {len(snapshots) - len(surplus | ids)} kept"
+    )

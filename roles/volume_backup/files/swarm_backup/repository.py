@@ -4,19 +4,24 @@ from __future__ import annotations
 
 import json
 import os
+import platform
 import re
 import shlex
 import shutil
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .system import LOCK_SECONDS, ROOT, BackupError, Json, run, seconds_of, write
+from .ownership import Access, Member, Writer, access, cluster_of, due_claim, joined, this_member
+from .system import LOCK_SECONDS, ROOT, STATE, BackupError, Json, load, run, seconds_of, write
 
 TAG = "monsterstack.swarm"
 ABSENT = f"{TAG}.absent"  # an empty snapshot whose tags name the volumes that a node no longer has
+OWNER = f"{TAG}.owner"  # an empty snapshot: a swarm's claim to write here
+ACCESS = STATE / "access.json"  # the last result of a claim; the module _volume_backup reads it
 SHARED_HOST = "shared-storage"  # one series of snapshots, whichever node takes them
 DUMP_VOLUME = "swarm-backup-dump"  # a scratch volume, and the second path of a dump's snapshot
 SPARE_BYTES = 256 * 2**20  # what a restore leaves free for the engine
@@ -56,7 +61,11 @@ CAUSES = (
 
 @dataclass(frozen=True)
 class Snapshot:
-    """`node` took it; `host` is that node, or SHARED_HOST. `dump` is a dump's folder."""
+    """`node` took it; `host` is that node, or SHARED_HOST. `dump` is a dump's folder.
+
+    Its `cluster` has used the repository since `joined`. The volume was created at `born`, and got
+    earlier data at `restored`; 0 is unknown or never. `tags` are all those of the form NAME=VALUE.
+    """
 
     id: str
     time: int
@@ -67,6 +76,17 @@ class Snapshot:
     path: str
     used: int
     dump: str = ""
+    cluster: str = ""
+    joined: int = 0
+    born: int = 0
+    restored: int = 0
+    empty: bool = False
+    tags: Mapping[str, str] = field(default_factory=dict, compare=False)
+
+    @property
+    def copy(self) -> tuple[str, str, str]:
+        """The same for all snapshots of one volume on one host of one cluster."""
+        return self.cluster, self.host, self.volume
 
 
 @dataclass(frozen=True)
@@ -76,11 +96,64 @@ class Absence:
     node: str
     time: int
     volumes: frozenset[str]
+    cluster: str = ""
+
+
+@dataclass(frozen=True)
+class Listing:
+    """What all clusters have stored, oldest first."""
+
+    snapshots: Sequence[Snapshot]
+    absences: Sequence[Absence]
+    writers: Sequence[Writer]
+
+
+def listing_of(entries: Iterable[Json]) -> Listing:
+    """Parse the output of `restic snapshots --json`."""
+    parsed = []
+    for one in entries:
+        tags = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
+        node, at = tags.get("node", one["hostname"]), seconds_of(one["time"])
+        setup, since, adopts = (int(tags.get(name, 0)) for name in ("setup", "since", "adopts"))
+        writer = Writer(tags.get("cluster", ""), node, setup, at, since, bool(adopts))
+        parsed.append((writer, one, tags))
+    parsed.sort(key=lambda row: row[0].time)
+    writers = [row[0] for row in parsed]
+    claims, began = [one for one in writers if one.since], joined(writers)
+    snapshots, absences = [], []
+    for writer, one, tags in parsed:
+        cluster = cluster_of(writer, claims)
+        if ABSENT in one["tags"]:
+            names = [tag.partition("=")[2] for tag in one["tags"] if tag.startswith("volume=")]
+            absent = frozenset(map(unquote, names))
+            absences.append(Absence(writer.node, writer.time, absent, cluster))
+        elif TAG in one["tags"]:
+            path, *dump = sorted(one["paths"], key=lambda path: DUMP_VOLUME in Path(path).parts)
+            snapshots.append(
+                Snapshot(
+                    one["id"],
+                    writer.time,
+                    unquote(tags["volume"]),
+                    tags["stack"],
+                    one["hostname"],
+                    writer.node,
+                    path,
+                    int(tags["used"]),
+                    "".join(dump),
+                    cluster=cluster,
+                    joined=began[cluster],
+                    born=int(tags.get("born", 0)),
+                    restored=int(tags.get("restored", 0)),
+                    empty=tags.get("empty") == "1",
+                    tags=tags,
+                )
+            )
+    return Listing(snapshots, absences, writers)
 
 
 def newest_of(snapshots: Sequence[Snapshot]) -> list[Snapshot]:
-    """Return the last snapshot of each volume on each host. `snapshots` are oldest first."""
-    return list({(one.host, one.volume): one for one in snapshots}.values())
+    """Return the last snapshot of each copy of a volume. `snapshots` are oldest first."""
+    return list({one.copy: one for one in snapshots}.values())
 
 
 def explained(output: str) -> str:
@@ -112,6 +185,7 @@ class Repository:
 
     def __init__(self, config: Json, folder: Path) -> None:
         self.config = config
+        self.unread: Listing | None = None
         self.command = ["restic"]
         self.environment = {
             **os.environ,
@@ -132,8 +206,19 @@ class Repository:
             ssh += [*ssh_target(config["repository"]), "-s", "sftp"]
             self.command += ["-o", f"sftp.command={shlex.join(ssh)}"]
 
+    @cached_property
+    def member(self) -> Member:
+        """This node's identity."""
+        return this_member()
+
     def run(self, *arguments: str, seconds: float | None = None) -> str:
-        """restic's output. Waits while another node has locked the repository."""
+        """restic's output. Waits while another node has locked the repository.
+
+        Each new snapshot gets the tags of this node's identity.
+        """
+        if arguments[0] == "backup" and self.member.cluster:
+            tags = f"--tag=cluster={self.member.cluster},setup={self.member.setup}"
+            arguments = ("backup", tags, *arguments[1:])
         end = time.monotonic() + LOCK_SECONDS
         while True:
             code, output, errors = run([*self.command, *arguments], seconds, self.environment)
@@ -150,38 +235,51 @@ class Repository:
         """A short request. restic alone would try an unreachable server for 15 minutes."""
         return self.run("--no-lock", *arguments, seconds=self.config["connect_timeout"])
 
-    def snapshots(self) -> list[Snapshot]:
-        """Oldest first."""
-        found = []
-        for one in json.loads(self.read("snapshots", "--json", "--tag", TAG)) or ():
-            tags = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
-            path, *dump = sorted(one["paths"], key=lambda path: DUMP_VOLUME in Path(path).parts)
-            found.append(
-                Snapshot(
-                    one["id"],
-                    seconds_of(one["time"]),
-                    unquote(tags["volume"]),
-                    tags["stack"],
-                    one["hostname"],
-                    tags["node"],
-                    path,
-                    int(tags["used"]),
-                    "".join(dump),
-                )
-            )
-        return sorted(found, key=lambda one: one.time)
+    def listing(self) -> Listing:
+        """Read the snapshots of all clusters."""
+        tags = [f"--tag={tag}" for tag in (TAG, ABSENT, OWNER)]
+        return listing_of(json.loads(self.read("snapshots", "--json", *tags)) or ())
 
-    def absences(self) -> dict[str, Absence]:
-        """Return each node's last report."""
-        reports = [
-            Absence(
-                one["hostname"],
-                seconds_of(one["time"]),
-                frozenset(unquote(tag.partition("=")[2]) for tag in one["tags"] if "=" in tag),
-            )
-            for one in json.loads(self.read("snapshots", "--json", "--tag", ABSENT)) or ()
-        ]
-        return {one.node: one for one in sorted(reports, key=lambda one: one.time)}
+    def access(self, listing: Listing) -> Access:
+        """Return what this swarm may do now."""
+        if self.config.get("read_only"):
+            return Access.READ_ONLY
+        if not self.member.cluster:  # without an ID, a node writes only where no swarm has one
+            return Access.FOREIGN if any(one.cluster for one in listing.writers) else Access.OWNER
+        return access(self.member, listing.writers)
+
+    def claim(self, take_over: bool = False) -> Access:
+        """Claim the repository if it is this swarm's, or with `take_over`. Returns the result."""
+        listing, member, now = self.listing(), self.member, int(time.time())
+        found = self.access(listing)
+        claim = due_claim(member, self.config["repository"], listing.writers)
+        if take_over and not claim and member.cluster and found is not Access.OWNER:
+            claim = Writer(member.cluster, platform.node(), member.setup, now, now)
+        if claim and found is not Access.READ_ONLY:
+            file = STATE / "claim"
+            write(file, member.cluster)
+            tags = f"{OWNER},since={claim.since},adopts={int(claim.adopts)}"
+            self.run("backup", "--quiet", "--host", claim.node, "--tag", tags, str(file))
+            listing = self.listing()
+            found = self.access(listing)
+        self.unread = listing
+        write(ACCESS, json.dumps({"access": found.name, "problem": found.value}))
+        return found
+
+    def latest(self) -> Listing:
+        """Return the listing that `claim` has just read, once, and after that a new one."""
+        listing, self.unread = self.unread or self.listing(), None
+        return listing
+
+    def snapshots(self) -> list[Snapshot]:
+        """This swarm's snapshots, oldest first."""
+        return [one for one in self.latest().snapshots if one.cluster == self.member.cluster]
+
+    @property
+    def locking(self) -> list[str]:
+        """Return the option that keeps a swarm that only reads from writing lock files."""
+        only_reads = self.config.get("read_only") or load(ACCESS).get("problem")
+        return ["--no-lock"] if only_reads else []
 
     def fetch(self, snapshot: Snapshot, folder: Path) -> Path:
         """Restores into an empty folder, and reads every file back. Returns the volume's root."""
@@ -192,5 +290,6 @@ class Repository:
                 f"{snapshot.volume} needs {(size + SPARE_BYTES) >> 20} MiB, and {folder} has "
                 f"{free >> 20} MiB free: free space there."
             )
-        self.run("restore", "--no-cache", "--verify", "--target", str(folder), snapshot.id)
+        options = ("--no-cache", "--verify", "--target", str(folder))
+        self.run(*self.locking, "restore", *options, snapshot.id)
         return folder / snapshot.path.lstrip("/")

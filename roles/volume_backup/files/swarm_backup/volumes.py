@@ -51,6 +51,7 @@ class Volume:
     mounted: bool
     used: int
     tasks: tuple[str, ...]  # running ones, as SERVICE.SLOT.ID
+    mountpoint: str = ""
 
 
 @dataclass(frozen=True)
@@ -191,9 +192,8 @@ def find_volumes(
         times = [created, seen.get(name, 0), *(one["Created"] for one, _mount in users)]
         shared = is_remote(options) or bool(bound and name != plain_name(name))
         tasks = tuple(one["Labels"].get("com.docker.swarm.task.name", "") for one, _m in running)
-        found.append(
-            Volume(name, stack, path, shared, mounted, now if running else max(times), tasks)
-        )
+        used = now if running else max(times)
+        found.append(Volume(name, stack, path, shared, mounted, used, tasks, volume["Mountpoint"]))
     return sorted(found, key=lambda one: (one.shared, one.mounted, one.name))
 
 
