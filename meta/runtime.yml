@@ -25,6 +25,7 @@ action_groups:
     - _volume_backup_info
     - _volume_copy
     - _volume_import
+    - _volume_keep
     - _volume_move_plan
     - _volume_probe
     - _volume_restore
@@ -126,6 +127,8 @@ plugin_routing:
     _volume_backup_info:
       action_plugin: monsterstack.swarm._print_failure
     _database_copy:
+      action_plugin: monsterstack.swarm.service_spread
+    _volume_keep:
       action_plugin: monsterstack.swarm.service_spread
     _volume_services:
       action_plugin: monsterstack.swarm.service_spread

@@ -33,6 +33,7 @@ playbooks:
   probe.yml: sends requests through every node and counts the failures
   volume_move.yml: moves a volume and its services to another node or to the shared storage
   volume_import.yml: copies a folder, a tar file or a Compose volume into a stack's volume
+  volume_keep.yml: moves the data in a task's container into volumes, and releases them
   teardown.yml: removes the stack
   maintenance.yml: drains one node at a time to reboot, patch, upgrade or reconfigure it
   rebalance.yml: spreads tasks over new or recovered nodes
@@ -123,6 +124,10 @@ commands:
       node: the node that has the source
       to: the node that gets a source from the controller, if several could
     asks_if: {aside: "true"}
+  volume_keep.yml:
+    name: volume keep
+    optional: [path]
+    explains: {service: the service; by default the only one with such data, tag: the version with the changed path}
   teardown.yml: {optional: [stack], asks: true}
   maintenance.yml:
     required: [do]
@@ -196,7 +201,7 @@ words:
        maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, postgres.yml, probe.yml,
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
-       volume_import.yml, move_database.yml]
+       volume_import.yml, move_database.yml, volume_keep.yml]
   stacks_dir:
     kind: path
     help: the folder that contains the stacks; by default the bundled ones
@@ -205,7 +210,7 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -215,11 +220,11 @@ words:
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       volume_restore.yml, volume_import.yml, move_database.yml]
+       volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
-    playbooks: [adopt.yml, lint.yml, node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
+    playbooks: [adopt.yml, lint.yml, node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml, volume_keep.yml]
   build:
     kind: bool
     default: true
@@ -242,7 +247,7 @@ words:
   service:
     kind: name
     help: the service to work on; by default all, if the playbook allows that
-    playbooks: [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml]
+    playbooks: [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml, volume_keep.yml]
   replicas:
     kind: whole
     least: 1
@@ -350,7 +355,7 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, lint.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
        node_replace.yml, postgres.yml, rebalance.yml, recover_quorum.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, volume_keep.yml]
   recreate:
     kind: names
     asks: true
@@ -453,6 +458,21 @@ words:
     kind: text
     help: the volume, by its name in the stack file; for volume_restore.yml also the path of a host folder
     playbooks: [volume_move.yml, volume_restore.yml, volume_import.yml]
+  path:
+    kind: phrase
+    help: a file or folder in the container to keep, besides the data that the check finds
+    playbooks: [volume_keep.yml]
+    scoped: true
+  task:
+    kind: text
+    help: the ID of the running or ended task whose data to keep, if several have data
+    playbooks: [volume_keep.yml]
+    scoped: true
+  to_folder:
+    kind: text
+    help: the folder in which the application now expects the files that lay among its sources
+    playbooks: [volume_keep.yml]
+    scoped: true
   from_path:
     kind: path
     scoped: true

@@ -294,6 +294,14 @@ def _move_database(asked: Asked) -> list[str]:
     return [] if is_named else ["Name the PostgreSQL service: -e from_service=db."]
 
 
+def _volume_keep(asked: Asked) -> list[str]:
+    return [
+        f"{word}: write the whole path in the container, such as /app/media."
+        for word in ("path", "to_folder")
+        if not str(asked.typed.get(word, "/")).startswith("/")
+    ]
+
+
 def _volume_move(asked: Asked) -> list[str]:
     to = str(asked.typed.get("to"))
     if {"volume", "to"} - set(asked.typed):
@@ -378,6 +386,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "teardown": _teardown,
     "volume_import": _volume_import,
     "move_database": _move_database,
+    "volume_keep": _volume_keep,
     "volume_move": _volume_move,
     "volume_backup": _volume_backup,
     "volume_restore": _volume_restore,

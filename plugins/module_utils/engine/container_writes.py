@@ -75,8 +75,13 @@ class Scanner:
                 found[name] = self.container(inspected[name], left)
         return [one for one in found.values() if one.written or not one.complete]
 
-    def container(self, container: Mapping[str, Any], seconds: float) -> TaskWrites:
-        """Scan an inspected container, running or ended, for about `seconds` at most."""
+    def container(
+        self, container: Mapping[str, Any], seconds: float, for_messages: bool = True
+    ) -> TaskWrites:
+        """Scan an inspected container, running or ended, for about `seconds` at most.
+
+        Without `for_messages`, the result has every finding with its exact path.
+        """
         labels, state = container["Config"].get("Labels") or {}, container["State"]
         end, found, complete = time.monotonic() + seconds, list[Written](), True
         is_cache = bool(EVICTS.search(" ".join(container.get("Args") or ())))
@@ -104,7 +109,7 @@ class Scanner:
             slot=int(slot) if slot.isdigit() else 0,
             container=container["Id"],
             running=bool(state.get("Running")),
-            written=tuple(map(_printable, _shortened(found))),
+            written=tuple(map(_printable, _shortened(found)) if for_messages else found),
             complete=complete,
         )
 

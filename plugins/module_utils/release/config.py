@@ -52,6 +52,7 @@ class StackConfig:
     registries: list[str] = field(default_factory=list)
     serial: int = 0
     defer: bool = True
+    kept: dict[str, Any] = field(default_factory=dict)  # the Plan of cluster/keep_plan.py
 
     # The record.
     scale: dict[str, dict[str, int]] = field(default_factory=dict)

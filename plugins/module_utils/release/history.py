@@ -19,6 +19,7 @@ from ..model.ignored import IGNORED, MOVES
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..model.schedule import is_cronjob
+from . import halt
 from .stored import IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
@@ -73,6 +74,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
     update_state, stopped, mounts (names of secrets and configs)}. One that mounts data also has
     {volumes (names by path), has_data (whether it can write)}. A stopped service is described as
     it will be once started. The database proxy may have {replaced}: see model/replaced.py.
+    A service has {halted} while volume_keep.yml copies its data.
     """
     state: dict[str, dict[str, Any]] = {}
     for service in services:
@@ -101,6 +103,8 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
             ],
             **_data_of(spec),
         }
+        if halt.is_halted(spec):
+            state[short_name(stack, spec["Name"])]["halted"] = True
         if services_replaced := replaced.replaced_in(spec.get("Labels") or {}):
             state[short_name(stack, spec["Name"])]["replaced"] = services_replaced
     return dict(sorted(state.items()))

@@ -11,7 +11,7 @@ from ansible.module_utils.common.dict_transformations import dict_merge
 
 from ..model import compose, passwords, relay, routes
 from ..model.held import Hold
-from . import database_move
+from . import database_move, halt
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
@@ -214,7 +214,7 @@ class _Phases:
             staged = parts[:1] if steps or data or leftovers or logs_in or databases else parts
         return Prepare(
             prepares=inspect.inspects
-            or bool(self.hooks or self.holds)
+            or bool(self.hooks or self.holds or config.kept)
             or staged != parts
             or databases,
             staged=staged,
@@ -362,6 +362,8 @@ def _rejections(request: ReleaseRequest, comparison: Comparison) -> list[str]:
     if request.purpose is Purpose.EVALUATE:
         return []
     if rejected := database_move.rejections(config, comparison.compose, state.running):
+        return rejected
+    if rejected := halt.rejections(config, state.running, comparison.plan):
         return rejected
     # An interrupted move leaves its own services stopped.
     moved = {name for move in _moves(request, comparison) for name in (move.service, *move.writers)}

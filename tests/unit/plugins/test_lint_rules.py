@@ -590,6 +590,7 @@ def test_every_rule_has_a_case() -> None:
     # test_data_images.py and test_hidden_code.py
     elsewhere |= {"database-unpinned", "database-mount", "data-image-update"}
     elsewhere |= {"volume-hides", "volume-renewed"}
+    elsewhere |= {"container-database", "container-data"}  # test_container_data.py
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
     # test_swarmkit.py

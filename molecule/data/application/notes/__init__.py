@@ -1,0 +1,1 @@
+"""Notes, each with a row and an uploaded file."""

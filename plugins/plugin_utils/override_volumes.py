@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Add volumes to an override file, and keep the rest of its text as it is."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+import yaml
+
+from .server_override import _key
+from .stack_list import inserted
+
+
+def with_volumes(text: str, mounts: Mapping[str, Mapping[str, str]]) -> str:
+    """Return the text with more volumes. `mounts` has each service's mount points by volume.
+
+    Raises ValueError if the file's form defeats the edit.
+    """
+    with suppress(yaml.YAMLError, LookupError, TypeError, AttributeError):
+        expected = yaml.load(text, yaml.BaseLoader)
+        for service, own in mounts.items():
+            for volume, folder in own.items():
+                entry = f"{volume}:{folder.replace('$', '$$')}"
+                entry_or_long = entry if ":" not in folder else _long(volume, folder)
+                text = _with(text, ("services", service, "volumes"), [entry_or_long])
+                _section(expected, "services", service).setdefault("volumes", []).append(
+                    entry_or_long
+                )
+                if volume not in _section(expected, "volumes"):
+                    text = _with(text, ("volumes", volume), {})
+                    expected["volumes"][volume] = {}
+        if yaml.load(text, yaml.BaseLoader) == expected:
+            return text
+    raise ValueError("it is not written as plain blocks of lines")
+
+
+def _long(volume: str, folder: str) -> dict[str, str]:
+    return {"type": "volume", "source": volume, "target": folder.replace("$", "$$")}
+
+
+def _section(document: dict[str, Any], *keys: str) -> dict[str, Any]:
+    for key in keys:
+        document[key] = document.get(key) or {}
+        document = document[key]
+    return document
+
+
+def _block(keys: Sequence[str], value: object, column: int, newline: str) -> str:
+    lines = [f"{' ' * (column + 2 * depth)}{_key(key)}:" for depth, key in enumerate(keys)]
+    return f"{newline.join(lines)} {json.dumps(value, ensure_ascii=False)}"
+
+
+def _with(text: str, path: Sequence[str], value: list[Any] | dict[str, Any]) -> str:
+    """Return the text with a value at a path of keys. A list there gets the value's entry."""
+    newline = "\r\n" if "\r\n" in text else "\n"
+    node, column, line_start = yaml.compose(text), 0, 0
+    for depth, name in enumerate(path):
+        start, end = node.start_mark.index, node.end_mark.index
+        if not node.value:  # {} or nothing
+            block = _block(path[depth:], value, column + 2, newline)
+            return f"{text[:start].rstrip(' ')}{newline}{block}{text[end:]}"
+        pairs = {key.value: (key, inner) for key, inner in node.value}
+        if name not in pairs and depth == 0:
+            return f"{text.rstrip()}{newline}{_block(path, value, 0, newline)}{newline}"
+        if name not in pairs:
+            # The new key comes first, before the comment of the present first key.
+            block = _block(path[depth:], value, node.value[0][0].start_mark.column, newline)
+            end = text.index(newline, line_start)
+            return f"{text[:end]}{newline}{block}{text[end:]}"
+        key, node = pairs[name]
+        column, line_start = key.start_mark.column, key.end_mark.index
+    if node.value and node.tag != "!reset":
+        return inserted(text, node, json.dumps(next(iter(value)), ensure_ascii=False))
+    tag = "!override " if node.tag in ("!reset", "!override") else ""
+    before = text[: node.start_mark.index].rstrip(" ")
+    return f"{before} {tag}{json.dumps(value, ensure_ascii=False)}{text[node.end_mark.index :]}"
