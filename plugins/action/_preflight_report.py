@@ -25,6 +25,7 @@ from ..module_utils.watch import newer_images, notifications
 from ..module_utils.watch.from_preflight import PLAN
 from ..plugin_utils import _compat, controller_secrets
 from ..plugin_utils.context import Context
+from ..plugin_utils.protections import Protections
 from ..plugin_utils.stack_files import content_of, read_all, stack_pins
 from ..plugin_utils.vocabulary import COLLECTION
 from . import _survey_steps, cluster_plan, preflight, work_plan
@@ -168,6 +169,18 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         ]
         self._note("swarm", PLAN, plan.errors, plan.notices)
         return asdict(plan)
+
+    def _protections(self) -> None:
+        """Warn of what site.yml would reject, which is no fault of the cluster."""
+        if not self._unusable:
+            found = Protections(self._loader, self._context).findings()
+            self._findings += [
+                replace(
+                    one, level=Level.WARNING, problem=one.problem.replace("this run", "site.yml")
+                )
+                for one in found
+                if one.level != Level.NOTICE
+            ]
 
     def _work(self) -> None:
         if self._unusable:

@@ -20,6 +20,7 @@ from ..plugin_utils import backup_setup, encrypted_files, postgres, printing
 from ..plugin_utils.backup_setup import FOR_POSTGRES, PREFIX, Settings
 from ..plugin_utils.context import Context
 from ..plugin_utils.controller_action import ControllerAction
+from ..plugin_utils.protections import Protections
 
 SPEC: dict[str, Any] = {
     "repository": {"type": "str", "required": True},
@@ -47,6 +48,7 @@ class ActionModule(ControllerAction):
             ensure(path, args["store"], self._task.check_mode)
             if not self._task.check_mode:
                 self._pending.unlink(missing_ok=True)
+                Protections(self._loader, self._context).save_repository(args["repository"])
         except (OSError, ValueError) as problem:
             text = f"The backups were not set up: {problem}"
             return printing.refuse(self, text) if args["store"] else {"problem": text}

@@ -17,7 +17,7 @@ from ..module_utils.release.convergence import Verdict
 from ..module_utils.release.finishing import FinishCall
 from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults, hook_failure
 from ..module_utils.release.plan import ReleasePlan, file_head
-from ..plugin_utils import printing, progress
+from ..plugin_utils import git, printing, progress
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.run_locks import RunLocks
 from ..plugin_utils.stack_role import StackAction
@@ -107,7 +107,10 @@ class ActionModule(StackAction):
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         request = self._request
         jobs = {name: body["image"] for name, body in self._comparison.jobs.items()}
+        stacks = self.variables.get("survey_inputs", {}).get("stacks", {})
+        commit = outcome.stack in stacks and git.head(stacks[outcome.stack]["folder"])
         return {
+            **({"commit": commit} if commit else {}),
             **({"job_images": jobs} if jobs else {}),
             "stack": outcome.stack,
             "tag": outcome.tag,

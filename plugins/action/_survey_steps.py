@@ -28,12 +28,13 @@ from ..module_utils.model.references import login_key
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils import _compat, postgres, printing, stack_inputs
+from ..plugin_utils import _compat, git, postgres, printing, stack_inputs
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
 from ..plugin_utils.edge_names import EdgeNames
 from ..plugin_utils.independence import Traits, are_independent
 from ..plugin_utils.projects import Projects
+from ..plugin_utils.protections import Protections
 from ..plugin_utils.stack_files import DefinitionError, definition_text
 from ..plugin_utils.tags import selects
 from . import cluster_plan, credentials_plan, preflight, work_plan
@@ -45,6 +46,7 @@ STEPS = (
     "hosts",
     "plan",
     "credentials",
+    "protections",
     "work",
     "groups",
     "together",
@@ -93,6 +95,13 @@ class ActionModule(ActionBase):
         stacks = self._context.resolve()
         stack_inputs.announce(self._display, stacks)
         self._register(survey_inputs={"stacks": stacks})
+        # The lock has just read the running release, and nothing is built yet.
+        context = self._context
+        current = context.values.get("guard_running", {}).get("current") or {}
+        if current.get("commit") and not context.from_record:
+            folder = context.inputs["folder"]
+            for finding in git.check_behind(context.run.stack, folder, current["commit"]):
+                self._display.warning(str(finding))
 
     def _inventory(self) -> None:
         context = self._context
@@ -326,6 +335,14 @@ class ActionModule(ActionBase):
                 f"({outgoing[0]['file']}). To resume, run: ansible-playbook "
                 "playbooks/rotate_secrets.yml"
             )
+
+    def _protections(self) -> None:
+        protections = Protections(self._loader, self._context)
+        found = protections.findings()
+        if errors := [one for one in found if one.level == Level.ERROR]:
+            raise RejectedError(printing.refuse(self, rejections("older-checkout", errors)))
+        self._warnings += [f"{one.where}: {one.problem}." for one in found]
+        protections.save()
 
     def _work(self) -> None:
         context = self._context

@@ -21,10 +21,12 @@ options:
       - V(inputs) resolves the stacks. V(inventory), V(hosts) and V(together) validate.
       - V(awake) skips the rest if an engine has to be started or unlocked first.
       - V(plan), V(credentials) and V(work) call the modules of these names.
+      - V(protections) rejects what an older checkout would end or weaken.
       - V(groups) decides which hosts the later plays have.
     type: list
     elements: str
-    choices: [inputs, inventory, awake, hosts, plan, credentials, work, groups, together]
+    choices:
+      [inputs, inventory, awake, hosts, plan, credentials, protections, work, groups, together]
     required: true
 """
 

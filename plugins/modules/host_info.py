@@ -330,6 +330,21 @@ backups:
     - Null without scheduled backups.
   returned: always
   type: dict
+protections:
+  description: The C(value) of each protective setting that is in force, and C(since) when.
+  returned: always
+  type: dict
+  version_added: 1.2.0
+stack_protections:
+  description: The same for the bundled stacks.
+  returned: on a manager with O(services=true), if they have any
+  type: dict
+  version_added: 1.2.0
+alert_receivers:
+  description: The number of alert receivers of each kind, and whether there is a heartbeat.
+  returned: with O(services=true), on the node that runs Alertmanager
+  type: dict
+  version_added: 1.2.0
 metrics_timer:
   description: Whether the timer that writes the host's metrics is enabled; null without systemd.
   returned: always
@@ -419,6 +434,7 @@ from ..module_utils.engine import (
     idle,
     metrics_timer,
     peer_rules,
+    protections,
     sysctl,
     system,
     workarounds,
@@ -605,6 +621,7 @@ def main() -> None:
     manager = system.package_manager()
     settings = read(host.SYSCTL_FILE) or ""
     template = HOSTS_TEMPLATES.get(manager, "")
+    updates = auto_updates.gather(manager)
     module.exit_json(
         changed=False,
         os={**os_facts, "arch": platform.machine(), "package_manager": manager},
@@ -630,7 +647,8 @@ def main() -> None:
         ssh={"ports": host_parsers.ssh_ports(listening_tcp, connection), "connection": connection},
         firewall=firewall_state(module),
         idle_timeout=idle.look(),
-        auto_updates=auto_updates.gather(manager),
+        auto_updates=updates,
+        protections=protections.look({**engine, "auto_updates": updates}),
         python_libraries={
             name: importlib.util.find_spec(name) is not None
             for name in ("docker", "yaml", "jsondiff")

@@ -18,6 +18,7 @@ from ..engine import (
     host,
     host_parsers,
     node_certificate,
+    protections,
 )
 from ..engine.client import Engine, EngineError
 from ..engine.system import read
@@ -144,6 +145,8 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
             result["container_ports"] = host.container_ports(containers)
             if unnamed := host.unnamed_volumes(containers):
                 result["unnamed_volumes"] = unnamed
+            if receivers := protections.alert_receivers(root, containers):
+                result["alert_receivers"] = receivers
     if not swarm["control_available"]:
         return result
     try:

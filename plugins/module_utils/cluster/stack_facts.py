@@ -21,6 +21,7 @@ from ..release.services import standing
 from ..release.stored import read_records
 from ..release.waiting import service_facts
 from .edge_state import EdgeState
+from .stack_protections import read_protections
 from .stack_requests import records_filter
 
 
@@ -34,7 +35,9 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
         by_stack.setdefault(stack, []).append(entry)
     edge = EdgeState.read(services, secrets)
     projects = owners.read_owners(engine.get("/configs", filters=owners.FILTER))
+    protections = read_protections(services, secrets)
     return {
+        **({"stack_protections": protections} if protections else {}),
         **({"edge": asdict(edge)} if edge else {}),
         **({"owners": projects} if projects else {}),
         "stacks": service_facts(services),

@@ -59,6 +59,7 @@ CHECKS: dict[str, Check] = {
             "address-pool": "a pool for overlay networks that is invalid or overlaps a host's",
             "postgres-nodes": "no member of PostgreSQL, too many, or labels that end its quorum",
             "port-exposed": "a port for 127.0.0.1 that is open to the network; only in the doctor",
+            "older-checkout": "a run from an older checkout that would end or weaken a protection",
             "pin-label": "`node_labels` that contradict the node on which pinned data is",
         },
     ),

@@ -23,7 +23,10 @@ from . import halt
 from .stored import IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
-INCIDENTAL = ("number", "when", "who", "compose", "behind", "undo", "retired", "given_sha256")
+INCIDENTAL = (
+    *("number", "when", "who", "commit", "compose", "behind", "undo", "retired"),
+    "given_sha256",
+)
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
 
 
@@ -393,9 +396,9 @@ def make_record(
 ) -> Record:
     """Return a record of what runs or, if the release did not converge, of what it tried to run.
 
-    `given` has tag, verdict, who, when, secrets, scale, tag_from, job_images, given_sha256 (of the
-    file's text) and adopted (actual names of secrets and configs by generated name). A missing
-    `document` and None values in `given` are taken from the record `before`."""
+    `given` has tag, verdict, who, when, secrets, scale, tag_from, job_images, commit, given_sha256
+    (of the file's text) and adopted (actual names of secrets and configs by generated name). A
+    missing `document` and None values in `given` are taken from the record `before`."""
     before = before or {}
     tag, secrets, scale = given["tag"], given["secrets"], given.get("scale")
     if document is not None:
@@ -411,7 +414,10 @@ def make_record(
     tag_from = before.get("tag_from") if tag_from is None else tag_from
     adopted = before.get("adopted") if given.get("adopted") is None else given["adopted"]
     job_images = given.get("job_images") or before.get("job_images")
+    commit = given.get("commit") or before.get("commit")
     return {
+        # Only a release from a git checkout has this key.
+        **({"commit": commit} if commit else {}),
         # Only a stack with jobs before its releases has this key.
         **({"job_images": dict(job_images)} if job_images else {}),
         # Only an adopted stack has this key.
@@ -445,7 +451,8 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
     earlier = next((one for one in records if one["number"] == restores), record)
     returned = {**record, "images": earlier["images"]}
     return {
-        **record,
+        **{key: value for key, value in record.items() if key != "commit"},
+        **({"commit": earlier["commit"]} if "commit" in earlier else {}),
         **({"job_images": earlier["job_images"]} if "job_images" in earlier else {}),
         "behind": behind([returned, *records]).get(record["number"]),
         "undo": _undo_target(record, records, restores),

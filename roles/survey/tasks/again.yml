@@ -6,5 +6,5 @@
 - name: Plan again
   ansible.builtin.import_tasks: steps.yml
   vars:
-    __survey_steps: [plan, work, groups]
+    __survey_steps: [plan, protections, work, groups]
   run_once: true

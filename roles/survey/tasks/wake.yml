@@ -37,4 +37,4 @@
 - name: Validate the hosts and plan the run
   ansible.builtin.import_tasks: plan.yml
   vars:
-    __survey_steps: [hosts, plan, credentials, work, groups]
+    __survey_steps: [hosts, plan, credentials, protections, work, groups]

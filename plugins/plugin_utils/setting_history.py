@@ -1,0 +1,160 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find out whether a checkout has changed a setting, from its inventory's files and their history.
+
+Vault files are decrypted in memory only.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import tempfile
+import time
+from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+
+from . import git
+
+MOST_COMMITS = 200
+VARIABLES = ("group_vars", "host_vars")
+ENDINGS = re.compile(r"\.(ya?ml|json)$")
+INI_VALUE = re.compile(r"""(\w+)[ \t]*=[ \t]*("[^"\n]*"|'[^'\n]*'|[\[{].*|\S*)""")
+
+Keys = tuple[str, ...]
+# A setting's places and values in each file that has it.
+Entries = dict[str, list[str]]
+
+
+@dataclass(frozen=True)
+class Setting:
+    """A setting of one host. `matches` takes the keys that lead to a value in a file."""
+
+    matches: Callable[[Keys], bool]
+    host: str
+    groups: Collection[str]
+
+
+class SettingHistory:
+    """One inventory source, a file or a folder, with its group_vars and host_vars."""
+
+    def __init__(self, loader: DataLoader, source: Path) -> None:
+        self._loader = loader
+        self._folder = source if source.is_dir() else source.parent
+        self._paths = ["."] if source.is_dir() else [source.name, *VARIABLES]
+        self._loaded: dict[bytes, object] = {}
+        self._blobs: dict[str, bytes] = {}
+
+    def has(self, setting: Setting) -> bool:
+        return bool(self._on_disk(setting))
+
+    def has_changed(self, setting: Setting, since: float) -> bool:
+        """Return whether an edit or a commit has changed the setting since this time.
+
+        Without git, a file that has the setting counts from its modification time.
+        """
+        present, committed = self._on_disk(setting), self._at("HEAD", setting)
+        if _values(present) != _values(committed):
+            edited = (n for n in {*present, *committed} if present.get(n) != committed.get(n))
+            if max(map(self._modified, edited)) >= since:
+                return True
+        # A merge counts as a change at its own time.
+        for commit, made in self._commits("--first-parent", "HEAD"):
+            if _values(self._at(commit, setting)) != _values(committed):
+                return True
+            if made < int(since):
+                return False
+        return False
+
+    def differs_elsewhere(self, setting: Setting) -> bool:
+        """Return whether a commit outside HEAD's history has another value, as after a reset."""
+        own = _values(self._on_disk(setting))
+        others = self._commits("--all", "--reflog", "--not", "HEAD")
+        return any(_values(self._at(commit, setting)) not in ([], own) for commit, _made in others)
+
+    def _commits(self, *revisions: str) -> Iterator[tuple[str, int]]:
+        """Yield the commits that change the inventory with their times, newest first."""
+        options = ("--timestamp", f"--max-count={MOST_COMMITS}", *revisions, "--", *self._paths)
+        for line in git.text(self._folder, "rev-list", *options).splitlines():
+            made, commit = line.split()
+            yield commit, int(made)
+
+    def _modified(self, name: str) -> float:
+        file = self._folder / name
+        return file.stat().st_mtime if file.exists() else time.time()
+
+    def _on_disk(self, setting: Setting) -> Entries:
+        files = [self._folder / name for name in self._paths]
+        for top in list(files):
+            for folder, folders, names in os.walk(top, followlinks=True):
+                folders[:] = [name for name in folders if not name.startswith(".")]
+                files += [Path(folder, name) for name in names]
+        by_name = {str(file.relative_to(self._folder)): file for file in files if file.is_file()}
+        read = {n: file.read_bytes() for n, file in by_name.items() if _applies(n, setting)}
+        return self._entries(read, setting)
+
+    def _at(self, commit: str, setting: Setting) -> Entries:
+        contents = {}
+        listing = git.text(self._folder, "ls-tree", "-r", "-z", commit, "--", *self._paths)
+        for line in filter(None, listing.split("\0")):
+            head, _tab, name = line.partition("\t")
+            if _applies(name, setting):
+                if (blob := head.split()[2]) not in self._blobs:
+                    self._blobs[blob] = git.output(self._folder, "cat-file", "blob", blob)
+                contents[name] = self._blobs[blob]
+        return self._entries(contents, setting)
+
+    def _entries(self, contents: Mapping[str, bytes], setting: Setting) -> Entries:
+        found = {n: list(_find(self._load(data), (), setting)) for n, data in contents.items()}
+        return {name: entries for name, entries in found.items() if entries}
+
+    def _load(self, content: bytes) -> object:
+        """Return the variables of a YAML or INI file; none if the vault password does not fit."""
+        if content not in self._loaded:
+            with tempfile.NamedTemporaryFile() as file:  # Ansible decrypts only what is in a file
+                file.write(content)
+                file.flush()
+                try:
+                    loaded = self._loader.load_from_file(file.name, cache="none")
+                except AnsibleError:
+                    loaded = None
+            if not isinstance(loaded, Mapping):
+                lines = re.sub(r"(?m)^\s*[#;].*", "", content.decode(errors="replace"))
+                loaded = [{name: value} for name, value in INI_VALUE.findall(lines)]
+            self._loaded[content] = loaded
+        return self._loaded[content]
+
+
+def _applies(name: str, setting: Setting) -> bool:
+    """Return whether Ansible reads a file for the host."""
+    top, *below = parts = Path(name).parts
+    if any(one.startswith(".") or one.endswith(("~", ".orig", ".bak")) for one in parts):
+        return False
+    owners = setting.groups if top == "group_vars" else [setting.host]
+    return not (top in VARIABLES and below) or ENDINGS.sub("", below[0]) in owners
+
+
+def _find(value: object, keys: Keys, setting: Setting) -> Iterator[str]:
+    """Yield the setting's keys and value wherever it is written in a file's data."""
+    if keys and setting.matches(keys):
+        try:
+            yield json.dumps([keys, value], sort_keys=True, default=str)
+        except (AnsibleError, TypeError):  # a value of another vault, or keys of mixed types
+            yield json.dumps(keys)
+    elif isinstance(value, Mapping):
+        for key, inner in value.items():
+            if keys[-1:] != ("hosts",) or key == setting.host:
+                yield from _find(inner, (*keys, str(key)), setting)
+    elif isinstance(value, list):
+        for inner in value:
+            yield from _find(inner, keys, setting)
+
+
+def _values(entries: Entries) -> list[str]:
+    """Return the entries without their files, because moving a setting does not change it."""
+    return sorted(entry for found in entries.values() for entry in found)
