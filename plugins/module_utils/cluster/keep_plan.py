@@ -250,7 +250,7 @@ class _Planner:
             return
         if copy.entries and not replaced & set(filling.names):
             return
-        if filling.task == copy.task and not filling.is_final:
+        if filling.is_copy_of(copy.task):
             return
         raise RejectedError(
             f"volume {copy.volume}: it has other data already. To replace that, and set it aside, "
