@@ -42,7 +42,7 @@ def named_files(service: Service) -> list[Path]:
     return list(dict.fromkeys(service.context / name for name in names if service.context))
 
 
-def _commands(application: Application, service: Service) -> Iterator[tuple[str, str]]:
+def commands_of(application: Application, service: Service) -> Iterator[tuple[str, str]]:
     """Yield the place and text of a service's command, and of the scripts that it starts."""
     own = [key for key in ("command", "entrypoint") if service.body.get(key)]
     yield application.place(service, own[0]) if own else str(service.dockerfile), service.command
@@ -61,7 +61,7 @@ def _commands(application: Application, service: Service) -> Iterator[tuple[str,
 
 def development_server(application: Application, service: Service) -> tuple[str, str] | None:
     """Return the place and the words that start a development server."""
-    for place, text in _commands(application, service):
+    for place, text in commands_of(application, service):
         if found := _SERVER.search(text):
             return place, found[0]
     build = as_mapping(service.body.get("build"))
@@ -102,7 +102,7 @@ def check(application: Application, service: Service) -> Iterator[Finding]:
     if found := development_server(application, service):
         text = f"{name} runs a development server ({found[1]}) on a public route"
         yield warning(found[0], text, "Build and start it for production.", RULE)
-    for place, line in _commands(application, service):
+    for place, line in commands_of(application, service):
         if wipe := _WIPES.search(line):
             text = f"{name} empties its database at each start ({wipe[0]})"
             yield warning(place, text, "Remove that command.", RULE)

@@ -31,6 +31,8 @@ class Image:
     copies: tuple[tuple[str, str], ...] = ()
     sources: tuple[str, ...] = ()
     variables: Mapping[str, str] = field(default_factory=dict)
+    user: str = ""
+    volumes: tuple[str, ...] = ()
 
     def places_of(self, path: str) -> list[str]:
         """Return where the image has a path of the context."""
@@ -63,6 +65,10 @@ def _stage(text: str, target: str, arguments: Mapping[str, str]) -> Image:
             values |= {k: v for k, v in given if word == "ENV" or k not in arguments}
         elif word == "WORKDIR" and words:
             image = replace(image, folder=posixpath.join(image.folder, words[0]))
+        elif word == "USER" and words:
+            image = replace(image, user=words[0])
+        elif word == "VOLUME":
+            image = replace(image, volumes=(*image.volumes, *words))
         elif word == "ENTRYPOINT":
             image = replace(image, entrypoint=line, command="")
         elif word == "CMD":

@@ -18,6 +18,7 @@ DATABASES = re.compile(
     r"postgres(?:ql)?|postgis|pgvector|pgbouncer|timescaledb|mysql(?:-server)?|mariadb|mongo(?:db)?"
     r"|redis(?:-stack(?:-server)?)?|valkey|memcached|rabbitmq|(?:elastic|open|meili)search|couchdb"
     r"|clickhouse-server|cassandra|neo4j|influxdb|qdrant|solr|typesense|prometheus"
+    r"|timescaledb-ha|percona(?:-server)?|cockroach|arangodb|scylla|surrealdb|azure-sql-edge"
 )
 # RabbitMQ listens on 5672 and 15672, and Node's debuggers on 9229 and 9230.
 PRIVATE_PORTS = (*DATABASE_PORTS, 5672, 15672, 9229, 9230)
@@ -31,7 +32,8 @@ def is_console(service: Service) -> bool:
 
 
 def is_database(service: Service) -> bool:
-    return bool(DATABASES.fullmatch(service.program))
+    is_sql_server = "/mssql/" in (service.built.base or str(service.body.get("image")))
+    return bool(DATABASES.fullmatch(service.program)) or is_sql_server
 
 
 def is_private(service: Service, port: Port) -> bool:

@@ -15,14 +15,13 @@ from ..module_utils.model.routes import rules_of
 from ..module_utils.model.site_variable import DOMAIN, site_variables
 from ..module_utils.model.stack_definition import Definition
 from ..module_utils.model.stack_schema import as_mapping
-from . import application_development, application_django, application_mounts
+from . import application_data, application_development, application_django, application_mounts
 from .application_addresses import addresses_of
 from .application_kinds import is_database, is_private
 from .application_model import Application
 from .application_proxies import Proxy, proxies_of
 
-# `init` writes this file beside definition.yml.
-OVERRIDE = "compose.server.yml"
+OVERRIDE = application_data.OVERRIDE
 
 
 def behind(
@@ -111,6 +110,7 @@ def check(
         return list(dict.fromkeys(found))
     closed = [f"{one['service']}:{one.get('port')}" for one in routes if one.get("edge_only")]
     found += _consoles(application, closed)
+    found += application_data.check_databases(application)
     if domain:
         front = behind(application, proxies, [str(one["service"]) for one in routes])
         found += _addresses(application, front, domain)
@@ -122,4 +122,5 @@ def check(
     if OVERRIDE in names[1:]:
         before = Application(paths[: names.index(OVERRIDE, 1)], values, None, definition.profiles)
         found += application_mounts.hidden(before, application)
+        found += application_data.check_dropped(before, application)
     return list(dict.fromkeys(found))

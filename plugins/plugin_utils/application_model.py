@@ -51,6 +51,7 @@ class Service:
     built: Image = field(default_factory=Image)
     arguments: Mapping[str, str] = field(default_factory=dict)
     copied_files: Sequence[Path] = ()  # the env files in its image
+    mounted_files: Sequence[Path] = ()  # those that only a mount supplies
 
     @property
     def program(self) -> str:
@@ -129,6 +130,7 @@ class Application:
         if self.project.findings:
             raise ValueError("\n".join(map(str, self.project.findings)))
         self._written: dict[str, Any] = {}
+        self._patterns: dict[Path, Sequence[str]] = {}
         self.document = self._merged()
         active = set(profiles or self.values.get("COMPOSE_PROFILES", "").replace(",", " ").split())
         self.services = {
@@ -197,16 +199,34 @@ class Application:
         text = build.get("dockerfile_inline") or self.text(file)
         built = application_image.read(text, build["target"], build["args"])
         arguments = build["args"] if builder is body else {}
-        if built.places_of(".env") and not self._is_ignored(context, ".env"):
-            # Many frameworks read the image's copy of .env, for what the environment lacks.
-            copied = self.pairs_in(context / ".env", {}) | dict(service.environment)
-            service = replace(service, environment=copied, copied_files=[context / ".env"])
-        return replace(service, context=context, dockerfile=file, built=built, arguments=arguments)
+        service = replace(service, context=context, dockerfile=file, built=built)
+        dotenv = context / ".env"
+        binds = [self.path(mount.source) for mount in service.mounts if mount.kind == "bind"]
+        if built.places_of(".env") and not self.is_left_out(service, ".env"):
+            service = replace(service, copied_files=[dotenv])
+        elif context in binds or dotenv in binds:
+            service = replace(service, mounted_files=[dotenv])
+        # Many frameworks read the .env beside their code, for what the environment lacks.
+        own = self.pairs_in(dotenv, {}) if service.copied_files or service.mounted_files else {}
+        return replace(service, environment=own | dict(service.environment), arguments=arguments)
 
-    def _is_ignored(self, context: Path, name: str) -> bool:
+    def is_left_out(self, service: Service, name: str) -> bool:
+        """Return whether a service's .dockerignore excludes a path of its context."""
+        own = Path(f"{service.dockerfile}.dockerignore")
+        if own not in self._patterns:
+            shared = (service.context or self.folder) / ".dockerignore"
+            self._patterns[own] = ignore_patterns(self.text(own) or self.text(shared))
         with suppress(ValueError):
-            return is_ignored(name, ignore_patterns(self.text(context / ".dockerignore")))
+            return is_ignored(name, self._patterns[own])
         return True
+
+    def written(self, service: Service, key: str) -> Any:
+        """Return a service's merged value with its variables, or None."""
+        result = None
+        for document in self.project.documents.values():
+            body = as_mapping(as_mapping(document.get("services")).get(service.name))
+            result = includes.extended(key, result, body.get(key))
+        return result
 
     def _nodes(self, *keys: str) -> Iterator[tuple[str, stack_yaml.Node]]:
         """Yield each file's node at a path, the file that wins first. A list has NAME=VALUE."""
@@ -234,7 +254,7 @@ class Application:
             text = str(node.value).removeprefix(name).removeprefix("=")
             passed = re.fullmatch(r"\$\{?(\w+)(?:[^}]*\})?", text or f"${name}")
             return (passed and self.line_in(self.dotenv, passed[1])) or f"{path}:{node.line}"
-        files = (*reversed(service.env_files), *service.copied_files)
+        files = (*reversed(service.env_files), *service.copied_files, *service.mounted_files)
         places = (self.line_in(file, name) for file in files)
         return next(filter(None, places), "") or self.place(service)
 

@@ -8,12 +8,15 @@ import os
 import posixpath
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
 from ..module_utils.checks.database_images import POSTGRES, POSTGRES_17
 from ..module_utils.model.compose import Volume
 from ..module_utils.model.findings import Finding, error, warning
+from ..module_utils.model.mounts import is_within
 from ..module_utils.model.references import parse_reference
-from ..module_utils.model.relative_mounts import DATA
+from ..module_utils.model.relative_mounts import DATA, READ
+from .application_kinds import is_console, is_database
 from .application_model import Application, Service
 
 _CODE = re.compile(r"src|source|apps?|lib|server|client|backend|frontend|api|web|website")
@@ -89,11 +92,32 @@ def of_placeholders(service: Service) -> list[Volume]:
     ]
 
 
+def holds_project(application: Application, mount: Volume, root: Path) -> bool:
+    """Return whether a mount's source is the folder `root`, or one above it."""
+    is_local = mount.source.startswith((".", str(application.folder)))
+    return is_local and root.is_relative_to(application.path(mount.source))
+
+
+def is_unused_project(
+    application: Application, service: Service, mount: Volume, root: Path
+) -> bool:
+    """Return whether a server that runs no code of the project mounts it, and never names it."""
+    settings = {key: value for key, value in service.body.items() if key != "volumes"}
+    is_named = re.search(rf"{re.escape(mount.target.rstrip('/'))}(?![\w.-])", str(settings))
+    is_own = DATA.fullmatch(mount.target) or READ.fullmatch(mount.target)
+    is_stock = is_database(service) or is_console(service)
+    return is_stock and holds_project(application, mount, root) and not (is_named or is_own)
+
+
 def empty_images(application: Application) -> Iterator[Finding]:
     """Report the services that get their code only from a mount that the server cannot have."""
     for service in application.services.values():
-        for mount in of_sources(application, service) if lacks_sources(service) else ():
-            if in_context(application, service, mount) == ".":
+        for mount in of_sources(application, service):
+            places = service.built.places_of(".")
+            start = str(service.body.get("working_dir") or service.built.folder)
+            is_elsewhere = places and not any(is_within(start, place) for place in places)
+            is_empty = lacks_sources(service) or (is_elsewhere and is_within(start, mount.target))
+            if is_empty and in_context(application, service, mount) == ".":
                 place = application.place(service, "volumes")
                 text = f"the image of {service.name} has none of the files that {place} mounts"
                 yield error(str(service.dockerfile), text, f"Add the line: COPY . {mount.target}")

@@ -80,7 +80,7 @@ stack_definition:
   auto_pull: false  # upstream and base images change only with `deploy --pull`
   tag_variable: RELEASE_TAG  # TAG keeps the value that it has under Compose
   lint:
-    errors: [container-database]  # these findings reject a release
+    errors: [container-database, mount-data]  # these findings reject a release
 """
 
 
@@ -264,7 +264,8 @@ def existing(folder: Path, stack: str) -> Plan:
 
 
 def _changes(stack: str, override: server_override.Override) -> list[str]:
-    lines = [f"  {change.path[1]}: {change.reason}" for change in override.changes]
+    explained = (change for change in override.changes if change.reason)
+    lines = [f"  {change.path[1]}: {change.reason}" for change in explained]
     return lines and [f"stacks/{stack}/{OVERRIDE} has these changes:", *lines]
 
 

@@ -52,7 +52,7 @@ def unset_of(application: Application, service: Service, has_address: bool) -> I
 
 def _declared(application: Application, service: Service) -> Iterator[tuple[str, str]]:
     """Yield the names in a service's settings with their places, also those in comments."""
-    for file in (*service.copied_files, *service.env_files):
+    for file in (*service.copied_files, *service.mounted_files, *service.env_files):
         text = application.text(file)
         for found in re.finditer(r"(?m)^[# \t]*(?:export +)?([A-Z]\w+)=", text):
             yield found[1], place_in(file, text, found.start())

@@ -11,8 +11,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.checks.database_images import POSTGRES
-from ..module_utils.model.compose import Volume
 from ..module_utils.model.findings import Finding, error, warning
 from ..module_utils.model.routes import full_name, rules_of
 from ..module_utils.model.site_variable import DOMAIN
@@ -24,6 +22,7 @@ from .application_lint import behind
 from .application_model import Application, Service, Target, mount_of, ports_of
 from .application_proxies import COMPANIONS, PROXIES, Proxy, labelled_port
 from .application_unset import unset_of
+from .server_mounts import MountPlan, Mounts, owner_job, user_of
 
 HEADING = f"""\
 # What the application needs on a server. definition.yml lists this file after your Compose files.
@@ -84,12 +83,17 @@ def plan(
 ) -> Override:
     """Return the changes for a route to `target`. `root` is the project's folder."""
     planner = _Planner(application, proxies, target, f"[{domain}]" if ":" in domain else domain)
+    mounts = MountPlan(application, root)
+    planner.result.changes += [
+        Change(("volumes", name), {}, f"It replaces {source}.")
+        for name, source in mounts.volumes.items()
+    ]
     for service in application.services.values():
         if service.name in planner.left_out:
             planner.leave_out(service)
             continue
-        planner.drop_dependencies(service)
-        planner.set_mounts(service, root)
+        planner.set_mounts(service, mounts.services[service.name], root)
+        planner.set_dependencies(service)
         planner.run_for_production(service)
         is_open = planner.close_ports(service)
         planner.set_addresses(service)
@@ -99,14 +103,9 @@ def plan(
         if service.name in planner.front:
             planner.result.findings += application_django.check_migrations(application, service)
     planner.own_networks()
+    planner.name_networks()
     planner.result.findings += application_mounts.empty_images(application)
     return Override(planner.result.changes, list(dict.fromkeys(planner.result.findings)))
-
-
-def _holds(application: Application, mount: Volume, folder: Path) -> bool:
-    """Return whether a mount's source is a folder, or one above it."""
-    is_local = mount.source.startswith((".", str(application.folder)))
-    return is_local and folder.is_relative_to(application.path(mount.source))
 
 
 class _Planner:
@@ -115,6 +114,7 @@ class _Planner:
     ) -> None:
         self.application, self.proxies, self.target = application, proxies, target
         self.domain, self.result = domain, Override()
+        self.jobs: dict[str, str] = {}  # the job that each service waits for
         self.front = behind(application, proxies, [target.service])
         self.replaced = [
             name
@@ -136,55 +136,44 @@ class _Planner:
         )
         self._change(service, ["profiles"], [PROFILE], reason)
 
-    def drop_dependencies(self, service: Service) -> None:
+    def set_dependencies(self, service: Service) -> None:
         needs = networks_of(service.body.get("depends_on"))
+        done = {"condition": "service_completed_successfully"}
+        job = {self.jobs[service.name]: done} if service.name in self.jobs else {}
         if gone := [name for name in needs if name in self.left_out]:
             started = {"condition": "service_started"}
             kept = {name: needs[name] or started for name in needs if name not in gone}
-            self._change(service, ["depends_on"], kept, f"It does not wait for {', '.join(gone)}.")
+            reason = f"It does not wait for {', '.join(gone)}."
+            self._change(service, ["depends_on"], kept | job, reason)
+        elif job:
+            self._change(service, ["depends_on", *job], done, "")
         links = {str(one): str(one).partition(":")[0] for one in as_list(service.body.get("links"))}
         if gone := [name for name in links.values() if name in self.left_out]:
             rest = [link for link, name in links.items() if name not in gone]
             self._change(service, ["links"], rest, f"It has no link to {', '.join(gone)}.")
 
-    def set_mounts(self, service: Service, root: Path) -> None:
+    def set_mounts(self, service: Service, mounts: Mounts, root: Path) -> None:
         application = self.application
-        dropped = application_mounts.of_sources(application, service)
-        place = application.place(service, "volumes")
-        moved, reasons = self._moved_mounts(service)
-        if targets := ", ".join(mount.target for mount in dropped):
-            reasons.append(f"The image has the code, so nothing is mounted at {targets}.")
-            reasons.append("Files written there need a volume.")
-        if reasons:
-            kept = [
-                moved.get(mount_of(entry).target) or application.as_written(service, entry)
-                for entry in as_list(service.body.get("volumes"))
-                if mount_of(entry) not in dropped
-            ]
-            self._change(service, ["volumes"], kept, " ".join(reasons))
-        for mount in service.mounts:
-            if mount not in dropped and _holds(application, mount, root):
+        if mounts.reasons:
+            self._change(service, ["volumes"], mounts.entries, " ".join(mounts.reasons))
+        if job := owner_job(application, service, mounts):
+            name, user = f"{service.name}-owner", user_of(service)
+            reason = f"It runs first, and makes the volumes of {service.name} writable for {user}."
+            self.result.changes.append(Change(("services", name), job, reason))
+            self.jobs[service.name] = name
+        elif mounts.written and service.body.get("user") and is_database(service):
+            self._change(service, ["user"], [], "Its image's own user can write to the volume.")
+        for mount in map(mount_of, mounts.entries):
+            if application_mounts.holds_project(application, mount, root):
                 text = f"{service.name} mounts the whole project, which the servers do not have"
                 remedy = (
-                    f"Give it a `build` whose Dockerfile has COPY . {mount.target}, and list its "
-                    "other mounts under `volumes: !override` in the override file."
+                    "List its other mounts under `volumes: !override` in the override file, with "
+                    "the single files that it reads."
                 )
+                if not is_database(service):
+                    remedy += f" If it runs the project's code, build it with COPY . {mount.target}"
+                place = application.place(service, "volumes")
                 self.result.findings.append(error(place, text, remedy))
-
-    def _moved_mounts(self, service: Service) -> tuple[dict[str, str], list[str]]:
-        """Return the new entry by target for the mounts that cannot work, and the reasons."""
-        moved, reasons = {}, []
-        for mount in application_mounts.for_new_postgres(service):
-            moved[mount.target] = f"{mount.source}:{POSTGRES}"
-            reasons.append(f"PostgreSQL 18 starts only with {POSTGRES}, not with {mount.target}.")
-        for mount in application_mounts.of_placeholders(service):
-            # Services with the same folder share its volume.
-            name = re.sub(r"[^a-zA-Z0-9]+", "-", mount.source.removeprefix("/path/to/")).strip("-")
-            volume = Change(("volumes", f"dir-{name}"), {}, f"It replaces {mount.source}.")
-            self.result.changes += [] if volume in self.result.changes else [volume]
-            moved[mount.target] = f"dir-{name}:{mount.target}"
-            reasons.append(f"No server has {mount.source}, so {mount.target} is a volume.")
-        return moved, reasons
 
     def run_for_production(self, service: Service) -> None:
         """Return to the Dockerfile's command and settings, where they are those for production."""
@@ -326,6 +315,17 @@ class _Planner:
             reason = "Its command has forwardedheaders now, to trust the edge's X-Forwarded-Proto."
             value = " ".join(words) if isinstance(command, str) else words
             self._change(service, ["command"], value, reason)
+
+    def name_networks(self) -> None:
+        """Replace the characters that Compose takes in a network's name, and Swarm does not."""
+        for key, body in self.application.document["networks"].items():
+            name = str(body.get("name") or key)
+            plain = "-".join(re.findall(r"[a-zA-Z0-9]+(?:[_-]+[a-zA-Z0-9]+)*", name))
+            is_replaced = any(one.path == ("networks", key) for one in self.result.changes)
+            if plain != name and not (body.get("external") or is_replaced):
+                value = plain if body.get("name") else f"${{COMPOSE_PROJECT_NAME}}_{plain}"
+                reason = f"Swarm rejects the name {name}, so the network is called {plain}."
+                self.result.changes.append(Change(("networks", key, "name"), value, reason))
 
     def own_networks(self) -> None:
         """Replace the external network of another proxy. A new server has no external network."""

@@ -38,7 +38,7 @@ class Site:
     """A project after init, from a case's name or from {path: text}."""
 
     def __init__(self, folder, files, **options):
-        if isinstance(files, str):
+        if isinstance(files, str | Path):
             shutil.copytree(CASES / files, folder, dirs_exist_ok=True)
             files = {}
         self.folder, self.home = folder, folder / "stacks/blog"
@@ -53,18 +53,24 @@ class Site:
         routes = [{**self.route, "host": "blog.test", **route}]
         return Definition(dialect="compose", files=self.files, routes=routes)
 
-    def services(self, **route):
+    def stack(self, **route):
         stack = plain_stacks.read(self.home, self.definition(**route), {}).read
         assert not stack.findings
-        return stack.document["services"]
+        return stack
+
+    def services(self, **route):
+        return self.stack(**route).document["services"]
 
     def by_compose(self):
         options = [word for name in self.files for word in ("-f", name)]
         return compose_judge.config(self.home, {}, *options)
 
-    def warnings(self, **route):
+    def findings(self, **route):
         paths = [self.home / name for name in self.files]
-        found = application_lint.check(paths, self.definition(**route), {})
+        return application_lint.check(paths, self.definition(**route), {})
+
+    def warnings(self, **route):
+        found = [one for one in self.findings(**route) if one.level == "warning"]
         return [(one.rule, one.where.removeprefix(f"{self.folder}/")) for one in found]
 
 

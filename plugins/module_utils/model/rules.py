@@ -48,6 +48,8 @@ GUESSES = (
     "route-one-node",
     *("route-development", "route-address", "route-tls", "route-scheme"),
     *("port-console", "volume-overridden"),
+    *("mount-data", "mount-dropped", "database-volume", "database-tables"),
+    *("secret-known", "secret-empty", "env-unread", "env-built", "network-external"),
     *("env-vault", "env-shared"),
 )
 
@@ -102,6 +104,9 @@ RULES: dict[str, Rule] = {
     ),
     "object-missing": _error("an external secret or config that the swarm does not have"),
     "network-missing": _error("an external network that the swarm does not have"),
+    "network-external": _warning(
+        "offline with `dialect: compose`, an external network; not raised by `strict`"
+    ),
     "network-changed": _error("a network that exists with other options: Swarm never changes one"),
     "network-bridge": _notice("a network with `driver: bridge`, which becomes an overlay network"),
     "network-rejected": _error(
@@ -176,6 +181,12 @@ RULES: dict[str, Rule] = {
     "database-replicas": _warning("several tasks of a database, each with data of its own"),
     "database-remote": _warning("a database on shared storage, NFS or another network file system"),
     "database-unpinned": _warning("a database's tag without a version; not raised by `strict`"),
+    "database-volume": _warning(
+        "with `dialect: compose`, a database without a volume; not raised by `strict`"
+    ),
+    "database-tables": _warning(
+        "a Django project that no command migrates; not raised by `strict`"
+    ),
     "database-mount": _error("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
     "data-image-update": _warning(
         "a service with data whose tag has moved to another image; not raised by `strict`"
@@ -197,6 +208,11 @@ RULES: dict[str, Rule] = {
     "volume-overridden": _warning(
         "a mount that the list in `compose.server.yml` lacks; not raised by `strict`"
     ),
+    "mount-data": _warning(
+        "a file that a service stored, read or shared through a mount that `compose.server.yml` "
+        "leaves out; not raised by `strict`"
+    ),
+    "mount-dropped": _warning("the same, if its use is uncertain; not raised by `strict`"),
     "volume-moves": _warning("a local volume of a service that can move to another node"),
     "volume-unnamed": _notice("an anonymous volume, which is new in every task"),
     "image-volume": _warning(
@@ -288,6 +304,16 @@ RULES: dict[str, Rule] = {
     ),
     "env-unset": _warning(
         "a variable without a value in `.env`, or anywhere with `dialect: compose`"
+    ),
+    "env-unread": _warning("an env file or its example that is not read; not raised by `strict`"),
+    "env-built": _warning("a `.env` that git ignores and an image copies; not raised by `strict`"),
+    "secret-known": _warning(
+        "with `dialect: compose`, a secret from an example, a placeholder or a file in git; not "
+        "raised by `strict`"
+    ),
+    "secret-empty": _warning(
+        "with `dialect: compose`, an empty signing key or administrator's password; not raised by "
+        "`strict`"
     ),
     "env-lost": _error("an unset variable that has a value in the running stack"),
     "env-vault": _warning(

@@ -1,0 +1,150 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lint rules for the data that Compose kept, and that a server would lose."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from ..module_utils.model.compose import Volume
+from ..module_utils.model.dialect_images import DATA_FOLDERS
+from ..module_utils.model.findings import Finding, notice, warning
+from ..module_utils.model.relative_mounts import DATA
+from ..module_utils.model.stack_schema import as_list
+from . import application_mounts
+from .application_kinds import is_database
+from .application_model import Application, Service
+from .application_sources import Sources
+from .application_uses import Mounted, Use, Used
+
+# `init` writes this file beside definition.yml.
+OVERRIDE = "compose.server.yml"
+CERTAIN, GUESS = "mount-data", "mount-dropped"
+_OWN_FOLDERS = ("inventory", "credentials", "backups", "artifacts", "stacks", "collections")
+_CLIENT = re.compile(r"\b(?:psql|pg_\w+|mysql(?:dump|admin)?|mongo(?:sh|dump|\w*port)|\w+-cli)\b")
+_CACHES = ("redis", "valkey")
+
+
+def dropped_folders(before: Application, after: Application | None = None) -> Iterator[Mounted]:
+    """Yield the folders of sources that services mount in `before`, and that a server lacks.
+
+    `after` has the override file too. Without it, the result is for a new override file.
+    """
+    mounts: dict[Path, list[tuple[Service, Volume]]] = {}
+    for name, service in before.services.items():
+        sources = application_mounts.of_sources(before, service)
+        kept = after.services.get(name) if after else None
+        if after and not kept:
+            continue
+        left = kept.mounts if kept else [one for one in service.mounts if one not in sources]
+        for mount in sources:
+            is_gone = mount.target not in [one.target for one in left]
+            if is_gone and mount.kind == "bind" and before.path(mount.source).is_dir():
+                seen = kept or service
+                volumes = [_entry(one) for one in (*left, mount)]
+                seen = replace(seen, body={**seen.body, "volumes": volumes})
+                seen = replace(seen, mounted_files=service.mounted_files)
+                mounts.setdefault(before.path(mount.source), []).append((seen, mount))
+    for folder, users in mounts.items():
+        sources_of_folder = Sources(folder, _foreign(before, folder))
+        for service, mount in users:
+            others = [other for other, _mount in users if other.name != service.name]
+            yield Mounted(before, service, mount, sources_of_folder, others)
+
+
+def _entry(mount: Volume) -> dict[str, object]:
+    names = {"type": mount.kind, "source": mount.source, "target": mount.target}
+    return {**names, "read_only": mount.read_only}
+
+
+def _foreign(application: Application, folder: Path) -> frozenset[Path]:
+    """Return the paths that belong to the project, to a database or to another service's image."""
+    services = application.services.values()
+    is_project = (folder / "ansible.cfg").exists() and (folder / "stacks").is_dir()
+    found = {folder / name for name in _OWN_FOLDERS if is_project}
+    found |= {one.context for one in services if one.context}
+    for service in filter(is_database, services):
+        found |= {application.path(one.source) for one in service.mounts if one.kind == "bind"}
+    return frozenset(found)
+
+
+def check_dropped(before: Application, after: Application) -> Iterator[Finding]:
+    """Report what the override file took away with the mounts of sources."""
+    seen: set[Path] = set()
+    for mounted in dropped_folders(before, after):
+        service, used = mounted.service, mounted.used
+        for one in used:
+            if one.path not in seen:
+                seen.add(one.path)
+                text, remedy = _described(mounted, one)
+                yield warning(str(one.path), text, remedy, CERTAIN if one.is_certain else GUESS)
+        is_known = any(one.use == Use.SHARED for one in used)
+        shared = {one.source for other in mounted.others for one in other.mounts}
+        has_volume = any(one.kind == "volume" and one.source in shared for one in service.mounts)
+        if mounted.others and mounted.building(service) and not (is_known or has_volume):
+            names = ", ".join(one.name for one in mounted.others)
+            text = f"{service.name} builds files in {mounted.target}, which {names} no longer gets"
+            remedy = "Build them in the Dockerfile, or mount one volume at their folder in both."
+            yield warning(before.place(service, "volumes"), text, remedy, GUESS)
+
+
+def _described(mounted: Mounted, used: Used) -> tuple[str, str]:
+    """Return the problem and the remedy."""
+    name, gone = mounted.service.name, f"without the mount at {mounted.target}"
+    if used.use == Use.READ:
+        source = os.path.relpath(used.path, mounted.application.folder)
+        return (
+            f"{name} {'reads' if used.is_certain else 'may read'} it, and lacks it {gone}",
+            "Copy it in the Dockerfile, and take it out of .dockerignore. Or add "
+            f"./{source}:{used.target}:ro to the volumes of {name} in {OVERRIDE}.",
+        )
+    remedy = (
+        "Move it into a folder of its own, and point the application there. Then mount a volume "
+        f"at that folder in {OVERRIDE}."
+    )
+    if used.folder:
+        remedy = f"Mount a volume at {mounted.target_of(used.folder)} in {OVERRIDE}."
+    if used.use == Use.SHARED:
+        names = " and ".join(sorted([name, *(one.name for one in mounted.others)]))
+        return f"{names} no longer share it {gone}", f"{remedy} Or build it in the Dockerfile."
+    keep = f"monsterstack volume keep FOLDER --service {shlex.quote(name)}"
+    remedy += f" If the stack runs already, '{keep}' adds that volume with the data."
+    what = "this database" if used.use == Use.DATABASE else "what it writes there"
+    verb = "loses" if used.is_certain else "may lose"
+    return f"{gone}, {name} {verb} {what} with each release", remedy
+
+
+def check_databases(application: Application) -> Iterator[Finding]:
+    """Report the database servers without a mount for their data."""
+    for name, service in application.services.items():
+        has_mount = as_list(service.body.get("tmpfs")) or any(
+            one.kind != "bind" or DATA.fullmatch(one.target) or one.source.startswith("/")
+            for one in service.mounts
+            if not (one.read_only or one.target.startswith(("/etc/", "/docker-entrypoint")))
+        )
+        keeps_data = is_database(service) and service.program not in ("memcached", "pgbouncer")
+        is_client = _CLIENT.search(service.command)
+        if not keeps_data or has_mount or is_client or service.body.get("volumes_from"):
+            continue
+        where, rule = application.place(service), "database-volume"
+        image = (service.built.base or str(service.body.get("image"))).split("/")
+        if service.program in DATA_FOLDERS and image[-2:-1] in ([], ["library"]):
+            text = (
+                f"{name} has no volume, so a release makes one from its name and the image's "
+                "VOLUME. If either changes, the database starts empty"
+            )
+            yield notice(where, text, rule)
+        elif service.program in _CACHES:
+            yield notice(where, f"{name} has no volume, and needs one unless it is a cache", rule)
+        else:
+            text = f"the database {name} has no volume, so each new task may start empty"
+            remedy = (
+                "Mount a named volume at its data folder. If it runs already, use 'monsterstack "
+                f"volume keep FOLDER --service {shlex.quote(name)}'."
+            )
+            yield warning(where, text, remedy, rule)

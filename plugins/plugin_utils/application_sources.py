@@ -1,0 +1,122 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read a bounded part of a folder with an application's sources."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import tempfile
+from collections import deque
+from contextlib import suppress
+from functools import cached_property
+from pathlib import Path
+
+# A release's lint reads the folder too. The entries nearest to the top come first.
+MOST_ENTRIES, MOST_TEXTS, MOST_BYTES = 3000, 300, 64 * 1024
+CODE = re.compile(r".*\.(?:py|[cm]?[jt]sx?|rb|go|rs|java|kt|exs?|cs|php|sh)")
+_SETTINGS = re.compile(r".*\.(?:ini|toml|prisma|properties)|(?:database|storage|config)\.ya?ml")
+# These names belong to packages, builds, caches, tests and developers' tools.
+PASSED_OVER = re.compile(
+    r"\..*|node_modules|bower_components|vendor|v?env|site-packages|__\w+__|.*\.egg-info|dist"
+    r"|_?build|deps|out|target|obj|coverage|htmlcov|te?mp|logs?|cache|(?:test|spec|doc|example)s?"
+    r"|e2e|cypress|fixtures|testdata|test_.*|.*[._](?:test|spec|min)\.\w+"
+)
+_COMMENT = re.compile(r"(?m)^[ \t]*(?:#|//|\* ).*")
+
+
+def head_of(file: Path, size: int) -> bytes:
+    """Return the start of a regular file, or nothing if it cannot be read."""
+    with suppress(OSError, ValueError):
+        if file.is_file():
+            with file.open("rb") as opened:
+                return opened.read(size)
+    return b""
+
+
+def git_names(folder: Path, *words: str | Path) -> list[str]:
+    """Return the paths that `git ls-files` lists in a folder; none if git fails."""
+    with suppress(OSError), tempfile.TemporaryDirectory() as scratch:
+        for options in ([], ["--git-dir", scratch, "--work-tree", str(folder)]):
+            if options:  # .gitignore also counts before `git init`
+                _git(folder, "init", "--quiet", "--bare", scratch)
+            done = _git(folder, *options, "ls-files", "-z", *words)
+            if not done.returncode:
+                return os.fsdecode(done.stdout).split("\0")[:-1]
+    return []
+
+
+def _git(folder: Path, *words: str | Path) -> subprocess.CompletedProcess[bytes]:
+    command = ["git", "-C", folder, *words]
+    return subprocess.run(command, input=b"", capture_output=True, check=False)
+
+
+class Sources:
+    """The files and folders below `folder`, without links and without those in `skipped`."""
+
+    def __init__(self, folder: Path, skipped: frozenset[Path] = frozenset()) -> None:
+        self.folder = folder
+        self.files: list[Path] = []
+        self.folders: list[Path] = []
+        waiting = deque([folder])
+        while waiting and len(self.files) + len(self.folders) < MOST_ENTRIES:
+            with suppress(OSError), os.scandir(waiting.popleft()) as entries:
+                # One folder of uploads must not use up the limit.
+                for entry in sorted(entries, key=lambda one: one.name)[: MOST_ENTRIES // 10]:
+                    path = Path(entry.path)
+                    if PASSED_OVER.fullmatch(entry.name) or path in skipped:
+                        continue
+                    if entry.is_dir(follow_symlinks=False):
+                        self.folders.append(path)
+                        waiting.append(path)
+                    elif entry.is_file(follow_symlinks=False):
+                        self.files.append(path)
+
+    @cached_property
+    def texts(self) -> dict[Path, str]:
+        """The code and the settings by file, with empty lines in place of comments."""
+        files = [f for f in self.files if CODE.fullmatch(f.name) or _SETTINGS.fullmatch(f.name)]
+        return {
+            file: _COMMENT.sub("", head_of(file, MOST_BYTES).decode(errors="replace"))
+            for file in files[:MOST_TEXTS]
+        }
+
+    def lines(self, pattern: re.Pattern[str]) -> list[tuple[Path, str]]:
+        """Return the lines that match, with their files. Long lines are generated code."""
+        return [
+            (file, line)
+            for file, text in self.texts.items()
+            for line in text.splitlines()
+            if len(line) < 300 and ("'" in line or '"' in line or ": " in line)
+            if pattern.search(line)
+        ]
+
+    @cached_property
+    def _ignored(self) -> set[Path]:
+        words = ("--others", "--ignored", "--exclude-standard", "--directory")
+        return {self.folder / name for name in git_names(self.folder, *words)}
+
+    def is_ignored(self, path: Path) -> bool:
+        """Return whether git ignores a path that exists."""
+        return not self._ignored.isdisjoint((path, *path.parents))
+
+    def authored_in(self, folder: Path) -> list[Path]:
+        """Return the files below a folder that git does not ignore."""
+        start = f"{folder}{os.sep}"
+        return [f for f in self.files if str(f).startswith(start) and not self.is_ignored(f)]
+
+    @cached_property
+    def _quoted(self) -> dict[Path, set[str]]:
+        return {
+            file: {
+                part
+                for path in re.findall(r"[\"'`]([\w./@-]+)(?=[\"'`${])", text)
+                for part in path.split("/")
+            }
+            for file, text in self.texts.items()
+        }
+
+    def naming(self, name: str) -> list[Path]:
+        """Return the files that have a name in quotes, alone or as a part of a path."""
+        return [file for file, names in self._quoted.items() if name in names]

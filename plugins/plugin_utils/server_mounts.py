@@ -1,0 +1,227 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Plan the mounts that services have on a server, and the jobs that make volumes writable."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+import shlex
+from dataclasses import dataclass, field
+from itertools import islice
+from pathlib import Path
+from typing import Any
+
+from ..module_utils.checks.database_images import POSTGRES
+from ..module_utils.model.compose import Volume
+from ..module_utils.model.objects import CONFIG_LIMIT
+from ..module_utils.model.relative_mounts import DATA, READ
+from ..module_utils.model.stack_schema import as_list
+from . import application_mounts
+from .application_data import dropped_folders
+from .application_kinds import is_database
+from .application_model import Application, Service, mount_of
+from .application_uses import Mounted, Use
+
+# A folder with more files belongs into the image.
+MOST_CARRIED = 50
+
+
+@dataclass
+class Mounts:
+    """A service's entries of `volumes`. Without `reasons`, they are those of the user's files."""
+
+    entries: list[Any] = field(default_factory=list)
+    reasons: list[str] = field(default_factory=list)
+    written: list[Any] = field(default_factory=list)  # the entries that replace writable folders
+
+
+class MountPlan:
+    """`services` has each service's mounts, and `volumes` the folder that each new one replaces."""
+
+    def __init__(self, application: Application, root: Path) -> None:
+        self.application, self.root = application, root
+        self.volumes: dict[str, str] = {}
+        self._folders: dict[Path, str] = {}
+        added: dict[str, Mounts] = {name: Mounts() for name in application.services}
+        folders = list(dropped_folders(application))
+        for mounted in folders:
+            self._find_volumes(mounted)
+        for mounted in folders:
+            self._add(mounted, added[mounted.service.name])
+        self.services = {
+            name: self._mounts(service, added[name])
+            for name, service in application.services.items()
+        }
+
+    def _volume(self, source: str) -> str:
+        """Return the volume for a folder. Services with the same folder share it."""
+        short = source.removeprefix("/path/to/").replace("~", "home").replace("..", "up")
+        name = "-".join(["dir", *re.findall(r"[a-zA-Z0-9]+", short)])
+        while self.volumes.get(name, source) != source or name in self._defined:
+            name += "-2"
+        self.volumes[name] = source
+        return name
+
+    @property
+    def _defined(self) -> set[str]:
+        return set(self.application.document["volumes"])
+
+    def _relative(self, path: Path) -> str:
+        name = os.path.relpath(path, self.application.folder)
+        return name if name.startswith("../") else f"./{name}"
+
+    def _find_volumes(self, mounted: Mounted) -> None:
+        folders = [one.folder for one in mounted.used if one.folder]
+        for folder in (*folders, *mounted.mounted_by_others()):
+            self._folders[folder] = self._volume(self._relative(folder))
+
+    def _add(self, mounted: Mounted, added: Mounts) -> None:
+        """Add the mounts that keep what a service wrote and read through a mount of sources."""
+        for folder, volume in self._folders.items():
+            if folder.is_relative_to(mounted.top) and not mounted.is_kept(folder):
+                target = mounted.target_of(folder)
+                added.written.append(f"{volume}:{target}")
+                added.entries.append(f"{volume}:{target}")
+                added.reasons.append(f"The volume {volume} keeps the files in {target}.")
+                added.reasons += _import(volume, folder, self._relative(folder))
+        for used in mounted.used:
+            is_free = not any(map(used.path.is_relative_to, self._folders))
+            if used.use == Use.READ and used.is_certain and is_free and _is_small(used.path):
+                source = self._relative(used.path)
+                added.entries.append(f"{source.replace('$', '$$')}:{used.target}:ro")
+                added.reasons.append(f"The image lacks {source}, so that stays mounted.")
+
+    def _mounts(self, service: Service, added: Mounts) -> Mounts:
+        application, result = self.application, Mounts()
+        dropped = application_mounts.of_sources(application, service)
+        if targets := ", ".join(mount.target for mount in dropped):
+            result.reasons.append(f"The image has the code, so nothing is mounted at {targets}.")
+        for entry in as_list(service.body.get("volumes")):
+            mount, written = mount_of(entry), application.as_written(service, entry)
+            if mount in dropped:
+                continue
+            if application_mounts.is_unused_project(application, service, mount, self.root):
+                result.reasons.append(f"It has no use for the project at {mount.target}.")
+                continue
+            new, reasons = self._replaced(service, mount)
+            result.entries.append(new or written)
+            result.reasons += reasons
+            is_folder = new or _is_written_folder(application, mount)
+            if is_folder and mount.kind == "bind" and not mount.read_only:
+                result.written.append(new or written)
+        result.entries += added.entries
+        result.reasons += added.reasons
+        result.written += added.written
+        return result
+
+    def _replaced(self, service: Service, mount: Volume) -> tuple[str, list[str]]:
+        """Return the new entry for a mount that cannot work, or "", and the reasons."""
+        place = mount.target + (":ro" if mount.read_only else "")
+        source, path = mount.source, self.application.path(mount.source)
+        if mount in application_mounts.for_new_postgres(service):
+            reason = f"PostgreSQL 18 starts only with {POSTGRES}, not with {mount.target}."
+            return f"{mount.source}:{POSTGRES}", [reason]
+        if mount.kind == "bind" and (volume := self._folders.get(path)):
+            return f"{volume}:{place}", [f"It shares {mount.source} through the volume {volume}."]
+        is_home = source.startswith("~/") and self._is_home_data(source, path)
+        if not (is_home or mount in application_mounts.of_placeholders(service)):
+            return "", []
+        volume = self._volume(source)
+        reason = f"No server has {source}, so {mount.target} is a volume."
+        return f"{volume}:{place}", [reason, *_import(volume, path, source)]
+
+    def _is_home_data(self, source: str, path: Path) -> bool:
+        """Return whether a service writes to a folder in the home directory."""
+        mounts = [
+            mount
+            for service in self.application.services.values()
+            for mount in service.mounts
+            if mount.source == source and not mount.read_only
+        ]
+        is_file = path.is_file() or any(
+            not path.is_dir() and posixpath.splitext(mount.target)[1] for mount in mounts
+        )
+        # An empty volume would silently take the place of the user's keys.
+        return bool(mounts) and not (is_file or re.search(r"/\.(?:ssh|aws|kube|gnupg)", source))
+
+
+def _import(volume: str, folder: Path, source: str) -> list[str]:
+    """Return the advice for a folder that has files."""
+    try:
+        has_files = any(not one.name.startswith(".") for one in folder.iterdir())
+    except OSError:
+        return []
+    path = source if re.fullmatch(r"[\w~./-]+", source) else shlex.quote(str(folder))
+    command = f"monsterstack volume import {volume} --from-path {path}"
+    return [f"To copy this computer's files, run '{command}'."] if has_files else []
+
+
+def _is_small(path: Path) -> bool:
+    """Return whether the nodes can get a file or folder as configs."""
+    found = [path, *islice(path.rglob("*"), MOST_CARRIED)]
+    try:
+        return len(found) <= MOST_CARRIED and all(f.stat().st_size < CONFIG_LIMIT for f in found)
+    except OSError:
+        return False
+
+
+def _is_written_folder(application: Application, mount: Volume) -> bool:
+    """Return whether a release turns a mount into a volume."""
+    path = application.path(mount.source)
+    is_folder = path.is_dir() or not (path.exists() or posixpath.splitext(mount.target)[1])
+    is_read = READ.fullmatch(mount.target) and not DATA.fullmatch(mount.target)
+    is_relative = mount.source.startswith((".", str(application.folder)))
+    return is_relative and is_folder and not (is_read or application.folder.is_relative_to(path))
+
+
+def user_of(service: Service) -> str:
+    """Return the user that a service's files name, or "" for root."""
+    user = str(service.body.get("user") or service.built.user)
+    return "" if user.partition(":")[0] in ("", "0", "root") else user
+
+
+def owner_job(application: Application, service: Service, mounts: Mounts) -> dict[str, Any]:
+    """Return a job that gives a service's new volumes to its user, or nothing.
+
+    Docker gives an empty volume the owner of the image's folder, or else root, and does so for
+    each new container. The job therefore leaves a file, which also marks its work as done.
+    """
+    user = user_of(service)
+    recipe = application.text(service.dockerfile) if service.dockerfile else ""
+    entries = [
+        entry
+        for entry in mounts.written
+        if "user" in service.body or not _is_prepared(recipe, mount_of(entry).target)
+    ]
+    if not (user and entries) or is_database(service):
+        return {}
+    source = {key: application.written(service, key) for key in ("image", "build")}
+    if source["image"] and service.context:
+        source["build"] = None  # it runs the image that the service builds
+    base = service.built.base or str(service.body.get("image"))
+    lacks_shell = re.search("^scratch$|distroless|chainguard|chiseled", base)
+    if lacks_shell or (not service.context and re.fullmatch(r"[\d:]+", user)):
+        user, source = user.replace("nonroot", "65532"), {"image": "busybox:1.37"}
+    script = " && ".join(
+        f"{{ test -e {path}/.owner || {{ chown -Rf {owner} {path}; chown {owner} {path} && "
+        f"touch {path}/.owner; }}; }}"
+        for owner in [shlex.quote(user)]
+        for path in (shlex.quote(mount_of(entry).target) for entry in entries)
+    )
+    return {
+        **{key: value for key, value in source.items() if value},
+        "user": "0",
+        "entrypoint": ["sh", "-c", script],
+        "healthcheck": {"disable": True},
+        "restart": "no",
+        "volumes": entries,
+    }
+
+
+def _is_prepared(recipe: str, target: str) -> bool:
+    """Return whether a Dockerfile makes a folder, and then changes its owner or that of all."""
+    name, parent = map(re.escape, (posixpath.basename(target), posixpath.dirname(target)))
+    owned = rf"chown [^&;\n]*(?:\b{name}\b|-R[^&;\n]* (?:{parent}|\.)/?\s)"
+    return bool(re.search(rf"(?s)mkdir [^&;\n]*\b{name}\b.*?{owned}", f"{recipe}\n"))

@@ -1,0 +1,2 @@
+# ruff: noqa: SIM115
+print(open("site.css").read())

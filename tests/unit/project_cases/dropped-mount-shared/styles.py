@@ -1,0 +1,2 @@
+# ruff: noqa: SIM115
+open("site.css", "w").write("p { color: teal }")

@@ -1,0 +1,8 @@
+---
+services:
+  web:
+    image: registry.example.org/shop:1.4
+    ports: ["8000:8000"]
+    networks: [shop.inner]
+networks:
+  shop.inner: {}

@@ -1,0 +1,3 @@
+import os
+
+os.makedirs("/srv/shop/logs", exist_ok=True)

@@ -1,0 +1,7 @@
+---
+services:
+  web:
+    image: registry.example.org/shop:1.4
+    ports: ["8000:8000"]
+    environment:
+      SECRET_KEY: changeme
