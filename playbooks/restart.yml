@@ -13,6 +13,12 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
+  pre_tasks:
+    - name: Announce the downtime
+      monsterstack.swarm._downtime:
+        interruption: restart
+        stack: "{{ __stack }}"
+        services: "{{ [service] if service is defined else [] }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

@@ -119,6 +119,7 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
     variables = command.variables
     settings = [name for name, word in variables.items() if word.inventory and name != "stack"]
     may_ask = command.asks or command.asks_if or any(word.asks for word in variables.values())
+    may_ask = may_ask or command.asks_later
     writes = not command.reads or any(word.kind == "file" for word in variables.values())
     own = [
         *(_option(command, name) for name in variables if name not in settings),

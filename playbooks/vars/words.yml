@@ -54,7 +54,7 @@ playbooks:
   registry_prune.yml: removes images that no recorded release names from the registry
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
   restore.yml: restores a cluster from a backup onto empty machines
-  recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost
+  recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost, or the only manager's address changed
   rotate_ca.yml: replaces the swarm's own CA
   export_credentials.yml: writes the cluster's credentials and the ignored env files to ansible-vault files in the inventory
   init.yml: creates a project around your Compose file, or with an example application
@@ -98,6 +98,8 @@ of_all_stacks:
 # explains   replaces the help of variables
 # suggests   values for shell completion, where the variable has no `one_of`
 # asks       true if it asks for confirmation in a terminal, or `asks_if` a variable has this value
+# asks_later true if the playbook asks once it knows that services stop
+# stops      the downtime that it announces whenever it would ask
 # reads      true if it only reads, or `reads_if` a variable has one of these values ("" is unset); it prints no recap
 commands:
   site.yml: {name: apply}
@@ -108,14 +110,20 @@ commands:
     help: undoes the last release, or returns to a recorded one
     optional: [release]
     defaults: {release: previous}
-  scale.yml: {help: sets the number of replicas per service}
-  restart.yml: {optional: [service]}
+  scale.yml: {help: sets the number of replicas per service, asks_if: {replicas: "0"}, stops: a service with 0 replicas does not respond}
+  restart.yml: {optional: [service], asks_later: true}
+  backup.yml: {asks_later: true}
   stop.yml: {optional: [stack], asks: true}
   start.yml: {optional: [stack]}
-  maintenance_page.yml: {required: [state], suggests: {state: ["on", "off"]}}
+  maintenance_page.yml: {required: [state], suggests: {state: ["on", "off"]}, asks_if: {state: "on"}, stops: clients get only the page}
   adopt.yml: {optional: [stack]}
   rotate_secrets.yml: {name: rotate secrets, asks: true}
-  volume_move.yml: {name: volume move, required: [volume, to], suggests: {to: [shared]}, asks: true}
+  volume_move.yml:
+    name: volume move
+    required: [volume, to]
+    suggests: {to: [shared]}
+    asks: true
+    stops: the volume's services stop for the last part of the copy
   volume_import.yml:
     name: volume import
     required: [volume]
@@ -123,7 +131,8 @@ commands:
       volume: the stack's volume, by its name in the stack file
       node: the node that has the source
       to: the node that gets a source from the controller, if several could
-    asks_if: {aside: "true"}
+    asks: true
+    stops: the volume's services stop while its data is replaced
   volume_keep.yml:
     name: volume keep
     optional: [path]
@@ -161,7 +170,11 @@ commands:
     suggests: {do: [backup, list, drill, prune]}
     asks_if: {do: prune}
     reads_if: {do: [list]}
-  volume_restore.yml: {name: volume restore, optional: [volume], asks: true}
+  volume_restore.yml:
+    name: volume restore
+    optional: [volume]
+    asks: true
+    stops: the services that use the data stop while it is replaced, and for a database the whole stack
   postgres.yml:
     optional: [do, on_database]
     explains: {do: "list (the default), backup, drill, restore, restore_all, load, drop, switchover or resync", node: the replica for resync}
@@ -171,7 +184,7 @@ commands:
   move_database.yml: {required: [from_service], asks: true}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
-  recover_quorum.yml: {optional: [survivor], asks: true}
+  recover_quorum.yml: {optional: [survivor], asks: true, stops: the survivor's engine restarts with all its tasks}
   rotate_ca.yml: {name: rotate ca, asks: true}
   init.yml:
     required: [dir]
@@ -527,6 +540,7 @@ words:
     help: the time to restore to, such as 2026-05-04T13:30:00Z or now
     playbooks: [postgres.yml]
   before_release:
+    asks: true
     kind: whole
     least: 1
     help: the number of the release whose jobs the restore undoes

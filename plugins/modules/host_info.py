@@ -340,6 +340,12 @@ stack_protections:
   returned: on a manager with O(services=true), if they have any
   type: dict
   version_added: 1.2.0
+single_points:
+  description: The services that have no task while one node is away, or while they restart.
+  returned: on a manager with O(services=true), if there are any
+  type: list
+  elements: dict
+  version_added: 1.2.0
 alert_receivers:
   description: The number of alert receivers of each kind, and whether there is a heartbeat.
   returned: with O(services=true), on the node that runs Alertmanager

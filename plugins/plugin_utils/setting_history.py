@@ -64,12 +64,14 @@ class SettingHistory:
             if max(map(self._modified, edited)) >= since:
                 return True
         # A merge counts as a change at its own time.
-        for commit, made in self._commits("--first-parent", "HEAD"):
+        commits = list(self._commits("--first-parent", "HEAD"))
+        for commit, made in commits:
             if _values(self._at(commit, setting)) != _values(committed):
                 return True
             if made < int(since):
                 return False
-        return False
+        # The first commit has added the setting. That is all that a shallow clone knows.
+        return bool(committed) and len(commits) < MOST_COMMITS
 
     def differs_elsewhere(self, setting: Setting) -> bool:
         """Return whether a commit outside HEAD's history has another value, as after a reset."""

@@ -41,6 +41,8 @@ class Subcommand:
     suggests: Mapping[str, Sequence[str]] = field(default_factory=dict)
     asks: bool = False
     asks_if: Mapping[str, str] = field(default_factory=dict)
+    asks_later: bool = False
+    stops: str = ""
     reads: bool = False
     reads_if: Mapping[str, Sequence[str]] = field(default_factory=dict)
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..engine import firewall
 from ..engine.versions import is_other_generation, is_untested
-from ..model.addresses import DOCKERS, is_ip, own_addresses, swarm_address
+from ..model.addresses import DOCKERS, is_ip, is_only_manager, own_addresses, swarm_address
 from ..model.check_names import named
 from ..model.compose import Compose
 from ..model.findings import Finding, error, notice, warning
@@ -196,6 +196,8 @@ def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
     joined = str(((host.info or {}).get("swarm") or {}).get("node_addr") or "")
     known = swarm_address(host.name, variables, host.info)
     lost = joined and own and joined not in (*own, host.address, host.advertise) and not host.local
+    if is_only_manager(host.info) and (lost or (joined and host.advertise and known != joined)):
+        return [_moved_manager(host, joined, str(known))]
     if lost or (joined and host.advertise and known != joined):
         text = f"it joined the swarm as {joined}, and "
         text += (
@@ -228,6 +230,19 @@ def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
         level = warning if alone or joined or host.advertise else error
         return [level(where, text, remedy)]
     return []
+
+
+def _moved_manager(host: InventoryHost, joined: str, address: str) -> Finding:
+    """Report the only manager's new address. It must not leave, because it has the only state."""
+    is_alone = len((host.info or {})["swarm"]["nodes"]) == 1
+    text = f"it joined the swarm as {joined}, and its address is now {address}. "
+    text += "Its stacks are not affected, but " if is_alone else "Swarm keeps the old one, and "
+    text += f"other nodes cannot {'join' if is_alone else 'reach it'} at the new address"
+    remedy = (
+        "This changes it, restarts the engine, and keeps all data: ansible-playbook "
+        f"playbooks/recover_quorum.yml -e survivor={host.name}"
+    )
+    return warning(host.name, text, remedy)
 
 
 def _check_published_from(host: InventoryHost) -> list[Finding]:

@@ -141,6 +141,11 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
     for host in hosts:
         if host.usable and host.name not in wishes.remove:
             _plan_host(plan, host, cluster_id, nodes)
+    if wishes.joins and primary and primary.has_moved and plan.join_managers + plan.join_workers:
+        plan.errors.append(
+            f"no node can join while Swarm has {primary.name}'s former address. First run: "
+            f"ansible-playbook playbooks/recover_quorum.yml -e survivor={primary.name}"
+        )
     if not wishes.joins:
         plan.outside = plan.join_managers + plan.join_workers
         plan.notices += [

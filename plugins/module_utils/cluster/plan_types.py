@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model.addresses import HOST_INFO, reached_at, swarm_address
+from ..model.addresses import HOST_INFO, is_only_manager, own_addresses, reached_at, swarm_address
 from ..model.hosts import inventory_labels
 
 Nodes = Mapping[str, Mapping[str, Any]]
@@ -33,6 +33,12 @@ class Host:
     @property
     def engine(self) -> Mapping[str, Any]:
         return (self.info or {}).get("engine") or {}
+
+    @property
+    def has_moved(self) -> bool:
+        """Whether this is the only manager, and Swarm has another address for it."""
+        differs = self.swarm.get("node_addr") not in (None, self.address)
+        return differs and is_only_manager(self.info) and self.address in own_addresses(self.info)
 
     @property
     def answers(self) -> bool:

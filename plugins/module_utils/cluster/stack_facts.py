@@ -20,6 +20,7 @@ from ..release.ports import published
 from ..release.services import standing
 from ..release.stored import read_records
 from ..release.waiting import service_facts
+from . import single_points
 from .edge_state import EdgeState
 from .stack_protections import read_protections
 from .stack_requests import records_filter
@@ -36,7 +37,9 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
     edge = EdgeState.read(services, secrets)
     projects = owners.read_owners(engine.get("/configs", filters=owners.FILTER))
     protections = read_protections(services, secrets)
+    points = [asdict(one) for one in single_points.find(services, tasks, nodes)]
     return {
+        **({"single_points": points} if points else {}),
         **({"stack_protections": protections} if protections else {}),
         **({"edge": asdict(edge)} if edge else {}),
         **({"owners": projects} if projects else {}),

@@ -84,13 +84,33 @@ def _of_interface(text: str, info: Mapping[str, Any] | None) -> str | None:
     return entries[0]["address"] if entries else None
 
 
+def is_only_manager(info: Mapping[str, Any] | None) -> bool:
+    swarm = (info or {}).get("swarm") or {}
+    managers = [node["id"] for node in swarm.get("nodes") or () if node.get("role") == "manager"]
+    return managers == [swarm.get("node_id")]
+
+
+def moved_to(name: str, variables: Mapping[str, Any], info: Mapping[str, Any] | None) -> str | None:
+    """Return the only manager's address if it has lost the one that Swarm knows, else None.
+
+    Its swarm keeps working, because that manager connects to no other node.
+    """
+    known, own = ((info or {}).get("swarm") or {}).get("node_addr"), own_addresses(info)
+    given = [str(variables.get("swarm_advertise_address") or ""), reached_at(name, variables)]
+    is_local = variables.get("ansible_connection") == "local"
+    if not (known and own and is_only_manager(info)) or known in (*own, *given) or is_local:
+        return None
+    return next((one for one in (_of_interface(given[0], info), *given) if one in own), own[0])
+
+
 def swarm_address(
     name: str, variables: Mapping[str, Any], info: Mapping[str, Any] | None
 ) -> str | None:
     """Return the literal address by which other nodes reach a node, or None if it is unknown.
 
     The order is: swarm_advertise_address, the node's current address in its Swarm, ansible_host,
-    and, if ansible_host is a name or a forwarded port, the host's only address.
+    and, if ansible_host is a name or a forwarded port, the host's only address. The only manager's
+    new address replaces one that it has lost.
     """
     advertised = str(variables.get("swarm_advertise_address") or "")
     if advertised:
@@ -101,7 +121,7 @@ def swarm_address(
             return found
     known = str(((info or {}).get("swarm") or {}).get("node_addr") or "")
     if is_ip(known):
-        return known
+        return moved_to(name, variables, info) or known
     given = reached_at(name, variables)
     if is_ip(given) and not is_forwarded(variables):
         return str(ipaddress.ip_address(given))  # 2001:DB8:0::1 is 2001:db8::1 in Docker's lists

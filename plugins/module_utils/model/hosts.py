@@ -15,6 +15,7 @@ from .addresses import (
     is_forwarded,
     is_ip,
     local_address,
+    moved_to,
     own_addresses,
     reached_at,
     swarm_address,
@@ -151,7 +152,7 @@ def node_addresses(
             continue
         node_addr = str((info.get("swarm") or {}).get("node_addr") or "")
         if is_ip(node_addr):
-            found[name] = node_addr
+            found[name] = moved_to(name, hostvars[name], info) or node_addr
             continue
         known = _listed_address(hostvars, name) if "swarm" not in info else None
         known = known or swarm_address(name, hostvars[name], info)

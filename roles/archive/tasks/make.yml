@@ -18,6 +18,14 @@
   register: archive_plan
   run_once: true
 
+- name: Make | Announce the downtime
+  monsterstack.swarm._downtime:
+    interruption: engine
+    nodes: "{{ [archive_plan.copied_from] }}"
+    alternative: With -e only=volumes nothing stops, and the archive has only the volumes.
+  run_once: true
+  when: archive_plan.copied_from | length > 0
+
 - name: Make | Copy and encrypt
   ansible.builtin.import_role:
     name: monsterstack.swarm.guard
