@@ -92,7 +92,7 @@ class ActionModule(ControllerAction):
         }
 
     def _planned(self, found: Mapping[str, Api]) -> Plan:
-        services = self._services(found[self._context.hosts.primary])
+        services = self._services(found[str(self._context.hosts.primary)])
         tasks, nodes = _tasks(found), {name: _node(one["node"]) for name, one in found.items()}
         request = Request(self._stack, self._word("task"), mounts.normal(self._word("to_folder")))
         named = [

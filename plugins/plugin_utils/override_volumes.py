@@ -57,7 +57,8 @@ def _block(keys: Sequence[str], value: object, column: int, newline: str) -> str
 def _with(text: str, path: Sequence[str], value: list[Any] | dict[str, Any]) -> str:
     """Return the text with a value at a path of keys. A list there gets the value's entry."""
     newline = "\r\n" if "\r\n" in text else "\n"
-    node, column, line_start = yaml.compose(text), 0, 0
+    node: Any = yaml.compose(text)
+    column, line_start = 0, 0
     for depth, name in enumerate(path):
         start, end = node.start_mark.index, node.end_mark.index
         if not node.value:  # {} or nothing

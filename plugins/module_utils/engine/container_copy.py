@@ -166,11 +166,11 @@ def _frozen(engine: Engine, container: str) -> Iterator[None]:
     handlers = [signal.signal(number, signal.SIG_IGN) for number in signals]
     try:
         if not engine.get(f"/containers/{container}/json")["State"]["Paused"]:
-            engine.post(f"/containers/{container}/pause")
+            engine.post(f"/containers/{container}/pause", None)
         try:
             yield
         finally:
-            engine.post(f"/containers/{container}/unpause")
+            engine.post(f"/containers/{container}/unpause", None)
     finally:
         for number, handler in zip(signals, handlers):
             signal.signal(number, handler)
