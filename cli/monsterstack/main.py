@@ -11,6 +11,7 @@ import click
 from click.shell_completion import BashComplete, FishComplete, ZshComplete
 
 from .collection import MANUAL, PROGRAM, closest, subcommands, version
+from .env import commands as env
 from .live import commands as live
 from .playbook_command import PlaybookCommand
 
@@ -103,6 +104,7 @@ def application() -> click.Group:
         **{command.name: partial(PlaybookCommand, command) for command in commands},
         # A command that needs no playbook replaces the one of the same name.
         **live.builders(),
+        **env.builders(),
         "help": lambda: show_help,
         "completion": lambda: completion,
     }

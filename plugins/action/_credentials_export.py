@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +13,14 @@ from ..module_utils.cluster import export
 from ..module_utils.cluster.credentials import KEY, file_of
 from ..module_utils.engine.private_files import write
 from ..module_utils.model.definition import inventory_variable
-from ..plugin_utils import encrypted_files, env_files, plain_stacks, printing
+from ..plugin_utils import (
+    clone_needs,
+    encrypted_files,
+    env_files,
+    env_vault,
+    plain_stacks,
+    printing,
+)
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.stack_inputs import stored_files
 from ..plugin_utils.stack_reader import read_stack
@@ -61,8 +69,14 @@ class ActionModule(ControllerAction):
             vault = encrypted_files.read(path)
             content, added = export.exported(files, secrets, vault, given, encrypted_files.literal)
             changes = {path: (encrypted_files.encrypted(content), added)} if added else {}
-            for file, content, names in self._env_files(args, variables):
-                changes[file] = (encrypted_files.encrypted(content), names)
+            notes = []
+            for name, plain, stored in self._stacks(args, variables):
+                if new := env_files.exported(plain.value_files, stored, args["replace_env"]):
+                    file = env_files.vault_path(Path(args["inventory"]), name)
+                    changes[file] = (env_vault.with_texts(file, name, stored, new), list(new))
+                notes += clone_needs.report(
+                    name, plain, replace(stored, texts={**stored.texts, **new})
+                )
             for file, (text, _names) in () if dry else changes.items():
                 file.parent.mkdir(parents=True, exist_ok=True)
                 write(file, text)
@@ -76,13 +90,13 @@ class ActionModule(ControllerAction):
             lines.append("Releases read the vault's copies, not these files on the disk.")
         if others := export.left_out(files, secrets):
             lines.append(f"Not exported, because no variable replaces them: {', '.join(others)}.")
-        printing.say(self._display, lines)
+        printing.say(self._display, lines + notes)
         return {"changed": bool(changes), "added": added}
 
-    def _env_files(
+    def _stacks(
         self, args: Mapping[str, Any], variables: Mapping[str, Any]
-    ) -> Iterator[tuple[Path, dict[str, Any], list[str]]]:
-        """Yield (a vault file, its new content, the env files that it gains or replaces)."""
+    ) -> Iterator[tuple[str, plain_stacks.PlainStack, env_files.Stored]]:
+        """Yield the name, the files and the vault's copies of each of the user's plain stacks."""
         for stack in args["stacks"] if args["inventory"] else ():
             name, folder = stack["name"], Path(stack["folder"])
             is_bundled = folder.resolve().parent == COLLECTION / "stacks"
@@ -91,17 +105,4 @@ class ActionModule(ControllerAction):
                 continue
             names = {**variables, "stack": name, "__stack": name}
             templar = self._templar.copy_with_new_env(available_variables=names)
-            stored = stored_files(templar, stack)
-            files = read_stack(self._loader, templar, stack).env_files
-            if not (new := env_files.exported(files, stored, args["replace_env"])):
-                continue
-            file = env_files.vault_path(Path(args["inventory"]), name)
-            encrypted_files.check_place(file)
-            variable, content = inventory_variable(name, env_files.PART), encrypted_files.read(file)
-            if dict(content.get(variable) or {}) != stored.texts:
-                raise ValueError(
-                    f"{variable}: another file of the inventory sets it, and would override "
-                    f"{file}. Add {', '.join(new)} there."
-                )
-            content[variable] = encrypted_files.literal({**stored.texts, **new})
-            yield file, content, list(new)
+            yield name, read_stack(self._loader, templar, stack), stored_files(templar, stack)

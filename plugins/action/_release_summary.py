@@ -10,7 +10,7 @@ from typing import Any
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.release import standby, waiting
 from ..module_utils.release.images import changed_sources
-from ..plugin_utils import left_out, printing
+from ..plugin_utils import env_files, left_out, printing
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.release_summary import summary
 
@@ -54,7 +54,9 @@ class ActionModule(ControllerAction):
                 dry=self._task.check_mode,
                 **args["summary"],
             )
-        result = printing.say(self._display, lines + _updates(args, list(facts.values())))
+        lines += _updates(args, list(facts.values()))
+        lines += [f"Warning: {one.with_rule()}" for one in env_files.differences(inputs)]
+        result = printing.say(self._display, lines)
         if args["lost"]:
             text = f"The release converged, but {args['lost']} requests failed (fail_on_loss)."
             return printing.refuse(self, text)

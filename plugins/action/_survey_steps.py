@@ -28,7 +28,7 @@ from ..module_utils.model.references import login_key
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils import _compat, git, postgres, printing, stack_inputs
+from ..plugin_utils import _compat, env_choice, git, postgres, printing, stack_inputs
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
 from ..plugin_utils.edge_names import EdgeNames
@@ -93,6 +93,8 @@ class ActionModule(ActionBase):
 
     def _inputs(self) -> None:
         stacks = self._context.resolve()
+        if env_choice.ask(self._display, self._context, stacks):
+            stacks = self._context.resolve()
         stack_inputs.announce(self._display, stacks)
         self._register(survey_inputs={"stacks": stacks})
         # The lock has just read the running release, and nothing is built yet.

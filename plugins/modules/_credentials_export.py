@@ -10,7 +10,8 @@ short_description: "[PRIVATE] Write a cluster's credentials to an ansible-vault 
 description:
   - Writes the files of the credentials directory as the inventory variables that replace them.
   - Values that the vault file or the inventory has already are kept.
-  - The env files and secrets' files that git ignores go into one more vault file for each stack.
+  - The env files, secrets' files and mounted files that git ignores go into one more vault file for
+    each stack. The other ignored files that a clone needs are named.
   - Encrypts with C(ansible-vault) and the vault password file of this run.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private

@@ -11,7 +11,7 @@ description:
   - Adds an entry to the inventory's list C(stacks), and a vault file with the instance's env files.
   - Those get new passwords, and no secret or outside address of the stack itself.
   - An instance that exists keeps its values, and gets only the env files that it lacks.
-  - It then runs the offline lint, and fails if a release would.
+  - It then runs the offline lint, which compares the two stacks, and fails if a release would.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
 options:

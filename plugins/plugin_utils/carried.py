@@ -8,7 +8,7 @@ import errno
 import os
 import stat
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..module_utils.model import relative_mounts
@@ -22,9 +22,14 @@ def carry(
     root: Path,
     as_compose: bool = False,
     stored: Stored = NONE_STORED,
-) -> None:
-    """Run relative_mounts.carry with paths from `beside`; `root` is the stack's folder."""
-    relative_mounts.carry(stack, _Disk(beside, root.resolve(), stored), as_compose)
+) -> list[Path]:
+    """Run relative_mounts.carry with paths from `beside`; `root` is the stack's folder.
+
+    Return the files that are mounted one by one, without those of mounted folders.
+    """
+    disk = _Disk(beside, root.resolve(), stored)
+    relative_mounts.carry(stack, disk, as_compose)
+    return [beside / path for path, kind in disk.kinds.items() if kind == "file"]
 
 
 @dataclass(frozen=True)
@@ -34,8 +39,12 @@ class _Disk:
     beside: Path
     root: Path
     stored: Stored = NONE_STORED
+    kinds: dict[str, str] = field(default_factory=dict)  # of the mounts' sources
 
     def kind(self, path: str) -> str:
+        return self.kinds.setdefault(path, self._kind(path))
+
+    def _kind(self, path: str) -> str:
         if self.stored.has(self.beside / path):
             return "file"
         try:

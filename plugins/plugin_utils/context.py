@@ -53,7 +53,7 @@ from ..module_utils.release.config import StackConfig
 from ..module_utils.release.images import path_in_registry
 from ..module_utils.release.inputs import needs_login
 from ..module_utils.release.schedules import without_replicas
-from . import auto_tag, controller_secrets, plain_stacks, site_urls, stack_inputs
+from . import auto_tag, controller_secrets, plain_stacks, site_urls, stack_inputs, staging_lint
 from .documents import complete_stack, compose_document
 from .earlier_builds import EarlierBuilds
 from .resolved_stack import ResolvedStack
@@ -258,6 +258,8 @@ class Context:
         registries = [run.registry, *(one["address"] for one in logins)]
         for data in stacks.values():
             stack = ResolvedStack.from_json(data)
+            if not self.from_record:
+                data |= staging_lint.additions(self._loader, values.templar, stack)
             data["needs_login"] = run.loads or needs_login(data, registries)
             data["build"] = controller_secrets.guarded(
                 stack.build, stack.folder, run, auto_tag.project_paths(stack, run.here)

@@ -97,6 +97,8 @@ def _vault(action: str, text: str, project: Path | None) -> str:
         variables["ANSIBLE_CONFIG"] = str(project / "ansible.cfg")
     else:
         command += _own_password(action)
+    # Ansible would print its diagnostics before the file's text.
+    variables |= {"ANSIBLE_VERBOSITY": "0", "ANSIBLE_DEBUG": "false"}
     done = subprocess.run(
         command, input=text, env=variables, capture_output=True, text=True, check=False
     )

@@ -9,33 +9,32 @@ which a clone lacks, or has with a laptop's values.
 from __future__ import annotations
 
 import os
+import stat
 import subprocess
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
-from enum import Enum, auto
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 from ..module_utils.model.dialect_files import Interpolation
 from ..module_utils.model.findings import Finding, error, warning
 from ..module_utils.model.includes import Project
 from ..module_utils.model.stack_schema import as_list, as_mapping
+from . import env_text
+from .env_text import Format
 from .stack_files import bytes_of
 
 PART = "env_files"
-
-
-class Format(Enum):
-    DOTENV = auto()  # as Compose reads it
-    RAW = auto()  # NAME=VALUE, where quotes and dollars belong to the value
-    SECRET = auto()  # the whole file is one value
+DIFFERS = "env-vault"
 
 
 @dataclass(frozen=True)
 class EnvFile:
     path: Path
     format: Format
+    is_also_raw: bool = False  # a .env that `env_file` names too, where quotes stay
 
 
 @dataclass(frozen=True)
@@ -97,6 +96,23 @@ def named_in(
                 yield fill(str(path), values, escape=False), Format.SECRET
 
 
+def listed(dotenv: EnvFile, named: Iterable[EnvFile]) -> list[EnvFile]:
+    """Return each file once, with .env first."""
+    files = {dotenv.path: dotenv}
+    for file in named:
+        if files.setdefault(file.path, file) == dotenv and file.format is Format.RAW:
+            files[file.path] = replace(dotenv, is_also_raw=True)
+    return list(files.values())
+
+
+def mounted_file(path: Path, stored: Stored) -> EnvFile:
+    """Describe a file that a service mounts. Its content shows whether it is an env file."""
+    with suppress(OSError, ValueError):
+        if env_text.is_env_file(path.name, stored.read(path).decode()):
+            return EnvFile(path, Format.DOTENV)
+    return EnvFile(path, Format.TEXT)
+
+
 def differing(files: Sequence[EnvFile], stored: Stored) -> list[str]:
     """Return the files that the disk has with another text than the vault."""
     found = []
@@ -107,33 +123,77 @@ def differing(files: Sequence[EnvFile], stored: Stored) -> list[str]:
 
 
 def check_copies(stack: str, files: Sequence[EnvFile], stored: Stored) -> list[Finding]:
-    """Warn of each file whose edits would not be released."""
+    """Warn of each file whose values on the disk would not be released."""
     remedy = (
-        "If it has the server's new values, run: ansible-playbook playbooks/export_credentials.yml "
-        f"-e stack={stack} -e replace_env=true"
+        f"To release a new value, run `monsterstack env set --stack {stack}` with its name. If the "
+        f"file is outdated or only for this computer, add {DIFFERS} to lint.ignore."
     )
-    text = "it is not read, because the vault has another text for it"
-    return [warning(key, text, remedy, "env-vault") for key in differing(files, stored)]
+    found = []
+    for file in (one for one in files if differing([one], stored)):
+        key, detail = stored.key(file.path), ""
+        with suppress(OSError, ValueError):
+            texts = bytes_of(file.path).decode(), stored.texts[key]
+            if file.format.has_variables:
+                if not (names := env_text.differing_names(*texts, file.format)):
+                    continue
+                detail = f" in {', '.join(names)}"
+        text = f"it differs from the vault's copy{detail}, and releases read the vault's"
+        found.append(warning(key, text, remedy, DIFFERS))
+    return found
+
+
+def differences(inputs: Mapping[str, Any]) -> list[Finding]:
+    """Return a resolved stack's findings of `check_copies`. A rollback reads none of the files."""
+    if inputs.get("recorded") or DIFFERS in (as_mapping(inputs.get("lint")).get("ignore") or ()):
+        return []
+    return [Finding.from_json(one) for one in inputs.get("remarks", ()) if one["rule"] == DIFFERS]
+
+
+def kept_from_git(paths: Collection[Path], root: Path) -> list[Path]:
+    """Return the files that a clone of the project in `root` would lack. Without git, all."""
+
+    def git(*words: str | Path, given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+        command = ["git", "-C", root, *words]
+        return subprocess.run(command, input=given, capture_output=True, check=False)
+
+    def ignored(files: Collection[Path]) -> list[Path]:
+        forms = {one: {one.parent.resolve() / one.name, one.resolve()} for one in files}
+        given = b"\0".join(bytes(form) for both in forms.values() for form in both)
+        done = git(*options, "check-ignore", "--stdin", "-z", given=given)
+        # Git stops at the first file outside of the repository, which a clone lacks too.
+        if done.returncode not in (0, 1):
+            return [one for one in files if len(files) == 1 or ignored([one])]
+        found = set(done.stdout.split(b"\0"))
+        return [one for one, both in forms.items() if found & set(map(bytes, both))]
+
+    if not paths:
+        return []
+    try:
+        with tempfile.TemporaryDirectory() as scratch:
+            options: list[str | Path] = []
+            if git("rev-parse").returncode:  # .gitignore also counts before `git init`
+                git("init", "--quiet", "--bare", scratch)
+                options = ["--git-dir", scratch, "--work-tree", root]
+            return ignored(paths)
+    except OSError:
+        return list(paths)
 
 
 def is_kept_from_git(path: Path, root: Path) -> bool:
     """Return whether a clone of the project in `root` would lack a file. Without git, it would."""
+    return bool(kept_from_git([path], root))
 
-    def git(*words: str | Path) -> int:
-        command = ["git", "-C", root, *words]
-        return subprocess.run(command, input=b"", capture_output=True, check=False).returncode
 
-    try:
-        with tempfile.TemporaryDirectory() as scratch:
-            options: list[str | Path] = []
-            if git("rev-parse"):  # .gitignore also counts before `git init`
-                git("init", "--quiet", "--bare", scratch)
-                options = ["--git-dir", scratch, "--work-tree", root]
-            # 1 means that the file is tracked, or not ignored.
-            paths = {path.parent.resolve() / path.name, path.resolve()}
-            return any(git(*options, "check-ignore", "--quiet", "--", one) != 1 for one in paths)
-    except OSError:
-        return True
+def storable_text(file: EnvFile) -> str | None:
+    """Return a file's text, or None for what the vault cannot hold: binary data and programs.
+
+    Raises OSError.
+    """
+    content = bytes_of(file.path)
+    is_program = file.format is Format.TEXT and os.stat(file.path).st_mode & stat.S_IXUSR
+    with suppress(UnicodeDecodeError):
+        return None if is_program else content.decode()
+    return None
 
 
 def exported(files: Sequence[EnvFile], stored: Stored, replaces: bool) -> dict[str, str]:
@@ -142,10 +202,10 @@ def exported(files: Sequence[EnvFile], stored: Stored, replaces: bool) -> dict[s
     Raises OSError and ValueError.
     """
     keys = set(differing(files, stored) if replaces else ())
+    present = [file for file in files if os.path.isfile(file.path)]
+    new = kept_from_git([one.path for one in present if not stored.has(one.path)], stored.root)
     found = {}
-    for path in (file.path for file in files if os.path.isfile(file.path)):
-        key = stored.key(path)
-        if key in keys or (not stored.has(path) and is_kept_from_git(path, stored.root)):
-            with suppress(UnicodeDecodeError):  # a binary secret stays a file
-                found[key] = bytes_of(path).decode()
+    for file in (one for one in present if stored.key(one.path) in keys or one.path in new):
+        if (text := storable_text(file)) is not None:
+            found[stored.key(file.path)] = text
     return found

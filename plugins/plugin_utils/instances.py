@@ -48,6 +48,7 @@ def check(
     name, origin = instance.name, instance.folder
     paths = [file.path for file in plain.env_files[0 if inherited else 1 :]]
     shared = [stored.key(path) for path in paths if os.path.isfile(path) and not stored.has(path)]
+    shared = [key for key in shared if key not in instance.shared]
     text = f"it gets the values of {origin} in {', '.join(shared)}"
     command = f"ansible-playbook playbooks/add_staging.yml -e stack={origin} -e new_stack={name}"
     if not (stored.texts or instance.domain):
@@ -55,12 +56,13 @@ def check(
         return [warning(f"stack {name}", text, remedy, "env-shared")] if shared else []
     found = [error(f"stack {name}", text, f"Give it its own: {command}", RULE)] if shared else []
     remedy = (
-        f"Write it with a variable, and give that a value with {name} in the vault's copy of .env. "
-        f"If both may write to it, add {RULE} to lint.ignore in definition.yml."
+        f"Write it with a variable, and give that a value with {name} in it: monsterstack env set. "
+        f"If both may write to it, list it under `shared` in the entry of {name} in `stacks`."
     )
     for service, place in _shared_data(name, plain.read.document):
         text = f"it writes to {place}, which may hold the data of {origin}"
-        found.append(error(f"service {service}", text, remedy, RULE))
+        if place not in instance.shared:
+            found.append(error(f"service {service}", text, remedy, RULE))
     return found
 
 

@@ -50,7 +50,9 @@ class PlainStack:
 
     `beside` is the folder where relative paths begin. `texts` are those of all files that may have
     variables: the stack files, what they include, and .env. `included_values` are the texts of the
-    included files' own .env. `env_files` start with .env, which need not exist.
+    included files' own .env. `env_files` start with .env, which need not exist. `mounted` are the
+    other files that services get one by one, and `sources` all files that were read as YAML or
+    for `include`.
     """
 
     read: stack_file.StackFile
@@ -60,8 +62,15 @@ class PlainStack:
     texts: list[str] = field(default_factory=list)
     included_values: list[str] = field(default_factory=list)
     env_files: list[EnvFile] = field(default_factory=list)
+    mounted: list[EnvFile] = field(default_factory=list)
+    sources: list[Path] = field(default_factory=list)
     # The result of supplied.trace, on demand.
     trace: Callable[[], tuple[supplied.Variables, supplied.Supplied]] | None = None
+
+    @property
+    def value_files(self) -> list[EnvFile]:
+        """The files that the vault can replace."""
+        return [*self.env_files, *self.mounted]
 
     def uses(self, variable: str) -> bool:
         return any(line_of(text, variable) for text in self.texts)
@@ -223,6 +232,7 @@ def _read_files(
 ) -> PlainStack:
     result = PlainStack(stack_file.StackFile(), _base_folder(folder, definition))
     variables = _Variables(folder, definition, given, stored)
+    result.env_files = [EnvFile(Path(os.path.normpath(variables.file)), Format.DOTENV)]
     values = {PWD: variables.pwd, **variables.values}
     named = [str(name) for name in definition.files]
     interpolation = Interpolation() if variables.is_compose else None
@@ -235,7 +245,12 @@ def _read_files(
     if result.read.findings:
         return result
     paths = [os.path.normpath(folder / name) for name in result.files]
-    project = includes.load(paths, values, lambda path: text_of(Path(path)), interpolation)
+
+    def source(path: str) -> str:
+        result.sources.append(Path(path))
+        return text_of(Path(path))
+
+    project = includes.load(paths, values, source, interpolation)
     result.texts = [*project.texts.values(), variables.text]
     result.included_values = project.dotenvs
     _note_unread(result, folder, project, chosen=bool(definition.files))
@@ -253,10 +268,14 @@ def _read_files(
     def content(path: str) -> bytes:
         return stored.read(locate(path, remarks))
 
-    formats = {Path(os.path.normpath(variables.file)): Format.DOTENV}
-    for path, kind in env_files.named_in(project, values, variables.is_compose):
-        formats.setdefault(Path(os.path.normpath(locate(path, []))), kind)
-    result.env_files = [EnvFile(*entry) for entry in formats.items()]
+    result.env_files = env_files.listed(
+        result.env_files[0],
+        (
+            EnvFile(Path(os.path.normpath(locate(path, []))), kind)
+            for path, kind in env_files.named_in(project, values, variables.is_compose)
+        ),
+    )
+    known = {file.path for file in result.env_files}
 
     profiles = [str(one) for one in definition.profiles]
     files = Files(
@@ -281,7 +300,11 @@ def _read_files(
     if PWD not in variables.values and result.uses(PWD):
         _make_mounts_relative(stack.document, Path(variables.pwd), result.beside)
     if not stack.findings:
-        carried.carry(stack, result.beside, folder, variables.is_compose, stored)
+        configs = (as_mapping(one) for one in as_mapping(stack.document.get("configs")).values())
+        single = [locate(str(one["file"]), []) for one in configs if one.get("file")]
+        single += carried.carry(stack, result.beside, folder, variables.is_compose, stored)
+        single = list(dict.fromkeys(Path(os.path.normpath(path)) for path in single))
+        result.mounted = [env_files.mounted_file(one, stored) for one in single if one not in known]
     if interpolation and not stack.findings:
         translation.move_to_plan(stack)
     for wanted_folder in definition.config_folders:

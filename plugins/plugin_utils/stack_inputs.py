@@ -49,6 +49,7 @@ from . import (
     application_lint,
     as_typed,
     env_files,
+    env_vault,
     instances,
     plain_stacks,
     postgres,
@@ -218,7 +219,7 @@ def describe(
     plain = plain_stacks.read(folder, definition, values, name, stored)
     findings += plain.read.findings
     if name == os.path.basename(folder):
-        plain.read.remarks += env_files.check_copies(name, plain.env_files, stored)
+        plain.read.remarks += env_files.check_copies(name, plain.value_files, stored)
     derived: dict[str, Any] = {}
     if not findings:
         try:
@@ -458,6 +459,8 @@ def of_inventory(
         except AnsibleError as problem:
             text = f"it cannot be evaluated: {problem.message}"
             findings.append(error(variable, text, "Correct it, or define what it needs."))
+    if isinstance(given.get(env_files.PART), Mapping):
+        given[env_files.PART] = {**given[env_files.PART], **env_vault.stored_in_this_run(name)}
     if "env" in parts:
         own = next((one.env for one in listed_stacks(variables, templar) if one.name == name), {})
         if own and isinstance(given.get("env", {}), Mapping):

@@ -13,7 +13,7 @@ import yaml
 
 from ..module_utils.checks.stacks import LIST
 
-Entry = str | Mapping[str, str]
+Entry = str | list[str] | Mapping[str, "Entry"]
 
 
 def with_entry(inventory: Path, entry: Entry) -> tuple[Path, str]:
@@ -45,6 +45,8 @@ def _list_in(text: str) -> yaml.Node | None:
 
 
 def _flow(entry: Entry) -> str:
+    if isinstance(entry, list):
+        return f"[{', '.join(map(_flow, entry))}]"
     if not isinstance(entry, str):
         return f"{{{', '.join(f'{key}: {_flow(value)}' for key, value in entry.items())}}}"
     return entry if ":" not in entry and yaml.safe_load(entry) == entry else json.dumps(entry)

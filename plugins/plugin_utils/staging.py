@@ -16,7 +16,7 @@ from ..module_utils.model.definition import FILE, inventory_variable
 from ..module_utils.model.dotenv import read_dotenv
 from ..module_utils.model.findings import Finding, warning
 from ..module_utils.model.interpolation import read_env_file
-from . import encrypted_files, env_files, project
+from . import encrypted_files, env_files, project, staging_lint
 from .addition import DEPLOY, Home
 from .application_model import Application
 from .application_project import Plan, listed_files, validated_host
@@ -58,16 +58,18 @@ def plan(home: Home, production: Production, name: str, domain: str, listed: Lis
     replaced = {path: vault} if texts and file.exists() else {}
     if not listed:
         entry = {"name": name, "from": production.name, **({"domain": domain} if domain else {})}
-        replaced |= home.listing(entry)
+        replaced |= home.listing({**entry, "lint": {"errors": [staging_lint.RULE]}})
     lines = [f"The stack {name} has the files of {production.name}, and values of its own."]
     for origin in Origin:
         if names := [one for one, found in deriver.origins.items() if found is origin]:
             lines.append(f"  {origin.value}: {', '.join(names)}")
-    lines.append(f"To read or change them, run: ansible-vault edit {path}")
+    lines.append(
+        f"To read or change them, run `monsterstack env list` or `set` with --stack {name}"
+    )
     findings = list(_built_in(home, production))
     if listed and not own.texts:
         text = f"{name} gets new passwords, and a database that it has created keeps the old ones"
-        findings.append(warning(path, text, "If it has data, write those into this file first."))
+        findings.append(warning(path, text, "If it has data, set those with `monsterstack env`."))
     command = f"{DEPLOY} -e stack={name}"
     return Plan({path: vault}, (), lines, findings, {}, name, replaced, command)
 
@@ -95,8 +97,8 @@ def _validated(home: Home, origin: str, name: str, domain: str, listed: Listed |
 
 def _texts(production: Production, own: Stored, deriver: Deriver) -> dict[str, str]:
     """Return the env files that the instance lacks. It always has a .env, if only an empty one."""
-    dotenv, *others = production.plain.env_files
     stored = production.stored
+    dotenv, *others = (f for f in production.plain.value_files if f.format is not Format.TEXT)
     variables = {**_values(dotenv, stored, production.given), **production.given}
     files = {dotenv: variables}
     files |= {one: _values(one, stored, variables) for one in others if stored.is_file(one.path)}
@@ -111,7 +113,18 @@ def _texts(production: Production, own: Stored, deriver: Deriver) -> dict[str, s
             texts[own.key(file.path)] = "".join(new.values()) or UNSET
         else:
             texts[own.key(file.path)] = as_dotenv(new, file.format is Format.RAW)
+    for key in _private_files(production):
+        if key not in own.texts:
+            texts[key], deriver.origins[key] = f"{UNSET}\n", Origin.EMPTY
     return texts
+
+
+def _private_files(production: Production) -> list[str]:
+    """Return the mounted texts that git ignores, other than env files. They may hold anything."""
+    stored = production.stored
+    files = [file for file in production.plain.mounted if file.format is Format.TEXT]
+    keys = [stored.key(file.path) for file in files if stored.has(file.path)]
+    return [*keys, *env_files.exported(files, stored, replaces=False)]
 
 
 def _values(file: EnvFile, stored: Stored, known: Mapping[str, str]) -> dict[str, str]:

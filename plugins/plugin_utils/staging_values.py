@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive a staging instance's values from production's, without its secrets and its other systems.
 
-Names and shapes decide, so the user reads the result. In doubt a value is left empty.
+Names and shapes decide, and in doubt a value is left empty. staging_lint.py judges the result.
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ import secrets
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
+
+from . import value_marks
 
 _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENTIAL|PRIVATE|AUTH$")
 # The application chooses these secrets itself, unless another party has _ISSUED them.
@@ -79,7 +81,8 @@ class Deriver:
         return found
 
     def _is_secret(self, name: str, value: str) -> bool:
-        return bool(_SECRET.search(name.upper())) and not _PLAIN.fullmatch(value)
+        is_named = _SECRET.search(name.upper()) or value_marks.names_secret(name)
+        return bool(is_named) and not _PLAIN.fullmatch(value)
 
     def _is_spelt(self, password: str) -> bool:
         """Return whether a Compose file has the password too, where it cannot change."""
@@ -94,9 +97,13 @@ class Deriver:
             return self._secrets.get(value, value) if _is_own(name) else ""
         for host in self.hosts:
             value = re.sub(rf"(?i)(?<![\w.-]){re.escape(host)}(?![\w.-])", self.domain, value)
-        if _CLIENTS.search(key) or _IMAGE.search(key) or _PLAIN.fullmatch(value):
-            return value
         own = {*_LOCAL, *self.services, self.domain}
+        marks = value_marks.of_value(name, value)
+        if value_marks.outside(marks.addresses, own):
+            return ""
+        is_setting = _CLIENTS.search(key) or _IMAGE.search(key) or _PLAIN.fullmatch(value)
+        if is_setting and not marks.secrets:
+            return value
         urls = list(_URL.finditer(value))
         hosts = [url["host"] for url in urls]
         if not urls and _ADDRESS.search(key):
@@ -104,6 +111,7 @@ class Deriver:
         rest = _URL.sub(" ", value)
         has_secret = bool(_RANDOM.search(rest) or _INLINE_SECRET.search(rest))
         has_secret = has_secret or any(len(one) >= 12 and one in rest for one in self._secrets)
+        has_secret = has_secret or any(one in rest for one in marks.secrets)
         return "" if has_secret or set(hosts) - own else _URL.sub(self._with_password, value)
 
     def _with_password(self, url: re.Match[str]) -> str:

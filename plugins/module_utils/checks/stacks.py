@@ -13,6 +13,7 @@ from ..model.compose import Compose
 from ..model.findings import Finding, Level, error
 from ..model.hosts import InventoryHost
 from ..model.routes import DOES, EDGE, are_read, claims, is_host, owner_of
+from ..model.rules import RULES
 from ..model.text import did_you_mean
 from .capacity import check_capacity
 from .lint import planned
@@ -20,7 +21,7 @@ from .lint_ports import BEHIND_EDGE, ROUTE_TWICE, same_host_ports
 from .words import NAME_PATTERN
 
 LIST = "stacks"
-KEYS = ("name", "from", "env", "domain")
+KEYS = ("name", "from", "env", "domain", "shared", "lint")
 # The extra variables that apply to a single stack.
 OF_ONE = ("tag", "services")
 
@@ -29,18 +30,21 @@ OF_ONE = ("tag", "services")
 class Listed:
     """An entry of `stacks`. `folder` names the folder with its files, and differs from `name` only
     for a further instance of another stack. `env` has the stack file's variables, and `domain`
-    replaces the host of its first route."""
+    replaces the host of its first route. `shared` names what an instance may have in common with
+    its stack, and `errors` are the lint rules that only this entry raises to errors."""
 
     name: str
     folder: str
     env: Mapping[str, Any] = field(default_factory=dict)
     domain: str = ""
+    shared: Sequence[str] = ()
+    errors: Sequence[str] = ()
 
 
 def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
     """Return (the stacks in order, the errors in the list).
 
-    An entry is a name, or a dictionary with `name` and, if need be, `from`, `env` and `domain`.
+    An entry is a name, or a dictionary with `name` and, if need be, the other KEYS.
     """
     if value is None:
         return [], []
@@ -59,7 +63,9 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
         findings += wrong
         if not wrong:
             folder, env = str(given.get("from", name)), given.get("env") or {}
-            stacks.append(Listed(name, folder, env, str(given.get("domain", ""))))
+            shared = tuple(given.get("shared") or ())
+            errors = tuple((given.get("lint") or {}).get("errors") or ())
+            stacks.append(Listed(name, folder, env, str(given.get("domain", "")), shared, errors))
     return stacks, findings
 
 
@@ -128,7 +134,19 @@ def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
         findings.append(
             error(f"{where}.env", "it is not a dictionary", "Write NAME: value below it.")
         )
+    shared, lint = given.get("shared") or [], given.get("lint") or {}
+    if not _is_names(shared):
+        remedy = "Write it like [SMTP_HOST, backend]."
+        findings.append(error(f"{where}.shared", "it is not a list of names", remedy))
+    rules = (lint.get("errors") or []) if isinstance(lint, Mapping) else None
+    if not _is_names(rules) or set(lint) - {"errors"} or set(rules or ()) - set(RULES):
+        remedy = "Write it like {errors: [staging-equal]}, with rules of docs/lint.md."
+        findings.append(error(f"{where}.lint", "it takes only a list of rules", remedy))
     return findings
+
+
+def _is_names(value: object) -> bool:
+    return isinstance(value, (list, tuple)) and all(isinstance(one, str) for one in value)
 
 
 def check_pins(pins: Mapping[str, Mapping[str, Sequence[str]]]) -> dict[str, list[Finding]]:

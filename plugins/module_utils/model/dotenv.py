@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from .stack_yaml import MAX_ALIASED_CHARACTERS, MAX_DEPTH
@@ -32,6 +32,43 @@ class DotEnv:
     incomplete: dict[str, int] = field(default_factory=dict)
 
 
+@dataclass(frozen=True)
+class Entry:
+    """A variable as it is written. `value` is None for a name alone, and is not interpolated.
+
+    `start` is the index of the entry in the text, and `span` has the indexes of its value.
+    """
+
+    name: str
+    value: str | None
+    is_literal: bool
+    line: int
+    start: int
+    span: tuple[int, int]
+
+
+def entries(text: str) -> Iterator[Entry]:
+    """Yield the entries of a `.env` file. Raises ValueError with the line number."""
+    place = counted = int(text.startswith("\ufeff"))
+    line = 1
+    while (between := _BETWEEN.match(text, place)) and (place := between.end()) < len(text):
+        line, counted = line + text.count("\n", counted, place), place
+        key = _KEY.match(text, place)
+        if not key:
+            raise ValueError(f"line {line} is not NAME=VALUE")
+        place = key.end()
+        if not key[2]:
+            yield Entry(key[1], None, False, line, key.start(), (key.end(1), key.end(1)))
+            continue
+        try:
+            value, place, is_literal = _value(text, place)
+        except ValueError as problem:
+            raise ValueError(f"line {line} {problem}") from None
+        # An unquoted value ends before its comment.
+        end = place if text[key.end() : key.end() + 1] in _QUOTED else key.end() + len(value)
+        yield Entry(key[1], value, is_literal, line, key.start(), (key.end(), end))
+
+
 def read_dotenv(
     text: str,
     given: Mapping[str, str],
@@ -46,25 +83,17 @@ def read_dotenv(
     apply to variables that are in neither `given` nor the file. Without `overrides`, `given` counts
     only inside values. With `bare`, a name alone gets its value from `given`.
     """
-    text = text.removeprefix("\ufeff")
     result = DotEnv()
     filler = Filler(given, result, defaults)
-    place = counted = 0
-    line = 1
-    while (between := _BETWEEN.match(text, place)) and (place := between.end()) < len(text):
-        line, counted = line + text.count("\n", counted, place), place
-        key = _KEY.match(text, place)
-        if not key:
-            raise ValueError(f"line {line} is not NAME=VALUE")
-        name, place = key[1], key.end()
-        if not key[2]:
+    for entry in entries(text):
+        name, line = entry.name, entry.line
+        if entry.value is None:
             if bare and name in given:
                 result.values[name] = given[name]
             continue
         try:
-            value, place, literal = _value(text, place)
             filler.complete = True
-            value = value if literal else filler.fill(value)
+            value = entry.value if entry.is_literal else filler.fill(entry.value)
         except ValueError as problem:
             raise ValueError(f"line {line} {problem}") from None
         result.values[name] = given.get(name, value) if overrides else value

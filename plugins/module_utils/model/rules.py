@@ -50,7 +50,7 @@ GUESSES = (
     *("port-console", "volume-overridden"),
     *("mount-data", "mount-dropped", "database-volume", "database-tables"),
     *("secret-known", "secret-empty", "env-unread", "env-built", "network-external"),
-    *("env-vault", "env-shared"),
+    *("env-vault", "env-shared", "staging-equal"),
 )
 
 
@@ -324,6 +324,10 @@ RULES: dict[str, Rule] = {
     ),
     "staging-shared": _error(
         "an env file, a volume or a folder that a staging instance shares with its stack"
+    ),
+    "staging-equal": _warning(
+        "a secret, an outside address or a network that an instance has in common with its stack; "
+        "not raised by `strict`"
     ),
     "yaml-dropped": _warning(
         "YAML that Docker drops: a second document, or a tag such as `!reset`"

@@ -1,5 +1,6 @@
 """The vault's copies of env files replace those on the disk."""
 
+import json
 import subprocess
 
 import pytest
@@ -7,7 +8,11 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import env_files, plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+    clone_needs,
+    env_files,
+    plain_stacks,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_files import Stored
 
 COMPOSE = """
@@ -72,3 +77,35 @@ def test_a_laptops_file_is_reported_and_replaces_the_copy_only_on_request(root):
 @pytest.mark.parametrize("given", ["A=1", [".env"], {".env": {"A": 1}}])
 def test_anything_but_texts_by_path_is_an_error(given):
     assert env_files.check_variable("shop_env_files", given)
+
+
+def test_a_difference_names_its_variables_and_no_value(root):
+    (root / ".env").write_text("# only a comment\nKEY=k\n")
+    (root / "web.env").write_text("MAIL=rotated\nNEW=1\n")
+    plain, stored = read(root, PRIVATE)
+    (found,) = env_files.check_copies("shop", plain.value_files, stored)
+    assert (found.where, "MAIL, NEW" in found.problem) == ("web.env", True)
+    assert "rotated" not in str(found)
+
+
+def test_every_ignored_file_that_a_clone_needs_is_exported_or_named(root):
+    texts = {".env.production": "A=1\n", "key.json": "{}", "app.ini": "[a]"}
+    named = {"run.sh": "#!/bin/sh", "store.jks": "\xff", "dist/a.js": "a", "licence": "b"}
+    (root / "dist").mkdir()
+    for name, text in (texts | named | {"unused": "c"}).items():
+        (root / name).write_bytes(text.encode("latin-1"))
+    (root / "run.sh").chmod(0o755)
+    (root / ".gitignore").write_text("\n".join([*PRIVATE, *texts, *named, "unused"]))
+    (root / "Dockerfile").write_text("FROM scratch\nCOPY licence /")
+    mounts = (".env.production", "key.json", "run.sh", "store.jks", "dist")
+    web = {"build": ".", "configs": ["app"], "volumes": [f"./{n}:/app/{n}:ro" for n in mounts]}
+    document = {"services": {"web": web}, "configs": {"app": {"file": "app.ini"}}}
+    (root / "compose.yml").write_text(json.dumps(document))
+    before, stored = read(root, {})
+    exported = env_files.exported(before.value_files, stored, replaces=False)
+    assert exported == {".env": PRIVATE[".env"], **texts}
+    for name in exported:
+        (root / name).unlink()
+    after, stored = read(root, exported)
+    assert released(after) == released(before)
+    assert sorted(clone_needs.lacking_files("shop", after, stored)) == sorted(named)

@@ -593,6 +593,7 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"container-database", "container-data"}  # test_container_data.py
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
+    elsewhere |= {"staging-equal"}  # test_cli_env.py
     # test_swarmkit.py
     elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}
     elsewhere |= {"network-rejected", "network-full", "network-tight"}

@@ -1,0 +1,1 @@
+"""The commands that list and change a stack's values."""

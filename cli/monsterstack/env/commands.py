@@ -1,0 +1,197 @@
+"""The arguments, prompts and output of `env list`, `env set`, `env unset` and `env edit`."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_request import (
+    Operation,
+    Request,
+    Response,
+)
+
+from .. import access
+from ..collection import all_variables
+from ..completion import complete_name
+from ..playbook_command import project_with_inventory
+from ..request import validate
+
+if TYPE_CHECKING:
+    from .exchange import Exchange
+
+NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
+# A mistyped argument may be a secret, so no message repeats one.
+USAGE = "Write NAME=VALUE, or one NAME alone to give its value at a prompt or on standard input."
+MOST_BYTES = 2**20
+
+
+def _exchange(params: Mapping[str, Any]) -> Exchange:
+    from .exchange import Exchange
+
+    given, stacks = access.Access.parse(params), list(dict.fromkeys(params["stack"]))
+    if len(stacks) > 1:
+        raise click.UsageError("Name one stack with --stack.")
+    for stack in stacks:
+        validate({"stack": stack}, all_variables())
+    project = project_with_inventory(given)
+    return Exchange(project, given, next(iter(stacks), ""), params.get("dry_run", False))
+
+
+def _request(operation: Operation, params: Mapping[str, Any], **more: Any) -> Request:
+    return Request(operation, params["file"] or "", os.getcwd(), **more)
+
+
+def _report(response: Response) -> None:
+    if response.error:
+        raise click.ClickException(response.error)
+    for line in response.lines:
+        click.echo(line, color=True)  # Click would take escape sequences out of a value
+    for line in response.warnings:
+        click.echo(f"Warning: {line}", err=True)
+
+
+def _text(content: bytes) -> str:
+    try:
+        text = content.decode()
+    except UnicodeDecodeError:
+        raise click.UsageError("The value is not UTF-8. Encode it, such as with base64.") from None
+    if "\0" in text or len(content) > MOST_BYTES:
+        raise click.UsageError("The value has a null character, or more than 1 MiB.")
+    return text
+
+
+def _secret(name: str) -> str:
+    """Read a value from a hidden prompt, or all of standard input."""
+    if sys.stdin and sys.stdin.isatty():
+        import termios
+
+        text = click.prompt(f"{name} (hidden)", "", hide_input=True, show_default=False, err=True)
+        termios.tcflush(sys.stdin, termios.TCIFLUSH)  # the shell must not get pasted lines
+        if str(text).startswith("-----BEGIN"):
+            raise click.UsageError("The prompt takes one line. Pass this value with < FILE.")
+    else:
+        text = _text(sys.stdin.buffer.read(MOST_BYTES + 1)) if sys.stdin else ""
+    if not text.strip("\r\n"):
+        raise click.UsageError("No value was given. For an empty one, write NAME=.")
+    return str(text)
+
+
+def _values(words: Sequence[str]) -> dict[str, str]:
+    pairs = [word.partition("=") for word in words]
+    names = [name for name, _equals, _value in pairs]
+    alone = [name for name, equals, _value in pairs if not equals]
+    if not names or len(alone) > 1 or not all(map(NAME.fullmatch, names)):
+        raise click.UsageError(USAGE)
+    if len(set(names)) < len(names):
+        raise click.UsageError("Give each name once.")
+    return {
+        name: _text(os.fsencode(value)) if equals else re.sub(r"\r?\n\Z", "", _secret(name))
+        for name, equals, value in pairs
+    }
+
+
+def list_values(**params: Any) -> None:
+    """Lists a stack's variables and where releases read them. Values are masked."""
+    request = _request(Operation.LIST, params, shows_values=params["show_values"])
+    _report(_exchange(params).send(request))
+
+
+def set_values(**params: Any) -> None:
+    """Sets variables in the copy that releases read, in the vault or on the disk.
+
+    Give a secret's NAME alone: its value then comes from a hidden prompt, or from standard input
+    without the last newline. With --file and no NAME, the value replaces that file's content.
+    """
+    exchange = _exchange(params)
+    if params["file"] and not params["words"]:
+        request = _request(Operation.REPLACE, params, text=_secret(params["file"]))
+    else:
+        request = _request(Operation.SET, params, values=_values(params["words"]))
+    _report(exchange.send(request))
+
+
+def unset_values(**params: Any) -> None:
+    """Removes variables from the copy that releases read."""
+    if not all(map(NAME.fullmatch, params["names"])):
+        raise click.UsageError("Give only names, without values.")
+    _report(_exchange(params).send(_request(Operation.UNSET, params, names=params["names"])))
+
+
+def edit_values(**params: Any) -> None:
+    """Opens the copy that releases read in $VISUAL or $EDITOR."""
+    import tempfile
+
+    from ..live.terminal import exit_on_signals
+
+    exchange = _exchange(params)
+    opened = exchange.send(_request(Operation.READ, params))
+    _report(opened)
+    exit_on_signals()
+    # The runtime folder is in memory, and only this user can open it.
+    runtime = os.environ.get("XDG_RUNTIME_DIR", "")
+    folder = tempfile.mkdtemp(dir=runtime if os.access(runtime, os.W_OK) else None)
+    draft, before = Path(folder, Path(opened.file).name), opened.text.encode()
+    is_stored = False
+    try:
+        draft.touch(0o600)
+        draft.write_bytes(before)
+        while not is_stored:
+            click.edit(filename=str(draft))
+            text = _text(draft.read_bytes())
+            response = exchange.send(
+                _request(Operation.REPLACE, params, text=text, before=opened.text)
+            )
+            is_stored = not response.error
+            if is_stored or not (sys.stdin and sys.stdin.isatty()):
+                _report(response)
+            else:
+                click.echo(f"Error: {response.error}", err=True)
+                click.confirm("Edit it again?", default=True, abort=True, err=True)
+    finally:
+        if is_stored or not draft.exists() or draft.read_bytes() == before:
+            shutil.rmtree(folder)
+        else:
+            click.echo(f"Your edit was not stored. It is in {draft}; delete it later.", err=True)
+
+
+def _command(name: str, function: Callable[..., None], *own: click.Parameter) -> click.Command:
+    stack = click.Option(
+        ["-s", "--stack"],
+        multiple=True,
+        metavar="NAME",
+        help="the stack or staging instance, if the inventory has several",
+        shell_complete=partial(complete_name, "stack"),
+    )
+    file = click.Option(
+        ["--file"], type=click.Path(readable=False), help="one of the stack's files, such as .env"
+    )
+    summary = str(function.__doc__).partition(".")[0]
+    return click.Command(
+        name,
+        callback=function,
+        params=[*own, stack, file, *access.options()],
+        help=function.__doc__,
+        short_help=summary[0].lower() + summary[1:],
+    )
+
+
+def builders() -> dict[str, Callable[[], click.Command]]:
+    shows = click.Option(["--show-values"], is_flag=True, help="prints the values too")
+    dry = click.Option(["--dry-run", "--check"], is_flag=True, help="changes nothing")
+    words = click.Argument(["words"], nargs=-1, metavar="NAME[=VALUE]...")
+    names = click.Argument(["names"], nargs=-1, required=True, metavar="NAME...")
+    return {
+        "env list": partial(_command, "list", list_values, shows),
+        "env set": partial(_command, "set", set_values, words, dry),
+        "env unset": partial(_command, "unset", unset_values, names, dry),
+        "env edit": partial(_command, "edit", edit_values, dry),
+    }

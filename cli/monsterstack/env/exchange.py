@@ -1,0 +1,82 @@
+"""Pass a request to Ansible, which reads the inventory and its vaults. No host is contacted."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import socket
+import subprocess
+import tempfile
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+import click
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_request import (
+    SOCKET_VARIABLE,
+    Request,
+    Response,
+)
+
+from .. import playbook
+from ..access import Access
+from ..collection import BUNDLED, Invocation
+from ..project import Project
+
+
+@dataclass(frozen=True)
+class Exchange:
+    """`stack` is empty for the project's only stack."""
+
+    project: Project
+    access: Access
+    stack: str
+    dry_run: bool
+
+    def send(self, request: Request) -> Response:
+        """Return the response, also one with an error. Raises ClickException if there is none."""
+        ours, theirs = socket.socketpair()
+        with ours, ours.makefile() as stream, tempfile.TemporaryFile("w+") as output:
+            with theirs:
+                process = subprocess.Popen(
+                    self._command(),
+                    cwd=self.project.root,
+                    env={**self._environment(), SOCKET_VARIABLE: str(theirs.fileno())},
+                    stdin=subprocess.DEVNULL,
+                    stdout=output,
+                    stderr=output,
+                    pass_fds=[theirs.fileno()],
+                )
+            line = ""
+            with contextlib.suppress(ConnectionError):  # Ansible has ended before the task
+                ours.sendall(f"{json.dumps(asdict(request))}\n".encode())
+                line = stream.readline()
+            process.wait()
+            if not line:
+                output.seek(0)
+                text = output.read().strip()
+                raise click.ClickException(f"Ansible cannot read the project:\n{text}")
+        return Response(**json.loads(line))
+
+    def _command(self) -> list[str]:
+        return [
+            playbook.find_program(),
+            str(Path(__file__).with_name("files.yml")),
+            *self.access.arguments(self.project),
+            *(["-e", f"stack={self.stack}"] if self.stack else []),
+            *(["--check"] if self.dry_run else []),
+        ]
+
+    def _environment(self) -> dict[str, str]:
+        settings = playbook.project_settings(self.project)
+        # The project's own copy of the collection may be older than this command.
+        paths = os.pathsep.join([str(BUNDLED), settings["ANSIBLE_COLLECTIONS_PATH"]])
+        return {
+            **os.environ,
+            **settings,
+            **Invocation(self.access.repeatable()).environment(),
+            "ANSIBLE_COLLECTIONS_PATH": paths,
+            "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
+            "ANSIBLE_RUN_TAGS": "all",
+        }

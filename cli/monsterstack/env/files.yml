@@ -1,0 +1,8 @@
+---
+- name: List or change the env files
+  # As a manager, because only hosts have all of the inventory's variables.
+  hosts: managers[0]
+  gather_facts: false
+  tasks:
+    - name: Respond to the command's request
+      monsterstack.swarm._env_files:

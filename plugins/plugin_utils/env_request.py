@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `monsterstack env` and the action _env_files exchange over a socket.
+
+Ansible logs arguments and results, and other users can read command lines, so values take neither
+path. The command imports this file, so it must not import Ansible.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+SOCKET_VARIABLE = "MONSTERSTACK_ENV_FD"
+
+
+class Operation(StrEnum):
+    LIST = "list"
+    SET = "set"
+    UNSET = "unset"
+    READ = "read"
+    REPLACE = "replace"
+
+
+@dataclass(frozen=True)
+class Request:
+    """`file` is as the user typed it in `folder`. REPLACE writes `text`, if the file still has the
+    text `before` or that is None."""
+
+    operation: Operation
+    file: str = ""
+    folder: str = "."
+    names: list[str] = field(default_factory=list)
+    values: dict[str, str] = field(default_factory=dict, repr=False)
+    text: str = field(default="", repr=False)
+    before: str | None = field(default=None, repr=False)
+    shows_values: bool = False
+
+
+@dataclass(frozen=True)
+class Response:
+    """`lines` are for standard output. `file` and `text` are the result of READ."""
+
+    error: str = ""
+    lines: list[str] = field(default_factory=list, repr=False)
+    warnings: list[str] = field(default_factory=list)
+    file: str = ""
+    text: str = field(default="", repr=False)

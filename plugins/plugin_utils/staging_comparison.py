@@ -1,0 +1,173 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find what two rendered stacks have in common: secrets, outside addresses, files and networks."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from enum import Enum
+from functools import cached_property
+
+from ..module_utils.model import routes
+from ..module_utils.model.dotenv import read_dotenv
+from ..module_utils.model.passwords import PLACEHOLDER
+from ..module_utils.model.postgres_proxy import MEMBERS_NETWORK, PROXY
+from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, pairs, source_of
+from . import env_files, value_marks
+from .env_files import Format, Stored
+from .plain_stacks import PlainStack
+from .staging_values import UNSET
+from .value_marks import Marks
+
+# A shorter secret, such as "postgres", also occurs in other values by chance.
+SHORTEST_INSIDE = 12
+
+
+class Kind(Enum):
+    """The texts complete "it has … of STACK in NAMES"."""
+
+    SECRET = "a secret"
+    ADDRESS = "an outside address"
+    FILE = "an ignored file"
+    NETWORK = "a network"
+
+
+@dataclass(frozen=True)
+class Value:
+    """`name` is what the user declares as shared: a variable, a file, or SERVICE.command."""
+
+    name: str
+    text: str = field(repr=False)
+    marks: Marks
+
+
+@dataclass
+class Rendered:
+    """A stack as it would run. `hosts` are those of its routes.
+
+    `supplied` are the secrets that a release stores under the stack's own name.
+    """
+
+    name: str
+    plain: PlainStack
+    stored: Stored
+    hosts: Collection[str] = ()
+    supplied: Collection[str] = ()
+
+    @cached_property
+    def services(self) -> dict[str, Mapping[str, object]]:
+        """The services without the database proxy, which gives each instance its own databases."""
+        every = as_mapping(self.plain.read.document.get("services"))
+        return {name: as_mapping(body) for name, body in every.items() if name != PROXY}
+
+    @cached_property
+    def values(self) -> list[Value]:
+        return [*self._settings(), *self._secrets(), *self._files()]
+
+    @property
+    def own_names(self) -> set[str]:
+        """The host names that lead to this stack."""
+        names = {PROXY, *self.hosts, *self.full_names}
+        for name, body in self.services.items():
+            names |= {name, str(body.get("hostname") or name)}
+            for network in networks_of(body.get("networks")).values():
+                names |= set(map(str, as_list(as_mapping(network).get("aliases"))))
+        return names
+
+    @property
+    def full_names(self) -> set[str]:
+        return {f"{self.name}_{name}".lower() for name in self.services}
+
+    def external(self, section: str) -> dict[str, str]:
+        """Return the used networks, secrets or configs whose names get no prefix, by their keys."""
+        defined = as_mapping(self.plain.read.document.get(section))
+        uses = [body.get(section) for body in self.services.values()]
+        if section == "networks":
+            used = {key for use in uses for key in networks_of(use)}
+            used -= {MEMBERS_NETWORK, *routes.in_edge(defined)}
+        else:
+            used = {source_of(one) for use in uses for one in as_list(use)}
+            used -= set(self.supplied)
+            used = {key for key in used if as_mapping(defined.get(key)).get("external")}
+        return {key: name for key in used if (name := routes.full_name(key, defined.get(key)))}
+
+    def _settings(self) -> Iterator[Value]:
+        for service, body in self.services.items():
+            arguments = as_mapping(self.plain.read.builds.get(service)).get("args")
+            for name, value in [*pairs(body.get("environment")).items(), *pairs(arguments).items()]:
+                yield _variable(name, str(value or ""))
+            for key in ("command", "entrypoint"):
+                line = " ".join(map(str, as_list(body.get(key))))
+                yield Value(f"{service}.{key}", line, value_marks.of_value("", line))
+            hosts = body.get("extra_hosts")
+            listed = [f"{k}={v}" for k, v in as_mapping(hosts).items()] or map(str, as_list(hosts))
+            line = " ".join(
+                one.replace(":", "=", "=" not in one).partition("=")[2] for one in listed
+            )
+            yield Value(f"{service}.extra_hosts", line, value_marks.of_value("host", line))
+
+    def _secrets(self) -> Iterator[Value]:
+        read = self.plain.read
+        for name, content in {**read.build_secrets, **read.secrets}.items():
+            text = content.strip() if isinstance(content, str) else content["base64"]
+            if text != UNSET and not PLACEHOLDER.search(text):
+                yield Value(name, text, Marks({text}, value_marks.of_value("", text).addresses))
+
+    def _files(self) -> Iterator[Value]:
+        defined = as_mapping(self.plain.read.document.get("configs"))
+        with_variables = {f.path for f in self.plain.value_files if f.format is Format.DOTENV}
+        used = {
+            source_of(c) for body in self.services.values() for c in as_list(body.get("configs"))
+        }
+        for name, text in self.plain.read.configs.items():
+            if name not in used or not isinstance(text, str):
+                continue
+            file = as_mapping(defined.get(name)).get("file")
+            path = os.path.normpath(self.plain.beside / str(file))
+            if any(path == str(one) for one in with_variables):
+                with suppress(ValueError):
+                    values = read_dotenv(text, {}, {}).values
+                    yield from (_variable(*pair) for pair in values.items())
+            else:
+                key = self.stored.key(path) if file else name
+                yield Value(key, text, value_marks.of_file(key if file else ".conf", text))
+
+
+def _variable(name: str, value: str) -> Value:
+    return Value(name, value, value_marks.of_value(name, value))
+
+
+def compare(staging: Rendered, production: Rendered) -> dict[Kind, list[str]]:
+    """Return the names of what staging has in common with production."""
+    theirs = Marks(addresses={*map(str.lower, production.hosts), *production.full_names})
+    for value in production.values:
+        theirs.add(value.marks)
+    long = [secret for secret in theirs.secrets if len(secret) >= SHORTEST_INSIDE]
+    addresses = value_marks.outside(theirs.addresses, staging.own_names)
+    found: dict[Kind, list[str]] = {kind: [] for kind in Kind}
+    found[Kind.FILE] = _private_files(staging, production)
+    for value in (one for one in staging.values if one.name not in found[Kind.FILE]):
+        if value.marks.secrets & theirs.secrets or any(one in value.text for one in long):
+            found[Kind.SECRET].append(value.name)
+        elif value.marks.addresses & addresses:
+            found[Kind.ADDRESS].append(value.name)
+    for kind, section in ((Kind.SECRET, "secrets"), (Kind.NETWORK, "networks")):
+        taken = set(production.external(section).values())
+        found[kind] += [key for key, name in staging.external(section).items() if name in taken]
+    return {kind: sorted(set(names)) for kind, names in found.items() if names}
+
+
+def _private_files(staging: Rendered, production: Rendered) -> list[str]:
+    """Return the mounted files that git ignores, and that both stacks read alike."""
+    theirs = {file.path for file in production.plain.mounted}
+    equal = []
+    for file in (one for one in staging.plain.mounted if one.path in theirs):
+        # The variables of an instance's own env file are compared one by one.
+        if not (file.format.has_variables and staging.stored.has(file.path)):
+            with suppress(OSError):
+                is_equal = staging.stored.read(file.path) == production.stored.read(file.path)
+                equal += [file.path] if is_equal else []
+    return [staging.stored.key(one) for one in env_files.kept_from_git(equal, staging.stored.root)]
