@@ -48,6 +48,7 @@ from ..module_utils.cluster.postgres import LONG_COMMANDS
 from ..module_utils.engine import progress
 from ..module_utils.engine.commands import container_of, run
 from ..module_utils.model.postgres_proxy import MEMBER
+from ..module_utils.model.times import first_moment
 
 # The exit codes of pgcluster for a command that needs another member, and of timeout.
 OTHER_MEMBER = 3
@@ -92,6 +93,8 @@ def main() -> None:
     )
     params, command = module.params, module.params["command"]
     request = {"dry": module.check_mode, **params["request"]}
+    if request.get("time"):
+        request["time"] = first_moment(request["time"])
     code, output, errors = OTHER_MEMBER, "", ""
     if container := container_of(MEMBER, must_be_healthy=command not in ("status", "leave")):
         enter = ["docker", "exec", "--interactive", container]

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..cluster.postgres import VOLUME
+from ..model import times
 from ..model.api import Api
 from ..model.databases import has_member
 from ..model.findings import Finding, error, warning
@@ -108,6 +109,8 @@ def check_operation(typed: Mapping[str, Any]) -> list[str]:
         for names in needed
         if sum(name in typed for name in names) != 1
     ]
+    if not times.is_time(text := str(typed.get("to_time") or "now")):
+        errors.append(f"to_time={text}: pass now, or a time in UTC such as {times.EXAMPLES}.")
     known = {name for groups in OPERATIONS.values() for names in groups for name in names}
     known |= set() if operation == "restore" else {"from_database"}
     unused = sorted(known.intersection(typed).difference(*needed))

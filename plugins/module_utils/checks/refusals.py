@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from ..cluster.backup_timers import SFTP
-from ..cluster.restores import SNAPSHOT_ID, last_second
+from ..cluster.restores import SNAPSHOT_ID
+from ..model import times
 from ..model.compose_values import ComposeError, seconds
 from ..model.definition import FILE
 from ..model.routes import is_network
@@ -343,16 +344,15 @@ def _volume_backup(asked: Asked) -> list[str]:
 
 
 def _volume_restore(asked: Asked) -> list[str]:
-    if "snapshot" not in asked.typed:
-        return []
-    if "archive" in asked.typed:
-        return ["snapshot and archive are two sources: pass one of them."]
-    text = str(asked.typed["snapshot"])
-    if text == "latest" or SNAPSHOT_ID.fullmatch(text) or last_second(text) is not None:
+    for word in ("snapshot", "from_cluster"):
+        if word in asked.typed and "archive" in asked.typed:
+            return [f"{word} and archive are two sources: pass one of them."]
+    text = str(asked.typed.get("snapshot", "latest"))
+    if SNAPSHOT_ID.fullmatch(text) or times.is_time(text):
         return []
     return [
-        f"snapshot={text}: pass a snapshot's ID, or a time in UTC such as 2026-11-24 or "
-        "2026-11-24T03:00. To list them: ansible-playbook playbooks/volume_backup.yml -e do=list"
+        f"snapshot={text}: pass a snapshot's ID, or a time in UTC such as {times.EXAMPLES}. "
+        "To list them: ansible-playbook playbooks/volume_backup.yml -e do=list"
     ]
 
 
