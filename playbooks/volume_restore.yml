@@ -63,7 +63,10 @@
           volume: "{{ volume | default('') | string }}"
           snapshot: "{{ snapshot | default('') | string }}"
           again: "{{ again | default(false) | bool }}"
+          from_cluster: "{{ from_cluster | default('') | string }}"
           founded: "{{ __listed.founded }}"
+          cluster: "{{ __listed.cluster | default('') }}"
+          joined: "{{ __listed.joined | default(0) }}"
           active: "{{ __listed.active[__stack] | default({}) }}"
 
     - name: Print the plan

@@ -52,9 +52,11 @@ installer:
   type: str
 """
 
+import json
 import os
 import shutil
 import time
+from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -63,6 +65,7 @@ from ..module_utils.engine import folders, progress, system, transfer
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host import STACK_LABEL
 from ..module_utils.engine.transfer import TransferError
+from ..module_utils.engine.volume_folders import MARK
 
 
 def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -> str:
@@ -143,6 +146,9 @@ def completed(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
             lines.append(f"What {target} had there before is kept as {aside}.")
         os.rename(staging, folder)
         if not target.startswith("/"):
+            # The backups read this mark: the volume continues the data of its source.
+            mark = {"name": target, "source": "move", "time": time.time()}
+            Path(folder).with_name(MARK).write_text(json.dumps(mark), "utf-8")
             os.mkdir(staging)
             engine.delete(f"/volumes/{target}-moving")
     os.sync()

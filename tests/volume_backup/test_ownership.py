@@ -48,7 +48,7 @@ def wrote(cluster, at, setup=10, node=NODE):
     return Writer(cluster, node, setup, at)
 
 
-NEW, UPGRADED = Member("b", 100), Member("b", 100, 20, WROTE)
+NEW, UPGRADED = Member("b", 100, machine="m"), Member("b", 100, 20, WROTE)
 # The node, the repository's snapshots, and the result with the claim that is due.
 ACCESS = {
     "a new repository": (NEW, [], Access.OWNER),
@@ -65,10 +65,11 @@ ACCESS = {
         [wrote("", 50, 0)],
         Access.FOREIGN,
     ),
-    "a new swarm on the same machine": (NEW, [claim("a", 100)], Access.OWNER),
+    "a reinstalled server": (NEW, [wrote("", 5), claim("a", 10, machine="m")], Access.OWNER),
+    "a spare server": (NEW, [claim("a", 10, machine="other")], Access.FOREIGN),
     "a node that left another swarm": (
         NEW,
-        [claim("a", 100), wrote("a", 110, node="other")],
+        [claim("a", 10, machine="m"), wrote("a", 50, node="other")],
         Access.FOREIGN,
     ),
     "from an archive, or reinstalled": (NEW, [claim("b", 10), wrote("b", 90)], Access.OWNER),
@@ -88,15 +89,14 @@ def test_only_its_owners_write_to_a_repository(member, writers, expected):
     assert ownership.access(member, [*writers, *filter(None, [due])]) is expected
 
 
-def test_a_worker_reads_the_swarms_id_from_its_certificate(tmp_path, monkeypatch):
+def test_a_worker_reads_the_swarms_id_from_its_certificate(tmp_path):
     folder, cluster = tmp_path / "swarm/certificates", "x7" * 12 + "k"
     folder.mkdir(parents=True)
     key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "key"]
     subject = ["-subj", f"/O={cluster}/OU=swarm-worker/CN={'n' * 25}", "-out", "swarm-node.crt"]
     subprocess.run(["openssl", "req", "-x509", *key, *subject], cwd=folder, check=True)
     info = {"Swarm": {"NodeID": "n" * 25}, "DockerRootDir": str(tmp_path)}
-    monkeypatch.setattr(ownership, "docker", lambda *_words, **_options: info)
-    assert ownership.swarm_id() == cluster
+    assert ownership.swarm_id(info) == cluster
 
 
 @pytest.mark.extended

@@ -8,17 +8,20 @@ A host folder or file is handled as a volume whose name is its path.
 from __future__ import annotations
 
 import calendar
+import math
 import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model import mounts, stopped
 from ..model.api import Api
 from ..model.schedule import is_run
 from ..model.task_presence import is_there
+from ..model.times import last_second, shown_time
 from . import drain
+from .snapshot_choice import THIS, Choice, Source, Target, choose, cluster_name, is_of
 
 # The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
 PAUSED = "monsterstack.swarm.restoring"
@@ -27,10 +30,8 @@ STEERED = "monsterstack.swarm.restoring.constraints"
 STACK = "com.docker.stack.namespace"
 # A volume has these lists for each service under `users`, and merged for all its services.
 MERGED = ("stacks", "services", "interrupted", "running", "eligible")
+LINEAGE = ("cluster", "joined", "born", "restored", "empty", "tagged")
 SNAPSHOT_ID = re.compile("[0-9a-f]{8,64}")
-# For so long, a new swarm counts as the replacement of a lost one that still awaits its data.
-RECOVERY_SECONDS = 7 * 86400
-TIME_FORMATS = {"%Y-%m-%d": 86399, "%Y-%m-%dT%H:%M": 59, "%Y-%m-%dT%H:%M:%S": 0}
 
 
 def is_path(name: str) -> bool:
@@ -41,21 +42,6 @@ def is_path(name: str) -> bool:
 def plain_name(volume: str) -> str:
     """Return a volume's name without the suffix that it gets on shared storage."""
     return volume if is_path(volume) else volume.removesuffix(mounts.SHARED)
-
-
-def shown_time(seconds: float) -> str:
-    """Format a time as `-e snapshot=` accepts it."""
-    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(seconds))
-
-
-def last_second(text: str) -> int | None:
-    """Return the end of a day, minute or second in UTC; None for any other text."""
-    for pattern, rest in TIME_FORMATS.items():
-        try:
-            return calendar.timegm(time.strptime(text, pattern)) + rest
-        except ValueError:
-            continue
-    return None
 
 
 def _label(spec: Api, name: str) -> list[str]:
@@ -169,31 +155,6 @@ def _used_by(entry: Api, users: Sequence[Api]) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class Source:
-    """One copy of a volume: a snapshot, or with `file` a member of the archive `id`.
-
-    `host` is the host name of its node, and `used` when a container last used it there. A
-    snapshot also has a `stack`, and the real `path` that was read.
-    """
-
-    id: str
-    volume: str
-    host: str
-    time: int
-    used: int
-    file: str = ""
-    stack: str = ""
-    path: str = ""
-    is_dump: bool = False
-
-    def __str__(self) -> str:
-        if self.file:
-            return f"{self.id} ({self.host})"
-        kind = "the dump in snapshot" if self.is_dump else "snapshot"
-        return f"{kind} {self.id[:8]} ({shown_time(self.time)} UTC, {self.host})"
-
-
-@dataclass(frozen=True)
 class Node:
     """A host that responded. The last three are results of volume_restore's state `found`."""
 
@@ -216,6 +177,7 @@ class Request:
     """The extra variables. `stamp` is the run's time, for the names of the replaced data.
 
     `founded` is when the swarm was created, and `active` the stack's part of `active()`.
+    `cluster` is the swarm's ID, and `joined` when it began to use the repository, if it has.
     """
 
     stack: str
@@ -225,6 +187,9 @@ class Request:
     again: bool = False
     founded: float = 0
     active: Mapping[str, bool] = field(default_factory=dict)
+    cluster: str = ""
+    joined: float = 0
+    from_cluster: str = ""
 
 
 @dataclass
@@ -276,11 +241,18 @@ def plan(
             + (f"They mount {', '.join(sorted(own))}." if own else "Deploy it first: site.yml.")
         )
         return result
-    by_id = bool(SNAPSHOT_ID.fullmatch(request.snapshot))
-    if by_id:
-        sources = [one for one in sources if one.id.startswith(request.snapshot)]
-    elif (end := last_second(request.snapshot)) is not None:
-        sources = [one for one in sources if one.time <= end]
+    if not request.cluster:  # the node's program is too old to tell: the swarm's age decides
+        request = replace(request, cluster=THIS)
+        sources = [
+            replace(one, cluster=THIS, joined=request.founded)
+            if one.time >= request.founded and not one.cluster
+            else one
+            for one in sources
+        ]
+    if problem := _cluster_error(request, sources):
+        result.errors.append(problem)
+        return result
+    by_id, sources = _is_id(request.snapshot, sources), _selected(request, sources)
     copies = {
         name: [one for one in sources if plain_name(name) in (plain_name(one.volume), one.path)]
         for name in chosen
@@ -311,6 +283,33 @@ def plan(
     if result.stop:
         result.lines.append(f"Stopped while the data is replaced: {', '.join(result.stop)}.")
     return result
+
+
+def _is_id(text: str, sources: Sequence[Source]) -> bool:
+    """Whether the text is a snapshot's ID. Eight digits that begin none can be a day."""
+    is_known = any(one.id.startswith(text) for one in sources)
+    return bool(SNAPSHOT_ID.fullmatch(text)) and (is_known or last_second(text) is None)
+
+
+def _cluster_error(request: Request, sources: Sequence[Source]) -> str:
+    """Return an error unless from_cluster is empty or names one cluster that has snapshots."""
+    named = {one.cluster for one in sources if is_of(one, request.from_cluster, request.cluster)}
+    if not request.from_cluster or len(named) == 1:
+        return ""
+    known = sorted({cluster_name(one.cluster, request.cluster) for one in sources})
+    return (
+        f"from_cluster={request.from_cluster} names {'several clusters' if named else 'no cluster'}"
+        f" of the repository. Pass one of these: {', '.join(known) or 'it has no snapshots'}."
+    )
+
+
+def _selected(request: Request, sources: Sequence[Source]) -> list[Source]:
+    """Return the sources that the extra variables snapshot and from_cluster allow."""
+    allowed = [one for one in sources if is_of(one, request.from_cluster, request.cluster)]
+    if _is_id(request.snapshot, sources):
+        return [one for one in allowed if one.id.startswith(request.snapshot)]
+    end = last_second(request.snapshot)
+    return [one for one in allowed if end is None or one.time <= end]
 
 
 def _of_stack(
@@ -385,8 +384,11 @@ def _plan_volume(
         marks = [one.volumes[name]["restored"] for one in holders if one.volumes[name]["restored"]]
         last: Api = max(marks, key=lambda mark: mark["time"], default={})
         ranked = sorted(usable, key=lambda one: (one.used, one.time, one in own))
-        source, remark = _choose(request, ranked, last, node.volumes.get(name, {}).get("created"))
-        result.lines += [f"{name}: {remark}"] if remark else []
+        choice = _choose(request, ranked, node, name, last)
+        if not (source := choice.source):
+            result.errors.append(f"{name} on {node.name}: {choice.text}")
+            continue
+        result.lines += [f"{name}: {choice.text}"] if choice.text else []
         if last.get("source") == source.id and not request.again:
             result.lines.append(
                 f"{name} was restored from {source} at {shown_time(last['time'])} UTC, and stays "
@@ -420,27 +422,21 @@ def _plan_volume(
         )
 
 
-def _choose(
-    request: Request, ranked: Sequence[Source], restored: Api, created: float | None
-) -> tuple[Source, str]:
-    """Return the copy to restore, and a remark. That is the last of `ranked`, unless a new swarm
-    has backed up its empty volume before the lost swarm's data was restored into it."""
-    newest = ranked[-1]
-    inherited = [one for one in ranked if one.time < request.founded]
-    has_survived = created is not None and created < request.founded
-    is_named = request.snapshot not in ("", "latest") or newest.file
-    if is_named or has_survived or not inherited or newest in inherited:
-        return newest, ""
-    old = inherited[-1]
-    if restored:
-        is_recovered = restored["source"] in [one.id for one in inherited]
-        return old if is_recovered and newest.time < restored["time"] else newest, ""
-    if newest.time > request.founded + RECOVERY_SECONDS:
-        return newest, f"for the data of the cluster before this one, add -e snapshot={old.id[:8]}."
-    return old, (
-        "this cluster is new, so it gets the data of the one before it. For its own newest "
-        f"backup, add -e snapshot={newest.id[:8]}."
+def _choose(request: Request, ranked: Sequence[Source], node: Node, name: str, last: Api) -> Choice:
+    """Choose the copy of a volume to restore; `last` is the mark of its last restore."""
+    if ranked[-1].file or _is_id(request.snapshot, ranked):
+        return Choice(ranked[-1])
+    target = Target(
+        request.cluster,
+        request.joined if request.joined and not request.from_cluster else math.inf,
+        request.founded,
+        node.hostname,
+        node.volumes.get(name, {}).get("created"),
+        last.get("source", ""),
+        last.get("time", 0),
+        request.snapshot not in ("", "latest"),
     )
+    return choose(ranked, target)
 
 
 def _containers(node: Node, name: str) -> list[str]:
@@ -500,6 +496,7 @@ def plan_from_results(
             stack=snapshot.get("stack", ""),
             path=snapshot.get("path", ""),
             is_dump=bool(snapshot.get("dump")),
+            **{key: snapshot[key] for key in LINEAGE if key in snapshot},
         )
         for snapshot in snapshots
     ]

@@ -8,12 +8,14 @@ import fnmatch
 from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 
-from ..cluster.restores import is_path, plain_name, shown_time
+from ..cluster.restores import is_path, plain_name
+from ..cluster.snapshot_choice import cluster_name
 from ..model import mounts
 from ..model.api import Api
 from ..model.bundled import SELF_BACKED_VOLUMES, STACKS, Purpose
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.text import table_lines
+from ..model.times import shown_time
 
 BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
 LEFT_OUT = "backup-status"  # the name of the check
@@ -117,7 +119,8 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
     if "error" in repository:
         problem = f"the backups cannot be listed: {repository['error']}"
         return [{"volume": "all", "age": "unknown", "level": "bad", "problem": problem}]
-    rows = []
+    rows, cluster = [], repository.get("cluster", "")
+    own = [one for one in repository["snapshots"] if one.get("cluster", "") == cluster]
     for name, volume in sorted(repository["volumes"].items()):
         patterns = [plain_name(mounts.normal(one)) for one in repository["exclude"]]
         names = [
@@ -132,7 +135,7 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
             continue
         if any(fnmatch.fnmatchcase(one, pattern) for one in names for pattern in patterns):
             continue
-        same = [s for s in repository["snapshots"] if plain_name(s["volume"]) == plain_name(name)]
+        same = [s for s in own if plain_name(s["volume"]) == plain_name(name)]
         if not same and (is_path(name) or mounts.SYSTEM.fullmatch(volume.get("path", ""))):
             continue  # only its node knows whether it is data; the doctor reports that
         age = now - max(one["time"] for one in same) if same else None
@@ -156,6 +159,7 @@ def snapshot_lines(repository: Api) -> list[str]:
             snapshot["stack"],
             snapshot["volume"] + (" (dump)" if snapshot.get("dump") else ""),
             snapshot["host"],
+            cluster_name(snapshot.get("cluster", ""), repository.get("cluster") or "unknown"),
         )
         for snapshot in sorted(
             repository["snapshots"], key=lambda snapshot: (snapshot["stack"], snapshot["volume"])
@@ -163,4 +167,4 @@ def snapshot_lines(repository: Api) -> list[str]:
     ]
     if not rows:
         return [f"The repository has no snapshots yet. To back up now: {BY_HAND}"]
-    return table_lines([("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM"), *rows])
+    return table_lines([("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM", "CLUSTER"), *rows])

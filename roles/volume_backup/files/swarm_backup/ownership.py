@@ -15,7 +15,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from .engine import docker
-from .system import CONFIG, STATE, BackupError, load, seconds_of, write
+from .system import CONFIG, ROOT, STATE, BackupError, Json, load, seconds_of, write
 
 MEMBER = STATE / "member.json"
 # The organization in a node's certificate is the swarm's ID.
@@ -40,7 +40,7 @@ class Access(enum.Enum):
 
 @dataclass(frozen=True)
 class Member:
-    """This node. `setup` is when it first ran a version that tags snapshots with the cluster.
+    """This node. `setup` is when it first tagged snapshots on this `machine`.
 
     Since the time `untagged`, it wrote without that tag to the repository with the hash `wrote`.
     """
@@ -49,6 +49,7 @@ class Member:
     setup: int = 0
     untagged: int = 0
     wrote: str = ""
+    machine: str = ""
 
 
 @dataclass(frozen=True)
@@ -62,17 +63,29 @@ class Writer:
     time: int
     since: int = 0
     adopts: bool = False
+    machine: str = ""
 
 
-def fingerprint(repository: str) -> str:
+def fingerprint(text: str) -> str:
     """Return a hash, because a repository's URL can have a password."""
-    return hashlib.sha256(repository.encode()).hexdigest()
+    return hashlib.sha256(text.encode()).hexdigest()
 
 
-def swarm_id() -> str:
+def machine_id(info: Json) -> str:
+    """Return a hash of the hardware and its address. A reinstalled system has the same one."""
+    if not (address := (info.get("Swarm") or {}).get("NodeAddr")):
+        return ""
+    cards = sorted(one.with_name("address") for one in ROOT.glob("sys/class/net/*/device"))
+    parts = [platform.node(), address]
+    for file in (ROOT / "sys/class/dmi/id/product_uuid", *cards):
+        with contextlib.suppress(OSError):
+            parts.append(file.read_text())
+    return fingerprint(" ".join(parts))[:16] if parts[2:] else ""
+
+
+def swarm_id(info: Json) -> str:
     """Return the ID of this node's swarm, or an empty text if that is unknown."""
-    with contextlib.suppress(BackupError, OSError, ValueError):
-        info = docker("GET", "/info", seconds=30) or {}
+    with contextlib.suppress(OSError, ValueError):
         if known := ((info.get("Swarm") or {}).get("Cluster") or {}).get("ID"):
             return str(known)
         if "DockerRootDir" in info:  # only a manager with a quorum reports the ID
@@ -87,7 +100,13 @@ def this_member() -> Member:
     """Return this node's identity. Outside a swarm, it keeps the last one's ID."""
     stored = load(MEMBER)
     known = Member(**stored) if stored else _first_run()
-    member = replace(known, cluster=swarm_id() or known.cluster)
+    info: Json = {}
+    with contextlib.suppress(BackupError):
+        info = docker("GET", "/info", seconds=30) or {}
+    machine = machine_id(info) or known.machine
+    member = replace(known, cluster=swarm_id(info) or known.cluster, machine=machine)
+    if known.machine not in ("", machine):  # the disk may be a copy of another node's
+        member = replace(member, setup=int(time.time()))
     if asdict(member) != stored:
         write(MEMBER, json.dumps(asdict(member)))
     return member
@@ -109,7 +128,7 @@ def access(member: Member, writers: Sequence[Writer]) -> Access:
     own = [one for one in writers if one.cluster == member.cluster]
     if not own:
         return Access.FOREIGN
-    # A swarm that was restored from an archive has the ID and the host names of its original.
+    # A swarm from an archive or a disk image has the ID and the host names of its original.
     node = platform.node()
     has_twin = any(one.node == node and 0 < one.setup < member.setup < one.time for one in own)
     is_confirmed = any(one.since >= member.setup for one in own)
@@ -125,8 +144,10 @@ def due_claim(member: Member, repository: str, writers: Sequence[Writer]) -> Wri
     is_first = all(member.untagged < one.since for one in claims)
     if member.wrote == fingerprint(repository) and is_first:
         return Writer(member.cluster, node, member.setup, now, member.untagged, adopts=True)
-    # The repository is new, or only this machine has written to it, in an earlier swarm.
-    if all((one.node, one.setup) == (node, member.setup) for one in writers):
+    # A swarm that had only this machine is gone, because the machine is in another one now.
+    claimed = max((one.time for one in claims), default=0)
+    living = [one for one in writers if one.time >= claimed]
+    if all(one.machine and one.machine == member.machine for one in living):
         return Writer(member.cluster, node, member.setup, now, now)
     return None
 

@@ -115,7 +115,8 @@ def listing_of(entries: Iterable[Json]) -> Listing:
         tags = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
         node, at = tags.get("node", one["hostname"]), seconds_of(one["time"])
         setup, since, adopts = (int(tags.get(name, 0)) for name in ("setup", "since", "adopts"))
-        writer = Writer(tags.get("cluster", ""), node, setup, at, since, bool(adopts))
+        cluster, machine = tags.get("cluster", ""), tags.get("machine", "")
+        writer = Writer(cluster, node, setup, at, since, bool(adopts), machine)
         parsed.append((writer, one, tags))
     parsed.sort(key=lambda row: row[0].time)
     writers = [row[0] for row in parsed]
@@ -216,8 +217,8 @@ class Repository:
 
         Each new snapshot gets the tags of this node's identity.
         """
-        if arguments[0] == "backup" and self.member.cluster:
-            tags = f"--tag=cluster={self.member.cluster},setup={self.member.setup}"
+        if arguments[0] == "backup" and (member := self.member).cluster:
+            tags = f"--tag=cluster={member.cluster},setup={member.setup},machine={member.machine}"
             arguments = ("backup", tags, *arguments[1:])
         end = time.monotonic() + LOCK_SECONDS
         while True:
