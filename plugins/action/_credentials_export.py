@@ -70,7 +70,10 @@ class ActionModule(ControllerAction):
             content, added = export.exported(files, secrets, vault, given, encrypted_files.literal)
             changes = {path: (encrypted_files.encrypted(content), added)} if added else {}
             notes = []
-            for name, plain, stored in self._stacks(args, variables):
+            for name, is_instance, plain, stored in self._stacks(args, variables):
+                if is_instance:  # the files on the disk are those of its stack
+                    notes += clone_needs.of_instance(name, plain, stored)
+                    continue
                 if new := env_files.exported(plain.value_files, stored, args["replace_env"]):
                     file = env_files.vault_path(Path(args["inventory"]), name)
                     changes[file] = (env_vault.with_texts(file, name, stored, new), list(new))
@@ -95,14 +98,14 @@ class ActionModule(ControllerAction):
 
     def _stacks(
         self, args: Mapping[str, Any], variables: Mapping[str, Any]
-    ) -> Iterator[tuple[str, plain_stacks.PlainStack, env_files.Stored]]:
-        """Yield the name, the files and the vault's copies of each of the user's plain stacks."""
+    ) -> Iterator[tuple[str, bool, plain_stacks.PlainStack, env_files.Stored]]:
+        """Yield (name, whether it is an instance, files, vault) for the user's plain stacks."""
         for stack in args["stacks"] if args["inventory"] else ():
             name, folder = stack["name"], Path(stack["folder"])
             is_bundled = folder.resolve().parent == COLLECTION / "stacks"
-            # An instance has no files of its own on the disk.
-            if is_bundled or name != folder.name or not plain_stacks.is_plain(folder):
+            if is_bundled or not plain_stacks.is_plain(folder):
                 continue
             names = {**variables, "stack": name, "__stack": name}
             templar = self._templar.copy_with_new_env(available_variables=names)
-            yield name, read_stack(self._loader, templar, stack), stored_files(templar, stack)
+            plain = read_stack(self._loader, templar, stack)
+            yield name, name != folder.name, plain, stored_files(templar, stack)

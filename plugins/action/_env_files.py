@@ -8,6 +8,7 @@ import json
 import os
 import socket
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,7 @@ from ..plugin_utils.context import Context
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.env_changes import Change, Texts, Values
 from ..plugin_utils.env_request import SOCKET_VARIABLE, Operation, Request, Response
+from ..plugin_utils.stack_files import bytes_of
 from ..plugin_utils.stack_inputs import of_inventory, stored_files
 from ..plugin_utils.stack_reader import read_stack
 from ..plugin_utils.vocabulary import COLLECTION
@@ -124,8 +126,7 @@ class ActionModule(ControllerAction):
         stored, stack = values.stored, values.stack
         vaulted = {key: text for key, text in change.texts.items() if self._goes_to_vault(key)}
         # A file on the disk that equals the vault's copy stays equal.
-        twins = {stored.key(file.path) for file in self._own_files() if file.path.is_file()}
-        twins -= set(env_files.differing(self._own_files(), stored))
+        twins = {stored.key(one.path) for one in self._own_files() if _is_twin(one.path, stored)}
         files = {
             values.files[key].path: text
             for key, text in change.texts.items()
@@ -159,3 +160,9 @@ class ActionModule(ControllerAction):
             )
         command = f"ansible-playbook playbooks/rolling_update.yml -e stack={self._values.stack}"
         yield as_typed(f"To release it, run: {command}")
+
+
+def _is_twin(path: Path, stored: env_files.Stored) -> bool:
+    with suppress(OSError):
+        return bytes_of(path) == stored.read(path)
+    return False

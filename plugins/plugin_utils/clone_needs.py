@@ -40,6 +40,19 @@ def report(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
     return lines
 
 
+def of_instance(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
+    """Return the line about the ignored files that an instance reads from the disk."""
+    paths = [
+        one.path for one in plain.value_files if one.path.is_file() and not stored.has(one.path)
+    ]
+    if not (keys := list(map(stored.key, env_files.kept_from_git(paths, stored.root)))):
+        return []
+    return [
+        f"Warning: {stack} has no copy of {', '.join(keys)} in the vault, so a clone lacks that. "
+        "Give it its own with add_staging.yml, or keep a copy."
+    ]
+
+
 def lacking_files(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
     """Return their paths from the project's root."""
     configs = map(as_mapping, as_mapping(plain.read.document.get("configs")).values())

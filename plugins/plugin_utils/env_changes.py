@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..module_utils.model.definition import inventory_variable
+from ..module_utils.model.dotenv import Entry
 from ..module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
 from . import env_files, env_text
 from .env_files import EnvFile, Format, Stored
@@ -124,7 +125,7 @@ class Values:
     def _with_variables(self) -> list[str]:
         return [key for key, file in self.files.items() if file.format.has_variables]
 
-    def _entries(self, key: str, text: str) -> list[env_text.Entry]:
+    def _entries(self, key: str, text: str) -> list[Entry]:
         try:
             return env_text.entries(text, self.files[key].format)
         except ValueError as problem:

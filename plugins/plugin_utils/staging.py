@@ -50,7 +50,10 @@ def plan(home: Home, production: Production, name: str, domain: str, listed: Lis
     plain = production.plain
     compose = "\n".join(plain.texts[:-1])  # the last text is that of .env
     deriver = Deriver(name, domain, hosts, list(plain.read.document["services"]), compose)
-    texts = _texts(production, own, deriver)
+    shared = listed.shared if listed else ()
+    texts = {
+        key: text for key, text in _texts(production, own, deriver).items() if key not in shared
+    }
 
     path = os.path.relpath(file, home.root)
     content[variable] = encrypted_files.literal({**own.texts, **texts})
