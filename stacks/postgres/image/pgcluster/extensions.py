@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import difflib
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -85,14 +86,25 @@ def create(session: Session, extension: Extension, schema: str, owner: str) -> N
         session.run(f"CREATE SCHEMA {quoted(schema)} AUTHORIZATION pg_database_owner")
     creator = SUPERUSER if extension.needs_superuser else owner
     try:
-        session.run(
-            f"SET LOCAL ROLE {quoted(creator)};"
-            f"CREATE EXTENSION {quoted(extension.name)} SCHEMA {quoted(schema)}"
-        )
+        with _session_for(session, extension) as creating:
+            creating.run(
+                f"SET LOCAL ROLE {quoted(creator)};"
+                f"CREATE EXTENSION {quoted(extension.name)} SCHEMA {quoted(schema)}"
+            )
     except ClusterError as error:
         raise ClusterError(f"PostgreSQL cannot create {extension.name}: {error}") from None
     if creator != owner:
         transfer(session, extension.name, owner)
+
+
+def _session_for(
+    session: Session, extension: Extension
+) -> contextlib.AbstractContextManager[Session]:
+    """The geocoder's script looks for PostGIS in the search_path of the session's start."""
+    if extension.name != "postgis_tiger_geocoder":
+        return contextlib.nullcontext(session)
+    database = session.value("SELECT current_database()")
+    return Session(session.host, database, schema=installed(session)["postgis"].schema)
 
 
 def transfer(session: Session, name: str, owner: str) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -33,15 +34,19 @@ def quoted(name: str) -> str:
 class Session:
     """A connection in autocommit mode. Its methods raise ClusterError."""
 
-    def __init__(self, host: str, database: str = "postgres", role: str = "primary") -> None:
+    def __init__(
+        self, host: str, database: str = "postgres", role: str = "primary", schema: str = ""
+    ) -> None:
+        """A `schema` follows pg_catalog in the search_path with which the session starts."""
         self.host = host
+        path = re.sub(r"[\s\\]", r"\\\g<0>", f"pg_catalog,{quoted(schema)}")
         with _translated_errors():
             self._connection = psycopg2.connect(
                 host=host,
                 dbname=database,
                 user="postgres",
                 password=derived_secret("postgres"),
-                options=OPTIONS,
+                options=f"{OPTIONS} -c search_path={path}" if schema else OPTIONS,
                 target_session_attrs=role,
                 sslmode="disable",
                 connect_timeout=10,

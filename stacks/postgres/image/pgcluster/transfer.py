@@ -21,10 +21,12 @@ _USED_ROLES = """
 SELECT DISTINCT pg_get_userbyid(refobjid) FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
 WHERE datname = %s AND refclassid = 'pg_authid'::regclass
 """
+# An extension's script may create a further schema, such as PostGIS's tiger_data.
 _EXTENSION_SCHEMAS = """
 SELECT tableoid, oid, nspname, pg_get_userbyid(nspowner) FROM pg_namespace
-WHERE oid IN (SELECT extnamespace FROM pg_extension)
+WHERE oid IN (SELECT extnamespace FROM pg_extension) OR nspname = ANY (%s::text[])
 """
+_NEW_SCHEMAS = "SELECT nspname FROM pg_namespace WHERE oid >= 16384 AND nspname !~ '^pg_'"
 _CLOSED_SCHEMAS = """
 SELECT nspname FROM pg_namespace
 WHERE nspname !~ '^pg_' AND NOT has_schema_privilege(%s, oid, 'USAGE')
@@ -133,7 +135,8 @@ class _Copy:
 
     def fill(self) -> None:
         selections, existing = self._create_extensions(), set()
-        for catalog, oid, schema, owner in self._source.run(_EXTENSION_SCHEMAS):
+        created = [name for (name,) in self._copy.run(_NEW_SCHEMAS)]
+        for catalog, oid, schema, owner in self._source.run(_EXTENSION_SCHEMAS, created):
             self._copy.run(f"ALTER SCHEMA {quoted(schema)} OWNER TO {quoted(owner)}")
             existing.add((catalog, oid))
         changes = loadable.prepare(self._source)
