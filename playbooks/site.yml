@@ -219,6 +219,25 @@
   vars:
     release_judges_first: true
 
+# A second project writes its commands only to the nodes of its own inventory.
+- name: Spread the backup commands of second projects
+  hosts: "{{ 'guest_commands_work' if 'guest_commands_work' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [volume_backup]
+  tasks:
+    - name: Read each node's commands
+      monsterstack.swarm._guest_commands:
+        stacks: "{{ survey_guest_commands }}"
+      register: __guests
+      no_log: true
+
+    - name: Write the newest commands
+      monsterstack.swarm._guest_commands:
+        found: "{{ ansible_play_hosts | map('extract', hostvars, ['__guests', 'commands']) | flatten }}"
+      no_log: true
+
 # After the release, so that a repository that is down stops none.
 - name: Schedule the backups
   hosts: "{{ 'volume_backup_work' if 'volume_backup_work' in groups else 'all:!all' }}"

@@ -406,6 +406,10 @@ class ActionModule(ActionBase):
             for name in commands:
                 groups.setdefault(name, []).append("backup_commands_work")
             self._register(survey_backup_commands=commands)
+        if uneven := projects.uneven_commands():
+            for name in context.cluster.present:
+                groups.setdefault(name, []).append("guest_commands_work")
+            self._register(survey_guest_commands=uneven)
         done = not stacks and "needs_lock" not in (*own, *hosts.groups)
         self._result = {
             "groups": groups,

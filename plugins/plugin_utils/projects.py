@@ -12,6 +12,7 @@ from ..module_utils.checks import projects
 from ..module_utils.checks.projects import Ownership, Request
 from ..module_utils.cluster.backup_timers import outdated_commands
 from ..module_utils.cluster.credentials import in_use
+from ..module_utils.cluster.guest_commands import uneven
 from ..module_utils.engine.lock import config_name
 from ..module_utils.model.check_names import skipped
 from ..module_utils.model.findings import Finding
@@ -109,6 +110,15 @@ class Projects:
         files = {name: context.hosts.facts(name)["files"] for name in context.cluster.present}
         found = {name: outdated_commands(files[name], context.cluster.backups) for name in files}
         return {name: texts for name, texts in found.items() if texts}
+
+    def uneven_commands(self) -> list[str]:
+        """Return the other projects' stacks whose backup commands site.yml must spread."""
+        context = self._context
+        if self.is_guest or not flag(self._values, "survey_join"):
+            return []
+        others = [stack for stack, owner in self._state.records.items() if owner != self._name]
+        files = {n: context.hosts.facts(n).get("files") or {} for n in context.cluster.present}
+        return uneven(others, files)
 
     @property
     def is_guest(self) -> bool:

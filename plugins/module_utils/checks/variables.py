@@ -54,6 +54,7 @@ RESULTS = (
     "survey_new_hosts",
     "survey_owners",
     "survey_backup_commands",
+    "survey_guest_commands",
     "survey_plan",
     "survey_together",
     "survey_work",

@@ -431,6 +431,7 @@ def _notice_nodes(plan: Plan, hosts: Sequence[Host], nodes: Nodes, is_guest: boo
     if unlisted:
         plan.notices.append(
             f"this project's inventory lacks {', '.join(sorted(unlisted))}. Releases work, but "
-            "other commands miss the containers there. To renew it, run in the owner's directory, "
+            "other commands miss the containers there, and changed backup commands arrive only "
+            "with the owner's next site.yml. To renew it, run in the owner's directory, "
             "with this one as DIR: ansible-playbook playbooks/add.yml -e dir=DIR"
         )

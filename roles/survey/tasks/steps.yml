@@ -39,5 +39,6 @@
     survey_credentials_plan: "{{ __survey_result.variables.survey_credentials_plan | default(omit) }}"
     survey_work: "{{ __survey_result.variables.survey_work | default(omit) }}"
     survey_owners: "{{ __survey_result.variables.survey_owners | default(omit) }}"
+    survey_guest_commands: "{{ __survey_result.variables.survey_guest_commands | default(omit) }}"
     survey_backup_commands: "{{ __survey_result.variables.survey_backup_commands | default(omit) }}"
     survey_new_hosts: "{{ __survey_result.variables.survey_new_hosts | default(omit) }}"
