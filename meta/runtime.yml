@@ -126,6 +126,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_backup_info:
       action_plugin: monsterstack.swarm._print_failure
+    _database_moved:
+      action_plugin: monsterstack.swarm._print_failure
     _database_copy:
       action_plugin: monsterstack.swarm.service_spread
     _volume_keep:

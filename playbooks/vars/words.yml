@@ -374,6 +374,11 @@ words:
     asks: true
     help: services that may be removed and created again where Swarm cannot update them in place
     playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
+  old_database:
+    kind: names
+    asks: true
+    help: services that may return to their outdated volumes after move_database.yml; they lack all writes since then
+    playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
   new_credentials:
     kind: bool
     asks: true

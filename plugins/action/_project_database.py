@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import tempfile
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
@@ -12,13 +13,21 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.cluster.database_copy import BY_HAND, Database
+from ..module_utils.cluster.database_copy import BY_HAND, NO_MEMBER, CopyError, Database, Target
 from ..module_utils.model.databases import full_name
 from ..module_utils.model.definition import FILE
 from ..module_utils.model.hosts import inventory_labels
 from ..module_utils.model.postgres_proxy import POSTGRES
 from ..module_utils.model.stack_definition import Definition
-from ..plugin_utils import database_files, further_run, printing, project, stack_list
+from ..plugin_utils import (
+    database_drafts,
+    database_files,
+    database_target,
+    further_run,
+    printing,
+    project,
+    stack_list,
+)
 from ..plugin_utils.application_model import Application
 from ..plugin_utils.application_project import listed_files
 from ..plugin_utils.backup_setup import FOR_POSTGRES, with_default_repository
@@ -53,12 +62,17 @@ class ActionModule(ControllerAction):
         self._saved = printing.run_file(FILE)
         self._stacks = context.hosts.facts(context.hosts.primary).get("stacks") or {}
         found = {n: Database(**r["database"]) for n, r in args["found"].items() if "database" in r}
+        self._members = {
+            n: Target(**r["member"]) for n, r in args["found"].items() if "member" in r
+        }
         try:
             if args["state"] == "reverted":
                 return printing.refuse(self, self._revert(is_running=bool(found)))
             return self._move(found)
         except (AnsibleError, OSError, ValueError) as problem:
             return printing.refuse(self, str(problem))
+        except CopyError as problem:
+            return printing.refuse(self, f"service {self._service}: {problem}")
 
     def _move(self, found: Mapping[str, Database]) -> dict[str, Any]:
         service, stack, dry = self._service, self._stack, self._task.check_mode
@@ -66,8 +80,7 @@ class ActionModule(ControllerAction):
         key = next((key for key, one in databases.items() if one.get("replaces") == service), "")
         services = self._stacks.get(stack, {}).get("services", {})
         if key and service not in services:
-            text = f"{service}: the database {full_name(stack, key)} has replaced it already."
-            return printing.say(self._display, text) | {"is_moved": True}
+            return self._end(f"{service}: the database {full_name(stack, key)} has replaced it")
         if not key and len(found) != 1:
             raise ValueError(
                 f"service {service}: the stack {stack} must run exactly one task of it. Name its "
@@ -75,10 +88,13 @@ class ActionModule(ControllerAction):
             )
         further_run.check_options()
         new = Replacement(service, key) if key else Replacement.of(service, list(databases))
+        warnings = [text for one in found.items() for text in self._check_target(*one)]
         files = {} if key else self._files(new, *next(iter(found.items())))
+        if dry:
+            self._rehearse(files)
         for path, text in files.items():
             self._write(path, text)
-        warnings = [text for database in found.values() for text in database.warnings()]
+        warnings += [text for database in found.values() for text in database.warnings()]
         for text in warnings + ([NO_BACKUPS] if self._loses_backups() else []):
             printing.say(self._display, f"[WARNING]: service {service}: {text}", quoted=True)
         if not (dry or self._release()):
@@ -92,6 +108,66 @@ class ActionModule(ControllerAction):
               for name in self._other_instances()),
         ]  # fmt: skip
         return printing.say(self._display, lines) | {"changed": True, "is_moved": True}
+
+    def _end(self, text: str) -> dict[str, Any]:
+        """Turn off the maintenance page that an interrupted run has left."""
+        hosts = self._context.hosts
+        if self._stack not in hosts.facts(hosts.primary).get("move_pages", ()):
+            return printing.say(self._display, f"{text} already.") | {"is_moved": True}
+        further_run.check_options()
+        if not (self._task.check_mode or self._run("rolling_update", **self._as_it_runs)):
+            return {"changed": True, "is_moved": False}
+        text += f". The maintenance page {'would go' if self._task.check_mode else 'is'} off."
+        return printing.say(self._display, text) | {"changed": True, "is_moved": True}
+
+    def _check_target(self, node: str, database: Database) -> list[str]:
+        """Return warnings. Raises CopyError if the stack postgres cannot take the database."""
+        context = self._context
+        if member := self._members.get(node):
+            member.check(database)
+            return []
+        if Projects(context).is_guest:
+            if POSTGRES in self._stacks:
+                raise CopyError(NO_MEMBER)
+            return []
+        packages = Path(context.locate(POSTGRES)["folder"], "image/packages.txt")
+        added = (context.values.get("postgres_env") or {}).get("PACKAGES") or ""
+        own = packages.read_text("utf-8") if packages.exists() else ""
+        return database_target.check_unbuilt(database, f"{own} {added}")
+
+    def _rehearse(self, files: Mapping[Path, str]) -> None:
+        """Make the dry runs of `_release` with the planned files. Raises ValueError."""
+        context = self._context
+        sources = list(context.values.get("ansible_inventory_sources") or ())
+        with tempfile.TemporaryDirectory() as folder:
+            drafts = database_drafts.write(Path(folder), files, self._definition, sources)
+            planned = {"more": drafts.options, "environment": drafts.environment}
+            runs: list[tuple[str, dict[str, Any]]] = []
+            if not Projects(context).is_guest:
+                # The stack's own plan needs the node labels, which a dry run does not set.
+                more = [*drafts.options, *([] if self._members else ["--skip-tags=stack"])]
+                runs.append(("site", {**planned, "more": more, "stack": POSTGRES}))
+            if self._members:
+                runs.append(("rolling_update", planned | self._as_it_runs))
+            else:
+                runs.append(("lint", {**planned, "stack": self._stack, "offline": "true"}))
+                runs += [("rolling_update", self._as_it_runs)] if files else []
+            for playbook, arguments in runs:
+                lines: list[str] = []
+                if not self._run(playbook, show=lines.append, **arguments):
+                    shown = [line.replace(folder, str(self._definition.parent)) for line in lines]
+                    printing.say(self._display, shown, quoted=True)
+                    raise ValueError(f"service {self._service}: its move would fail, as above.")
+
+    @property
+    def _as_it_runs(self) -> dict[str, Any]:
+        """The variables of a release with the stack's running images."""
+        return {"stack": self._stack, "build": "false", "pull": "false", "probe": "false"}
+
+    def _run(self, playbook: str, **arguments: Any) -> bool:
+        arguments.setdefault("show", partial(printing.say, self._display, quoted=True))
+        others = [*(self._context.values.get("other_variables") or ()), "from_service"]
+        return further_run.run(playbook, other_variables=others, **arguments)
 
     def _loses_backups(self) -> bool:
         values = self._context.values
@@ -172,20 +248,18 @@ class ActionModule(ControllerAction):
     def _release(self) -> bool:
         """Release PostgreSQL, and then the stack with the images that it runs."""
         show = partial(printing.say, self._display, quoted=True)
-        others = [*(self._context.values.get("other_variables") or ()), "from_service"]
-        run = partial(further_run.run, show=show, other_variables=others)
         if not Projects(self._context).is_guest:
-            if not run("site", stack=POSTGRES):
+            if not self._run("site", stack=POSTGRES):
                 return False
             # A recovery from git needs the key of PostgreSQL's backups.
             exported = Path(self._context.values["inventory_dir"], EXPORTED)
             lines: list[str] = []
             if exported.exists():
-                if not run("export_credentials", stack=POSTGRES, show=lines.append):
+                if not self._run("export_credentials", stack=POSTGRES, show=lines.append):
                     show(lines)
                     return False
                 show(f"{os.path.relpath(exported)} has the key of PostgreSQL's backups.")
-        return run("rolling_update", stack=self._stack, build="false", pull="false", probe="false")
+        return self._run("rolling_update", **self._as_it_runs)
 
     def _revert(self, is_running: bool) -> list[str]:
         """Restore the definition if the old service runs, and return the message."""

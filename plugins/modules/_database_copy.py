@@ -9,6 +9,7 @@ module: _database_copy
 short_description: "[PRIVATE] Copy a PostgreSQL service's database into the stack postgres"
 description:
   - Returns the facts of the service's C(database), or nothing if this node has no task of it.
+  - Without O(target), C(member) has the version and the extensions of this node's member.
   - In check mode, it only validates the source and the target.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
@@ -32,7 +33,7 @@ from dataclasses import asdict
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster import database_copy
-from ..module_utils.cluster.database_copy import CopyError, Server
+from ..module_utils.cluster.database_copy import CopyError, Server, Target
 from ..module_utils.engine import progress
 from ..module_utils.engine.commands import container_of
 from ..module_utils.model.postgres_proxy import MEMBER
@@ -43,15 +44,24 @@ def server_of(service: str) -> Server | None:
     return Server(["docker", "exec", "--interactive", container]) if container else None
 
 
+def member_facts(member: Server | None) -> dict[str, object]:
+    """Return nothing for a member that is down, which a release of its stack may repair."""
+    try:
+        return {"member": asdict(Target.of(member))} if member else {}
+    except CopyError:
+        return {}
+
+
 def work(service: str, target: str | None, dry: bool) -> dict[str, object]:
     if not (source := server_of(service)):
         if target and not dry:
             raise CopyError("its task has ended. Run this again when it is healthy.")
         return {}
     database = database_copy.inspect(source)
+    member = server_of(MEMBER)
     if not target:
-        return {"database": asdict(database)}
-    if not (member := server_of(MEMBER)):
+        return {"database": asdict(database), **member_facts(member)}
+    if not member:
         raise CopyError(database_copy.NO_MEMBER)
     database_copy.check_target(database, member)
     lines = [] if dry else database_copy.copy(source, database, member, target, progress.event)

@@ -301,6 +301,11 @@ owners:
   description: The projects' names by stack. The cluster's owner is under C((cluster)).
   returned: on a manager with O(services=true), once a project with C(project_name) has used it
   type: dict
+move_pages:
+  description: The stacks for which the move of a database has turned the maintenance page on.
+  returned: on a manager with O(services=true), if there are any
+  type: list
+  elements: str
 bound_labels:
   description:
     - Labels that services with data on a node's disk are bound to (C(node.labels.NAME == true)),

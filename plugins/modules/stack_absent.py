@@ -153,7 +153,8 @@ from ..module_utils.model import mounts
 from ..module_utils.model.api import Api
 from ..module_utils.model.run_labels import RUN_STACK, labels_of
 from ..module_utils.model.task_presence import still_there
-from ..module_utils.release import stored
+from ..module_utils.release import move_record, stored
+from ..module_utils.release.history import running_state
 
 PAUSE = 0.25  # seconds between two attempts
 # The engine responds with these HTTP statuses while an object is in use.
@@ -250,6 +251,7 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     result["retired"], result["unused"] = unused_images(engine, stack, records, others, built)
     if module.check_mode:
         return result
+    record_moves(engine, stack, services, module.params["keep"])
     for service in pages + services:
         delete(engine, f"/services/{service['ID']}")
     ids = {service["ID"] for service in services}
@@ -271,6 +273,14 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     if not module.params["keep"]:
         unpin(engine, services)
     return result
+
+
+def record_moves(engine: Engine, stack: str, services: list[Api], keeps_volumes: bool) -> None:
+    """Record the moved databases while their outdated volumes stay."""
+    configs = engine.get("/configs")
+    own = [one for one in services if STACK_LABEL in labels_of(one)]
+    moved = move_record.current(stack, configs, running_state(own, stack)) if keeps_volumes else {}
+    move_record.store(engine, stack, configs, moved)
 
 
 def unused_images(

@@ -321,6 +321,8 @@ class Context:
             nodes=values.strictly("__cluster")["by_hostname"],
             keep_images=flag(values, "release_keeps_images"),
             force=self.run.force,
+            old_database=names_in(values.get("old_database", "")),
+            has_move_page=stack.name in self.hosts.facts(self.hosts.primary).get("move_pages", ()),
             hooks=stack.hook_files,
             recreate=names_in(values.get("recreate", "")),
             registries=self.registries,

@@ -20,9 +20,16 @@ _PARTS = {
 }
 # The settings in a URL's query, in the strings of .NET, and in those of libpq.
 _QUERY, _DOTNET, _LIBPQ = (
-    re.compile(rf"""(?i)(?P<key>User ID|\w+)=('(?:\\.|[^'])*'|"[^"]*"|[^{end}]*)""")
-    for end in ("&", ";", r"\s")
+    re.compile(rf"""(?P<key>\w[{key}]*)=('(?:\\.|[^'\\])*'|"[^"]*"|[^{end}]*)""")
+    for key, end in ((r"\w.-", "&"), (r"\w ", ";"), (r"\w", r"\s"))
 )
+# The override file is committed, so it gets only settings that cannot be secrets.
+_PUBLIC_KEY = re.compile(
+    r"(?i)ssl[ _]?(?:mode|cert|key|root_?cert)|(?:current_?)?schema|search[ _]?path|application"
+    r"[ _]?name|time_?zone|charset|(?:client_)?encoding|server_?version|target_session_attrs"
+    r"|channel_binding|driver|provider"
+)
+_PUBLIC_VALUE = re.compile(r"(?i)\d{0,5}|true|false|yes|no|on|off")
 _URL = re.compile(
     r"(?P<scheme>[\w+:.-]+://)(?P<login>[^?\s]*@)?(?P<host>[\w.-]+)(?::\d+)?"
     r"(?:/[^?\s]*)?(?P<query>\?\S*)?"
@@ -35,16 +42,20 @@ _SERVER = {"USER": "POSTGRES_USER", "PASSWORD": "POSTGRES_PASSWORD", "NAME": "PO
 class Redirection:
     """`hosts` are the old service's names, and `server` is its environment.
 
-    `key` is the new database's under `databases`.
+    `key` is the new database's under `databases`. `public` is the text of the Compose files.
     """
 
     hosts: Collection[str]
     server: Mapping[str, str]
     key: str
+    public: str = ""
 
     def of(self, environment: Mapping[str, str]) -> dict[str, str]:
-        """Return the variables that change, as Compose's text. None has the old password."""
-        found = {name: new for name, old in environment.items() if (new := self._address(old))}
+        """Return the variables that change, as Compose's text. None has a secret.
+
+        Raises ValueError for an address that cannot be rewritten without one.
+        """
+        found = {n: new for n, old in environment.items() if (new := self._address(n, old))}
         found = {n: new for n, new in found.items() if _is_address(n, environment[n])}
         ours = _prefixes(found)
         others = _prefixes([name for name, value in environment.items() if value]) - ours
@@ -56,7 +67,7 @@ class Redirection:
     def _variable(self, part: str) -> str:
         return f"${{{passwords.variable(self.key, part)}}}"
 
-    def _address(self, value: str) -> str:
+    def _address(self, name: str, value: str) -> str:
         """Rewrite a host, a URL or a connection string. Return "" if it names another host."""
         new, value = self._variable, value.replace("$", "$$")
         address = f"{new('HOST')}:{new('PORT')}"
@@ -64,17 +75,35 @@ class Redirection:
             return address if ":" in value else new("HOST")
         if (url := _URL.fullmatch(value)) and url["host"] in self.hosts:
             login = f"{new('USER')}:{new('PASSWORD')}@" if url["login"] else ""
-            query = _QUERY.sub(self._setting, url["query"] or "")
+            query = self._settings(name, _QUERY, url["query"] or "")
             return f"{url['scheme']}{login}{address}/{new('NAME')}{query}"
         for form in (_LIBPQ, _DOTNET):
             hosts = (text for key, text in form.findall(value) if _part(key) == "HOST")
             if any(re.sub(r":\d+$", "", host.strip("'\"")) in self.hosts for host in hosts):
-                return form.sub(self._setting, value)
+                return self._settings(name, form, value)
+        hosts_of_urls = re.findall(r"(?i)postgres[\w+]*://(?:[^?\s]*@)?([\w.-]+)", value)
+        if any(host in self.hosts for host in hosts_of_urls):
+            raise _mixed(name)
         return ""
 
-    def _setting(self, found: re.Match[str]) -> str:
-        part = _part(found["key"])
-        return f"{found['key']}={self._variable(part)}" if part else found[0]
+    def _settings(self, name: str, form: re.Pattern[str], text: str) -> str:
+        """Rewrite a text that consists of settings. Raises ValueError for any other."""
+        if form.sub("", text).strip("?&; \t\n"):
+            raise _mixed(name)
+
+        def rewrite(found: re.Match[str]) -> str:
+            key, value = found.groups()
+            if part := _part(key):
+                return f"{key}={self._variable(part)}"
+            is_number = _PUBLIC_VALUE.fullmatch(value) and not re.search("(?i)pass|pwd", key)
+            if is_number or _PUBLIC_KEY.fullmatch(key) or found[0] in self.public:
+                return found[0]
+            raise ValueError(
+                f"{name}: its setting {key} may be a secret, and the override file goes into git. "
+                "Give the application that setting in another variable, and deploy that first."
+            )
+
+        return form.sub(rewrite, text)
 
     def _login(self, name: str, value: str, ours: Collection[str], others: Collection[str]) -> str:
         """Rewrite a user, password, port or database's name. Return "" for other variables."""
@@ -88,6 +117,13 @@ class Redirection:
         if is_file:
             return f"/run/secrets/{self.key}_password" if part == "PASSWORD" else ""
         return "" if part == "HOST" else self._variable(part)
+
+
+def _mixed(name: str) -> ValueError:
+    return ValueError(
+        f"{name}: it has the database's address among other text, which may be secret. Give the "
+        "address and the login variables of their own, and deploy that first."
+    )
 
 
 def _part(word: str) -> str:

@@ -59,7 +59,8 @@ class Replacement:
         values = {name: {k: str(v or "") for k, v in one.items()} for name, one in values.items()}
         networks = networks_of(released[self.service].get("networks")).values()
         aliases = [alias for one in networks for alias in as_list(as_mapping(one).get("aliases"))]
-        redirection = Redirection([self.service, *aliases], values.pop(self.service), self.key)
+        hosts, public = [self.service, *aliases], "\n".join(map(_text, application.paths))
+        redirection = Redirection(hosts, values.pop(self.service), self.key, public)
         changes = [
             Change(("services", name, "environment", variable), value, "")
             for name, environment in values.items()
@@ -107,6 +108,10 @@ class Replacement:
             "definition.yml: `files` must be a plain list, and `databases` a block of lines, so "
             f"that this command can add to them. {BY_HAND}"
         )
+
+
+def _text(file: Path) -> str:
+    return file.read_text("utf-8", "replace")
 
 
 def _keys(definition: str) -> dict[str, tuple[yaml.Node, yaml.SequenceNode]]:

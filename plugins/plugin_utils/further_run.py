@@ -9,7 +9,7 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 
 from . import _compat, progress
 
@@ -29,14 +29,20 @@ def check_options() -> None:
         )
 
 
-def run(playbook: str, show: Callable[[str], object], **variables: object) -> bool:
+def run(
+    playbook: str,
+    show: Callable[[str], object],
+    more: Sequence[str] = (),
+    environment: Mapping[str, str] | None = None,
+    **variables: object,
+) -> bool:
     """Pass each line of the playbook's output to `show`, and return whether it succeeded."""
     options = [word for word in sys.argv[1:] if word not in _compat.cli_option("args")]
     command = [sys.executable, "-P", "-m", "ansible", "playbook", f"monsterstack.swarm.{playbook}"]
     settings = {"ANSIBLE_STDOUT_CALLBACK": "monsterstack.swarm.concise", "PYTHONUNBUFFERED": "1"}
     with subprocess.Popen(
-        [*command, *options, "-e", json.dumps(variables)],
-        env=os.environ | settings,
+        [*command, *options, *more, "-e", json.dumps(variables)],
+        env=os.environ | settings | dict(environment or {}),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

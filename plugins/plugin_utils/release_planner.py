@@ -17,7 +17,7 @@ from ..module_utils.model import compose, dialect
 from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.references import REFERENCE
 from ..module_utils.model.schedule import Schedule, ScheduleError, is_cronjob
-from ..module_utils.release import image_configs, outage, pipelines
+from ..module_utils.release import database_move, image_configs, move_record, outage, pipelines
 from ..module_utils.release.codec import decode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest
@@ -69,6 +69,12 @@ class Planner:
             self._expect_file(options.compose_text or "")
         options = replace(options, node_volumes=self._known.get("node_volumes", ()))
         compared, summary = comparison.compare(manager, options, manager, digest_of)
+        if request.purpose is not Purpose.EVALUATE and compared.with_action("new"):
+            moved = move_record.recorded(
+                config.name, manager.get("/configs"), request.state.running
+            )
+            if returning := database_move.returns(config, compared.compose, moved):
+                raise RejectedError("\n".join(returning))
         if lines and not compared.deploy_needed:
             lines.append("Nothing else differs. To go further back, choose one with -e release=N.")
         inspect = Inspect.of(request, compared)

@@ -7,6 +7,8 @@ from __future__ import annotations
 import codecs
 import contextlib
 import errno
+import json
+import os
 import re
 from collections.abc import Collection, Mapping
 from pathlib import Path
@@ -26,6 +28,8 @@ from ..module_utils.model import stack_yaml
 from ..module_utils.model.definition import FILE, FORMER_FILE, VARIABLE, is_stack_file
 
 NO_DEFINITION = Path(__file__).resolve().parents[2] / "playbooks/vars/no_definition.yml"
+# A dry run names the definitions that it would write in this environment variable: {path: draft}.
+PLANNED = "MONSTERSTACK_PLANNED_DEFINITIONS"
 WORD = {"stack": Word("name")}
 
 
@@ -97,6 +101,8 @@ def shared_networks(loader: DataLoader, variables: Mapping[str, Any], templar: T
 
 def content_of(loader: DataLoader, file: str) -> Any:
     """Load a YAML file with templates, which the loader then caches."""
+    if planned := os.environ.get(PLANNED):
+        file = json.loads(planned).get(os.path.realpath(file), file)
     return loader.load_from_file(file, cache="all", unsafe=True, trusted_as_template=True)
 
 

@@ -5,6 +5,7 @@ import subprocess
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import database_copy
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import database_target
 from tests.postgres.swarm import until
 from tests.postgres.test_load import ELSEWHERE, TEXT
 
@@ -28,8 +29,8 @@ CREATE UNLOGGED TABLE sessions AS SELECT 1 AS n;
 """
 
 
-def server(task):
-    variables = [f"{name}={value}" for name, value in task.environment.items()]
+def server(task, **more):
+    variables = [f"{name}={value}" for name, value in (task.environment | more).items()]
     return database_copy.Server(["env", "-i", *variables, *task.enter])
 
 
@@ -43,7 +44,8 @@ def source(stack):
     until(lambda: task.run("pg_isready").returncode == 0)
     server(task).rows("postgres", ELSEWHERE + MORE)
     stack.wait_for_proxy()
-    return server(task)
+    # The service shares an env file with its clients.
+    return server(task, PGHOST="db", PGHOSTADDR="127.0.0.1", PGOPTIONS="-c role=nobody")
 
 
 def copy(stack, source, meanwhile=lambda: None, node="a"):
@@ -95,3 +97,10 @@ def test_a_client_that_stays_connected_fails_the_copy(stack, source):
 def test_a_member_without_the_version_or_an_extension_is_rejected(stack, facts):
     with pytest.raises(database_copy.CopyError, match=r"99|postgis"):
         database_copy.check_target(database_copy.Database("a", **facts), server(stack.member))
+
+
+@pytest.mark.usefixtures("source")
+def test_a_dry_run_predicts_the_images_version_and_extensions(stack):
+    found = database_copy.Target.of(server(stack.member))
+    assert found.version == database_target.VERSION
+    assert sorted(found.extensions) == sorted(database_target.EXTENSIONS)

@@ -21,7 +21,10 @@ LOGIN = "{USER}:{PASSWORD}@{HOST}:{PORT}/{NAME}"
 # Each variable has its old and its new value. None means that it stays.
 CLIENTS = {
     "URL": {
-        "DATABASE_URL": ("postgres://shop:p@ss/w0rd@db/shop?a=$b", f"postgres://{LOGIN}?a=$$b"),
+        "DATABASE_URL": (
+            "postgres://shop:p@ss/w0rd@db/shop?schema=$b",
+            f"postgres://{LOGIN}?schema=$$b",
+        ),
         "ASYNC": ("postgresql+asyncpg://shop:x@db:5433/shop", f"postgresql+asyncpg://{LOGIN}"),
         "OTHER_URL": ("postgres://db:db@db.example.com/db", None),
         "REDIS_URL": ("redis://cache/0", None),
@@ -74,6 +77,31 @@ def test_only_the_old_servers_address_and_login_are_replaced(variables):
     found = redirection.of({name: old for name, (old, _new) in variables.items()})
     expected = {name: new for name, (_old, new) in variables.items() if new}
     assert found == {name: new.replace("{", "${DATABASE_MAIN_") for name, new in expected.items()}
+
+
+SECRETS = {
+    "Java's options": "-Ddb.host=db -Dmail.password=x -Dstripe.key=SECRET",
+    "a URL among options": "-Durl=jdbc:postgresql://db/shop -Dstripe.key=SECRET",
+    "a command line": "serve host=db --token SECRET",
+    "libpq": "host=db sslpassword=SECRET",
+    "a short key password": "host=db sslpassword=1234",
+    ".NET": "Host=db;Certificate Password=SECRET",
+    "a query": "postgres://db/shop?mail.password=SECRET",
+    "a query without a key": "postgres://db/shop?SECRET",
+}
+
+
+@pytest.mark.parametrize("value", SECRETS.values(), ids=SECRETS)
+def test_an_address_beside_other_secrets_is_rejected_without_them(value):
+    with pytest.raises(ValueError, match=r"^OPTS: ") as raised:
+        database_clients.Redirection(["db"], SERVER, "main").of({"OPTS": value})
+    assert "SECRET" not in str(raised.value)
+
+
+def test_a_setting_that_the_compose_file_has_is_kept():
+    url = "postgres://db/shop?pool_mode=session"
+    found = database_clients.Redirection(["db"], SERVER, "main", f"URL: {url}").of({"URL": url})
+    assert found["URL"].endswith("?pool_mode=session")
 
 
 COMPOSE = """
@@ -138,6 +166,7 @@ def test_a_definition_that_cannot_be_extended_is_rejected(keys):
 
 OLD, STOPPED = {"stopped": False}, {"stopped": True}
 NEW = {"stopped": False, "mounts": ["shop_main_url_0a1b"]}
+JOB = NEW | {"mode": "replicatedjob"}
 BEFORE = {"db": OLD, "web": OLD, "worker": OLD, "cache": OLD}
 PROXY = {"postgres-proxy": {"replaced": {"db": "main"}}}
 AFTER = {"web": NEW, "worker": NEW, **PROXY}
@@ -146,13 +175,24 @@ RELEASES = {
     "a new preview": ("new", {}, {}, "no move"),
     "after the move": ("new", AFTER, {}, "no move"),
     "interrupted in the copy": ("new", BEFORE | {"web": STOPPED}, {}, "copies"),
-    "interrupted in a job": ("new", BEFORE | PROXY | {"migrate": NEW}, {}, "copies"),
+    "interrupted in a job": ("new", BEFORE | PROXY | {"migrate": JOB}, {}, "copies"),
     "interrupted later": ("new", AFTER | {"db": STOPPED, "worker": STOPPED}, {}, "completes"),
     "writers on both": ("new", AFTER | {"db": OLD, "worker": OLD}, {}, "rejected"),
     "scale": ("new", BEFORE, {"keep_images": True}, "rejected"),
     "an outdated clone": ("old", AFTER, {}, "rejected"),
     "a rollback": ("old", AFTER, {"recorded": True}, "rejected"),
-    "a forced return": ("old", AFTER, {"force": True}, "no move"),
+    "a forced rebuild of an old tag": ("old", AFTER, {"force": True}, "rejected"),
+    "forced on both": (
+        "new",
+        AFTER | {"db": OLD, "worker": OLD},
+        {"force": True},
+        "rejected",
+    ),
+    "a return on purpose": ("old", AFTER, {"old_database": ["db"]}, "no move"),
+    "another service's return": ("old", AFTER, {"old_database": ["cache"]}, "rejected"),
+    "renamed clients": ("old", PROXY | {"app": NEW}, {}, "rejected"),
+    "no clients": ("old", PROXY, {}, "rejected"),
+    "renamed in an interrupted move": ("old", PROXY | {"db": STOPPED, "app": NEW}, {}, "rejected"),
     "after a failed move": ("old", BEFORE | PROXY, {}, "no move"),
 }
 

@@ -20,7 +20,10 @@ NO_MEMBER = (
 )
 REPLICATION_SECONDS = 600
 # The official image's variables give its superuser. The database's name is the first argument.
+# An env file that it shares with its clients may have their address and options.
 _LOGIN = """
+case "$PGHOST" in /*) ;; *) unset PGHOST;; esac
+unset PGHOSTADDR PGSERVICE PGOPTIONS PGCHANNELBINDING PGREQUIREAUTH PGTARGETSESSIONATTRS
 export PGUSER="${POSTGRES_USER:-postgres}" PGPASSWORD="$POSTGRES_PASSWORD" PGDATABASE="$1"
 [ -z "$POSTGRES_USER_FILE" ] || PGUSER=$(cat "$POSTGRES_USER_FILE")
 [ -z "$POSTGRES_PASSWORD_FILE" ] || PGPASSWORD=$(cat "$POSTGRES_PASSWORD_FILE")
@@ -65,7 +68,10 @@ SELECT json_build_object(
     WHERE setdatabase IN (0, d.oid)))
 FROM pg_database d WHERE datname = current_database();
 """
-_CLIENTS = "pg_stat_activity WHERE datname = current_database() AND client_addr IS NOT NULL"
+_CLIENTS = """
+pg_stat_activity
+WHERE datname = current_database() AND client_addr IS NOT NULL AND pid <> pg_backend_pid()
+"""
 # A health check's connection is shorter than this.
 _LASTING = "backend_start < now() - interval '3 seconds'"
 
@@ -153,18 +159,36 @@ def choose(databases: Sequence[Database]) -> Database:
     return chosen
 
 
+@dataclass(frozen=True)
+class Target:
+    """The major version and the available extensions of the stack postgres."""
+
+    version: int
+    extensions: Sequence[str]
+
+    @classmethod
+    def of(cls, member: Server) -> Target:
+        script = f"SELECT {_VERSION}; SELECT name FROM pg_available_extensions;"
+        version, *available = member.rows("postgres", script)
+        return cls(int(version), available)
+
+    def check(self, database: Database) -> None:
+        """Raise CopyError unless it has the database's version and extensions."""
+        if database.version > self.version:
+            raise CopyError(
+                f"it runs PostgreSQL {database.version}, and the stack postgres only "
+                f"{self.version}. {BY_HAND}"
+            )
+        if missing := sorted(set(database.extensions) - set(self.extensions)):
+            raise CopyError(
+                f"the stack postgres lacks its extensions {', '.join(missing)}. Add their "
+                'packages: "Settings" in docs/postgres.md.'
+            )
+
+
 def check_target(database: Database, member: Server) -> None:
     """Raise CopyError unless the member has the database's version and extensions."""
-    script = f"SELECT {_VERSION}; SELECT name FROM pg_available_extensions;"
-    version, *available = member.rows("postgres", script)
-    if database.version > int(version):
-        text = f"it runs PostgreSQL {database.version}, and the stack postgres only {version}"
-        raise CopyError(f"{text}. {BY_HAND}")
-    if missing := sorted(set(database.extensions) - set(available)):
-        raise CopyError(
-            f"the stack postgres lacks its extensions {', '.join(missing)}. Add their packages: "
-            '"Settings" in docs/postgres.md.'
-        )
+    Target.of(member).check(database)
 
 
 def copy(

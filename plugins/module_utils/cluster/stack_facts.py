@@ -15,7 +15,7 @@ from ..engine import host, lock, owners
 from ..engine.client import Engine, stack_filter
 from ..model import run_labels, schedule
 from ..model.api import Api
-from ..release import history, standby
+from ..release import history, move_record, standby
 from ..release.ports import published
 from ..release.services import standing
 from ..release.stored import read_records
@@ -36,11 +36,13 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
         by_stack.setdefault(stack, []).append(entry)
     edge = EdgeState.read(services, secrets)
     projects = owners.read_owners(engine.get("/configs", filters=owners.FILTER))
+    pages = move_record.stacks_with_page(services)
     protections = read_protections(services, secrets)
     points = [asdict(one) for one in single_points.find(services, tasks, nodes)]
     return {
         **({"single_points": points} if points else {}),
         **({"stack_protections": protections} if protections else {}),
+        **({"move_pages": pages} if pages else {}),
         **({"edge": asdict(edge)} if edge else {}),
         **({"owners": projects} if projects else {}),
         "stacks": service_facts(services),

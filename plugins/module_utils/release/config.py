@@ -44,6 +44,7 @@ class StackConfig:
     nodes: dict[str, str] = field(default_factory=dict)
     keep_images: bool = False
     force: bool = False
+    old_database: list[str] = field(default_factory=list)  # replaced services that may return
 
     # The rollout.
     hooks: dict[str, str] = field(default_factory=dict)
@@ -53,6 +54,7 @@ class StackConfig:
     serial: int = 0
     defer: bool = True
     kept: dict[str, Any] = field(default_factory=dict)  # the Plan of cluster/keep_plan.py
+    has_move_page: bool = False  # the maintenance page of a database's move is on
 
     # The record.
     scale: dict[str, dict[str, int]] = field(default_factory=dict)

@@ -57,7 +57,7 @@ def due(stack: str, document: Api, running: Running) -> list[Move]:
             if f"{key}_url" in map(source_of, as_list(body.get("secrets")))
         ]
         writers = sorted(set(users) & set(running))
-        is_switched = service in _switched(stack, document, running)
+        is_switched = service in switched(stack, running)
         moves.append(Move(service, database, writers, is_switched))
     return moves
 
@@ -66,27 +66,32 @@ def _uses(service: Api, database: str) -> bool:
     return any(name.startswith(f"{database}_url_") for name in service.get("mounts", ()))
 
 
-def _switched(stack: str, document: Api, running: Running) -> dict[str, str]:
-    """Return the databases that services use already, by the service that each has replaced."""
-    # The document has no jobs. One that was left behind has only changed a copy that nobody uses.
-    services = [running[name] for name in as_mapping(document.get("services")) if name in running]
+def switched(stack: str, running: Running) -> dict[str, str]:
+    """Return the databases that have taken over, by the service that each has replaced."""
+    # A job that was left behind has only changed a copy that nobody uses.
+    users = [one for one in running.values() if not one.get("mode", "").endswith("job")]
     return {
         service: full_name(stack, key)
         for service, key in running.get(PROXY, {}).get("replaced", {}).items()
-        if any(_uses(one, full_name(stack, key)) for one in services)
+        if service not in running or any(_uses(one, full_name(stack, key)) for one in users)
     }
+
+
+def returns(config: StackConfig, document: Api, moved: Mapping[str, str]) -> list[str]:
+    """Reject each service of a stack file that a database has replaced, unless it was asked for."""
+    return [
+        f"{service}: its data has moved into the database {database}, and this release would "
+        "return to the outdated volume. Pull the commit with that move, or choose a later release. "
+        'To go back on purpose, see "Move in from a container" in docs/postgres.md.'
+        for service, database in moved.items()
+        if service in as_mapping(document.get("services")) and service not in config.old_database
+    ]
 
 
 def rejections(config: StackConfig, document: Api, running: Running) -> list[str]:
     """Reject a return to a database that has moved, and a move that the run cannot make."""
     stack = config.name
-    found = [
-        f"{service}: its data has moved into the database {database}, and this release would "
-        "return to the outdated volume. Pull the commit with that move, or choose a later release. "
-        'To go back on purpose, see "Move in from a container" in docs/postgres.md.'
-        for service, database in _switched(stack, document, running).items()
-        if service in as_mapping(document.get("services")) and not config.force
-    ]
+    found = returns(config, document, switched(stack, running))
     moves = due(stack, document, running)
     names = ", ".join(move.service for move in moves)
     if moves and (config.recorded or config.keep_images):
@@ -96,7 +101,7 @@ def rejections(config: StackConfig, document: Api, running: Running) -> list[str
         )
     elif len(moves) > 1:
         found.append(f"{names}: a release moves one database. Release each move's commit in turn.")
-    for move in (one for one in moves if one.is_switched and not config.force):
+    for move in (one for one in moves if one.is_switched):
         behind = [name for name in move.writers if not _uses(running[name], move.database)]
         if started := [name for name in behind if not running[name]["stopped"]]:
             found.append(

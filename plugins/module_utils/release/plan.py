@@ -152,7 +152,7 @@ class ReleasePlan:
         """Return the plan. While a needed `lint` is missing, the plan stages nothing."""
         config, needed = request.config, comparison.deploy_needed
         changes = needed or (not comparison.stands and bool(request.missing_secrets))
-        is_tidy = comparison.stands or not request.old_secrets
+        is_tidy = (comparison.stands or not request.old_secrets) and not config.has_move_page
         rejections = _rejections(request, comparison)
         if lint and outage:
             lint = replace(

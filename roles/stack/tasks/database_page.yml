@@ -13,14 +13,14 @@
     replicas: 0
     endpoint_mode: vip
     networks: [edge]
-    labels: "{{ stack_plan.request.config.cluster.routes | monsterstack.swarm.maintenance_page(stack_plan.work.stack)
+    labels: "{{ stack_plan.request.config.cluster.routes | default({}, true) | monsterstack.swarm.maintenance_page(stack_plan.work.stack)
       | combine({'monsterstack.swarm.database-move': 'true'}) }}"
     state: "{{ __stack_page_state }}"
   register: __stack_page_set
   when:
-    - stack_plan.request.config.cluster.routes | default({}) is truthy
+    - __stack_page.exists or stack_plan.request.config.cluster.routes | default({}) is truthy
     - not __stack_page.exists or 'monsterstack.swarm.database-move' in __stack_page.service.Spec.Labels
 
 - name: Database page | Wait until the edge has read the routes
   ansible.builtin.wait_for:
-    timeout: "{{ stack_plan.request.config.cluster.edge.refresh_seconds + 2 if __stack_page_set is changed else 0 }}"
+    timeout: "{{ stack_plan.request.config.cluster.edge.refresh_seconds | default(0) + 2 if __stack_page_set is changed else 0 }}"

@@ -97,7 +97,7 @@
   always:
     - name: End the move of a database
       ansible.builtin.include_tasks: database_end.yml
-      when: __stack_database is truthy
+      when: __stack_database is truthy or stack_plan.request.config.has_move_page
 
     - name: Run the hook after the release
       ansible.builtin.include_tasks: hook.yml

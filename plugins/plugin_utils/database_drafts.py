@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Let a further run read the files of a database's move, which a dry run does not write."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+
+from ..module_utils.checks.stacks import LIST
+from .stack_files import PLANNED
+
+
+@dataclass(frozen=True)
+class Drafts:
+    """The further run's options and environment."""
+
+    options: list[str]
+    environment: dict[str, str]
+
+
+def write(
+    folder: Path, files: Mapping[Path, str], definition: Path, sources: Sequence[str]
+) -> Drafts:
+    """Write the planned `files` into a scratch folder. `sources` are the run's inventories."""
+    overlay = folder / "inventory"
+    (overlay / "group_vars").mkdir(parents=True)
+    (overlay / "hosts.yml").write_text("managers: {}\n")
+    draft, text = folder / definition.name, files.get(definition, "")
+    for path, content in files.items():
+        if path.parent != definition.parent:
+            # Only the list changes in its file, whose other variables must keep their precedence.
+            top = yaml.compose(content)
+            top.value = [pair for pair in top.value if pair[0].value == LIST] or top.value
+            group = "all" if top.value[0][0].value == LIST else "managers"
+            (overlay / f"group_vars/{group}.yml").write_text(yaml.serialize(top), "utf-8")
+        elif path != definition:
+            (folder / path.name).write_text(content, "utf-8")
+            text = text.replace(json.dumps(path.name), json.dumps(str(folder / path.name)))
+    draft.write_text(text, "utf-8")
+    planned = {PLANNED: json.dumps({os.path.realpath(definition): str(draft)})} if text else {}
+    return Drafts([f"--inventory={source}" for source in (*sources, overlay)], planned)
