@@ -28,13 +28,12 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.transient import retried
 from ..module_utils.release import move_record
-from ..module_utils.release.history import running_state
 
 
 def record(engine: Engine, stack: str) -> bool:
     configs = engine.get("/configs")
-    running = running_state(engine.get("/services", filters=stack_filter(stack)), stack)
-    return move_record.store(engine, stack, configs, move_record.current(stack, configs, running))
+    services = engine.get("/services", filters=stack_filter(stack))
+    return move_record.store(engine, stack, configs, move_record.current(stack, configs, services))
 
 
 def main() -> None:

@@ -154,7 +154,6 @@ from ..module_utils.model.api import Api
 from ..module_utils.model.run_labels import RUN_STACK, labels_of
 from ..module_utils.model.task_presence import still_there
 from ..module_utils.release import move_record, stored
-from ..module_utils.release.history import running_state
 
 PAUSE = 0.25  # seconds between two attempts
 # The engine responds with these HTTP statuses while an object is in use.
@@ -279,7 +278,7 @@ def record_moves(engine: Engine, stack: str, services: list[Api], keeps_volumes:
     """Record the moved databases while their outdated volumes stay."""
     configs = engine.get("/configs")
     own = [one for one in services if STACK_LABEL in labels_of(one)]
-    moved = move_record.current(stack, configs, running_state(own, stack)) if keeps_volumes else {}
+    moved = move_record.current(stack, configs, own) if keeps_volumes else {}
     move_record.store(engine, stack, configs, moved)
 
 

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from .api import Api
+
 # The service's name follows. The label's value is the key under `databases`.
 LABEL = "monsterstack.swarm.replaces."
 
@@ -13,3 +15,23 @@ LABEL = "monsterstack.swarm.replaces."
 def replaced_in(labels: Mapping[str, str]) -> dict[str, str]:
     """Return the databases' keys by the name of the replaced service."""
     return {name.removeprefix(LABEL): key for name, key in labels.items() if name.startswith(LABEL)}
+
+
+def uses(service: Api, database: str) -> bool:
+    return any(name.startswith(f"{database}_url_") for name in service.get("mounts", ()))
+
+
+def switched(stack: str, running: Mapping[str, Api]) -> dict[str, str]:
+    """Return the databases that have taken over, by the service that each has replaced.
+
+    `running` has each service's mode, mounts and replaced, as in history.running_state.
+    """
+    # A job that was left behind has only changed a copy that nobody uses.
+    users = [one for one in running.values() if not one.get("mode", "").endswith("job")]
+    keys = {name: key for one in users for name, key in one.get("replaced", {}).items()}
+    databases = {service: f"{stack}_{key}" for service, key in keys.items()}
+    return {
+        service: database
+        for service, database in databases.items()
+        if service not in running or any(uses(one, database) for one in users)
+    }

@@ -15,7 +15,7 @@ from ..model.api import Api
 from ..model.databases import full_name
 from ..model.postgres_proxy import PROXY
 from ..model.relay import labels_of
-from ..model.replaced import replaced_in
+from ..model.replaced import replaced_in, switched, uses
 from ..model.stack_schema import as_list, as_mapping, source_of
 from .config import StackConfig
 
@@ -62,21 +62,6 @@ def due(stack: str, document: Api, running: Running) -> list[Move]:
     return moves
 
 
-def _uses(service: Api, database: str) -> bool:
-    return any(name.startswith(f"{database}_url_") for name in service.get("mounts", ()))
-
-
-def switched(stack: str, running: Running) -> dict[str, str]:
-    """Return the databases that have taken over, by the service that each has replaced."""
-    # A job that was left behind has only changed a copy that nobody uses.
-    users = [one for one in running.values() if not one.get("mode", "").endswith("job")]
-    return {
-        service: full_name(stack, key)
-        for service, key in running.get(PROXY, {}).get("replaced", {}).items()
-        if service not in running or any(_uses(one, full_name(stack, key)) for one in users)
-    }
-
-
 def returns(config: StackConfig, document: Api, moved: Mapping[str, str]) -> list[str]:
     """Reject each service of a stack file that a database has replaced, unless it was asked for."""
     return [
@@ -102,7 +87,7 @@ def rejections(config: StackConfig, document: Api, running: Running) -> list[str
     elif len(moves) > 1:
         found.append(f"{names}: a release moves one database. Release each move's commit in turn.")
     for move in (one for one in moves if one.is_switched):
-        behind = [name for name in move.writers if not _uses(running[name], move.database)]
+        behind = [name for name in move.writers if not uses(running[name], move.database)]
         if started := [name for name in behind if not running[name]["stopped"]]:
             found.append(
                 f"{', '.join(started)}: started on {move.service} after an interrupted move, while "

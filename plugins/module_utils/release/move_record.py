@@ -7,14 +7,14 @@ The record is a config without the stack's label, so it outlasts a teardown as t
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 
 from ..engine import specs
 from ..engine.client import Engine
 from ..model.api import Api
-from ..model.replaced import LABEL, replaced_in
+from ..model.modes import mode_name
+from ..model.replaced import LABEL, replaced_in, switched
 from ..model.run_labels import labels_of
-from .database_move import Running, switched
 
 PAGE_LABEL = "monsterstack.swarm.database-move"  # roles/stack/tasks/database_page.yml sets it
 _DATA = "Cg=="  # a line break, because a config cannot be empty
@@ -33,16 +33,27 @@ def _find(stack: str, configs: Iterable[Api]) -> Api | None:
     return next((one for one in configs if one["Spec"].get("Name") == _name(stack)), None)
 
 
-def recorded(stack: str, configs: Iterable[Api], running: Running) -> dict[str, str]:
+def recorded(stack: str, configs: Iterable[Api], running: Container[str]) -> dict[str, str]:
     """Return the databases by replaced service. One that runs again has returned on purpose."""
     record = _find(stack, configs)
     moved = replaced_in(labels_of(record)) if record else {}
     return {service: database for service, database in moved.items() if service not in running}
 
 
-def current(stack: str, configs: Iterable[Api], running: Running) -> dict[str, str]:
+def current(stack: str, configs: Iterable[Api], services: Iterable[Api]) -> dict[str, str]:
     """Return what the record must say, given the stack's services."""
+    running = {one["Spec"]["Name"].removeprefix(f"{stack}_"): _state(one) for one in services}
     return recorded(stack, configs, running) | switched(stack, running)
+
+
+def _state(service: Api) -> Api:
+    """history.running_state has these too, but would triple what a teardown ships."""
+    container = (service["Spec"].get("TaskTemplate") or {}).get("ContainerSpec") or {}
+    return {
+        "mode": mode_name(service["Spec"]).lower(),
+        "mounts": [one["SecretName"] for one in container.get("Secrets") or ()],
+        "replaced": replaced_in(labels_of(service)),
+    }
 
 
 def store(engine: Engine, stack: str, configs: Iterable[Api], moved: Mapping[str, str]) -> bool:
