@@ -16,6 +16,7 @@
     - name: Gather facts
       monsterstack.swarm.host_info:
         services: true
+        scan_within: 15
       register: survey_host
 
     - name: Read the swarm from every manager

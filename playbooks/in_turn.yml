@@ -8,6 +8,11 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        nodes: "{{ groups['wants_turn'] }}"
+      run_once: true
+
     - name: Order the nodes
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey

@@ -20,6 +20,11 @@
     __removed: "{% for one in survey_plan.remove %}{{ one.name }} ({{ one.called }}, node {{ one.id }}){{ '' if loop.last else ', ' }}{% else
       %}{{ __run.named_nodes | join(', ') }}{% endfor %}"
     __alive: "{{ survey_plan.remove | selectattr('alive') }}"
+  pre_tasks:
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        nodes: "{{ __run.named_nodes }}"
+        accepted: "{{ data | default('') == 'lost' }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true

@@ -14,6 +14,12 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   pre_tasks:
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        stack: "{{ __stack }}"
+        services: "{{ [service] if service is defined else omit }}"
+        jobs: "{{ service is defined }}"
+
     - name: Announce the downtime
       monsterstack.swarm._downtime:
         interruption: restart

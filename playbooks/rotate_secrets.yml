@@ -16,6 +16,11 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
+  pre_tasks:
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        stack: "{{ __stack }}"
+        secrets: "{{ __inputs.renewable | list }}"
   roles:
     # A run that may not release makes no new values either.
     - role: monsterstack.swarm.guard

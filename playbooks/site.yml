@@ -58,6 +58,18 @@
       when: survey_host.left_out is defined
       tags: [always]
 
+    # A drain, or another label or role, makes Swarm move tasks.
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        node_changes:
+          specs: "{{ __cluster.specs }}"
+          purge_labels: "{{ swarm_purge_labels | default(false) | bool }}"
+          protected: "{{ survey_plan.data_labels | default([]) }}"
+          managers: "{{ __managers }}"
+      run_once: true
+      when: survey_plan.exists
+      tags: [swarm]
+
     # First, so that an interrupted run leaves no credentials that name a cluster that is gone.
     - name: Prepare the credentials folder for a new cluster
       ansible.builtin.file:

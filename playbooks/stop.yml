@@ -12,6 +12,12 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
+  pre_tasks:
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        stack: "{{ __stack }}"
+        services: "{{ __run.services or omit }}"
+        jobs: false
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

@@ -20,6 +20,11 @@
       keep_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
       # A node that was down during an earlier teardown still has that stack's images.
       built: "{{ __nodes | map('extract', hostvars, ['survey_host', 'sources']) | select('defined') | combine | list }}"
+  pre_tasks:
+    - name: Protect the data outside volumes
+      monsterstack.swarm._container_data:
+        stack: "{{ omit if swarm | default(false) | bool else __stack }}"
+        accepted: "{{ volumes | default(false) | bool }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

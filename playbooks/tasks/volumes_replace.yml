@@ -1,5 +1,10 @@
 ---
 # For volume_restore.yml and volume_import.yml. __own is this host's part of __plan, and __unpacked has its tar files.
+- name: Protect the data outside volumes
+  monsterstack.swarm._container_data:
+    services: "{{ __plan.stop }}"
+  run_once: true
+
 - name: Send the tar files to their nodes
   when: __own | selectattr('file') | length > 0 and not ansible_check_mode
   block:

@@ -17,7 +17,7 @@ from ..module_utils.model import objects
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.passwords import as_variables
-from ..module_utils.release import waiting
+from ..module_utils.release import database_move, waiting
 from ..module_utils.release.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
@@ -33,6 +33,7 @@ from ..module_utils.release.plan import (
 )
 from ..plugin_utils import lint_report, node_cache, printing
 from ..plugin_utils.advice import as_typed
+from ..plugin_utils.container_data import ContainerData
 from ..plugin_utils.documents import complete_stack
 from ..plugin_utils.edge_secrets import with_host_names
 from ..plugin_utils.release_inputs import RoleInputs
@@ -176,6 +177,11 @@ class ActionModule(StackAction):
         else:
             planned = planner.plan(_plain(text), self._digest_of)
         plan, releases = planned.plan, request.purpose is Purpose.RELEASE
+        at_risk: dict[str, Any] = {}
+        if releases and planned.lint and not plan.rejections:
+            at_risk = self._protect_data(request, planned.comparison, manager)
+        if at_risk.get("failed"):
+            return at_risk
         call = self._stage_call(
             request, planned.comparison, plan.prepare.staged, plan.prepare.steps
         )
@@ -195,7 +201,16 @@ class ActionModule(StackAction):
         found = _plain(planned.summary | encode(planned.comparison))
         found |= {"routes_before": self._routes_before} if self._routes_before else {}
         found["environment"] = node_cache.environment(self)
-        return _result({**earlier, **found}, request, plan, changed)
+        return _result({**earlier, **found, **at_risk}, request, plan, changed)
+
+    def _protect_data(
+        self, request: ReleaseRequest, compared: Comparison, manager: RemoteManager
+    ) -> dict[str, Any]:
+        """Report the data in the replaced tasks' containers. The result may be a failure."""
+        stack, data = request.config.name, ContainerData(self, self.variables)
+        data.use_rules(stack, request.config.lint_rules)
+        moves = database_move.due(stack, compared.compose, request.state.running)
+        return data.protect(data.replaced_by(stack, compared, manager, [m.service for m in moves]))
 
     def _call_module(self, **call: Any) -> dict[str, Any]:
         result = self.call(call=call)

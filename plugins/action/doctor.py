@@ -17,6 +17,7 @@ from ..module_utils.model.ports import DATA_PORT
 from ..module_utils.watch import diagnosis, newer_images, postgres, status, updates
 from ..module_utils.watch.diagnosis_case import Case, Joined
 from ..plugin_utils import deprecated, node_loss, printing, reports
+from ..plugin_utils.container_data import ContainerData
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.skip_checks import skip_checks
 from ..plugin_utils.stack_files import listed_names
@@ -105,6 +106,7 @@ class ActionModule(ControllerAction):
         newest = task_vars.get(status.NEWEST, {}).get("images", ())
         newer = newer_images.findings((newer_images.KeptImage(**one) for one in kept), newest)
         case = replace(case, newer_images=list(newer))
+        case = replace(case, container_data=ContainerData(self, task_vars).diagnose())
         paths = args["paths"]
         if paths:
             mtu = swarm_mtu(hostvars, [host.name for host in hosts])

@@ -42,6 +42,19 @@ options:
         has not ended by then.
     type: int
     default: 0
+  scan_within:
+    description:
+      - Spend up to so many seconds on finding the data that tasks wrote outside their volumes. The
+        scan runs beside the other work.
+    type: float
+    default: 0
+    version_added: 1.2.0
+  scan_stacks:
+    description: The stacks whose tasks are scanned. Default is all tasks.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   envelope_key:
     description: Hides a manager's responses from Ansible's logs. Filled in by the action plugin.
     type: str
@@ -335,6 +348,12 @@ backups:
     - Null without scheduled backups.
   returned: always
   type: dict
+container_writes:
+  description: The tasks that have data outside their volumes, or whose scan is incomplete.
+  returned: if O(scan_within) finds any
+  type: list
+  elements: dict
+  version_added: 1.2.0
 protections:
   description: The C(value) of each protective setting that is in force, and C(since) when.
   returned: always
@@ -427,6 +446,8 @@ import os
 import platform
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -450,7 +471,8 @@ from ..module_utils.engine import (
     system,
     workarounds,
 )
-from ..module_utils.engine.client import ENGINE_OPTIONS
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
+from ..module_utils.engine.container_writes import Scanner
 from ..module_utils.engine.system import free_bytes, read
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.model.ports import FIREWALL_TABLE
@@ -604,6 +626,15 @@ def logged_in() -> list[str]:
     return sorted(logins) if isinstance(logins, dict) else []
 
 
+def container_writes(params: dict[str, Any]) -> dict[str, Any]:
+    """Return the fact of that name, or nothing without findings."""
+    if not (seconds := params["scan_within"]):
+        return {}
+    engine = Engine(params["docker_host"], timeout=10, within=seconds + 20)
+    found = Scanner.of(engine).tasks(seconds, params["scan_stacks"])
+    return {"container_writes": list(map(asdict, found))} if found else {}
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -611,12 +642,15 @@ def main() -> None:
             "releases": {"type": "list", "elements": "str", "default": []},
             "member_within": {"type": "int", "default": 0},
             "cloud_init_within": {"type": "int", "default": 0},
+            "scan_within": {"type": "float", "default": 0},
+            "scan_stacks": {"type": "list", "elements": "str", "default": []},
             "envelope_key": {"type": "str", "no_log": True},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
     )
     wait_until(lambda: not system.cloud_init_runs(), module.params["cloud_init_within"], 2)
+    scan = ThreadPoolExecutor(1).submit(container_writes, module.params)
     wait = module.params["member_within"]
     engine = wait_for_membership(module, wait) if wait else read_engine(module)
     if "recording" in engine:
@@ -681,6 +715,7 @@ def main() -> None:
         hosts_templates={template: host_parsers.parse_hosts(text)}
         if (text := read(template))
         else {},
+        **scan.result(),
         time_epoch=time.time(),
         **engine,
     )

@@ -13,6 +13,7 @@ from typing import Any
 
 DISPOSABLE = "monsterstack.swarm.disposable"
 DATABASE_RULE, DATA_RULE = "container-database", "container-data"
+LOST_LATER = "which no backup has, and which the next deploy, restart or crash deletes"
 
 
 @dataclass(frozen=True)
@@ -86,12 +87,17 @@ def describe(found: Written, complete: bool = True) -> str:
     return f"{least}{found.files} file{'s' * (found.files != 1)} ({amount}) in {found.path}"
 
 
-def remedy(task: TaskWrites, found: Written) -> str:
-    """Return how to keep the data, and how to declare it disposable."""
+def remedy(task: TaskWrites, found: Written, as_playbook: bool = False) -> str:
+    """Return how to declare the data disposable, and how to keep it."""
     service = task.service.removeprefix(f"{task.stack}_")
-    path = found.path if found.among_sources else found.folder
-    command = f"volume keep {shlex.quote(path)} --service {service} --stack {task.stack}"
-    keep = f"run: monsterstack {command}" if task.stack else "copy it into a volume."
+    path = shlex.quote(found.path if found.among_sources else found.folder)
+    command = f"monsterstack volume keep {path} --service {service} --stack {task.stack}"
+    if as_playbook:
+        command = "ansible-playbook playbooks/volume_keep.yml"
+        command += f" -e stack={task.stack} -e service={service}"
+        # Ansible splits a value at its spaces. Without a path, the playbook keeps all findings.
+        command += f" -e path={path}" * path.startswith("/")
+    keep = f"run: {command}" if task.stack else "copy it into a volume."
     return (
         f"If it may be lost, add {found.path} to the label {DISPOSABLE} under the service's "
         f"'labels'. To keep it, {keep}"

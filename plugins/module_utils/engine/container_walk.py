@@ -28,6 +28,8 @@ from .container_layers import START_SECONDS, Layers, seconds_of
 GRACE_SECONDS = 3
 # This limit bounds the memory of a walk.
 MOST_ENTRIES = 250_000
+# So many folders and files are read however slow the node is.
+LEAST_STEPS = 500
 # So many files of each folder are read before the rest of any folder.
 FIRST_FILES = 16
 
@@ -73,7 +75,7 @@ class Walk:
         # The databases by path, each with its format and the time of its last change.
         self.databases: dict[str, tuple[database_headers.Format, float, int]] = {}
         self.temporary: set[str] = set()
-        self.entries, self.complete = 0, True
+        self.entries, self.steps, self.complete = 0, 0, True
         self.lower_with = cache(self._lower_with)
         self.image_names = cache(self._image_names)
 
@@ -98,7 +100,7 @@ class Walk:
         self.complete = self.complete and not (folders or rest)
 
     def _has_time(self) -> bool:
-        return time.monotonic() < self.end
+        return self.steps < LEAST_STEPS or time.monotonic() < self.end
 
     def _on_host(self, path: str) -> str:
         return self.layers.upper + path[len(self.top) :]
@@ -106,6 +108,7 @@ class Walk:
     def _list(self, folder: str, folders: deque[str], temporary: deque[str]) -> list[str]:
         """Queue a folder's subfolders, and return the names of its regular files."""
         names, is_temporary = [], folder in self.temporary
+        self.steps += 1
         with (
             suppress(FileNotFoundError, NotADirectoryError),
             os.scandir(self._on_host(folder) or "/") as entries,
@@ -136,6 +139,7 @@ class Walk:
             if not (number % 64 or self._has_time()):
                 self.complete = self.complete and is_temporary
                 return
+            self.steps += 1
             path, file = f"{folder}/{name}", f"{on_host}/{name}"
             if path in self.mounts or (self.disposable and is_under(path, self.disposable)):
                 continue

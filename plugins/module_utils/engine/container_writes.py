@@ -22,6 +22,8 @@ from .container_data import (
     DATABASE_RULE,
     TaskWrites,
     Written,
+    disposable_paths,
+    is_under,
 )
 from .container_layers import START_SECONDS, Layers, seconds_of
 from .container_walk import GRACE_SECONDS, Walk, findings
@@ -32,7 +34,7 @@ TASK, TASK_NAME = "com.docker.swarm.task.id", "com.docker.swarm.task.name"
 MOST_FINDINGS = 12
 EVICTS = re.compile(r"maxmemory-policy[ =]+allkeys")
 
-# Returns the engine's parsed response to a GET request, or None if there is none.
+# Returns the engine's parsed response to a GET request.
 Get = Callable[[str], Any]
 
 
@@ -49,9 +51,21 @@ def _trees(container: Mapping[str, Any]) -> list[tuple[Layers | None, str]]:
 class Scanner:
     """Scans containers of this node, as root."""
 
-    def __init__(self, get: Get) -> None:
-        self._get = get
+    def __init__(self, request: Get) -> None:
+        self._request = request
         self._processes = cache(container_layers.processes)
+
+    @classmethod
+    def of(cls, engine: Any) -> Scanner:
+        """Return the scanner for a client.Engine, which the backup program does not have."""
+        return cls(engine.get)
+
+    def _get(self, path: str) -> Any:
+        """Return None for the client's errors: the engine may be stopped, or be no manager."""
+        try:
+            return self._request(path)
+        except Exception:
+            return None
 
     def tasks(self, seconds: float, stacks: Sequence[str] = ()) -> list[TaskWrites]:
         """Return the running tasks that have data or an incomplete scan, of these stacks or all."""
@@ -100,6 +114,10 @@ class Scanner:
             earliest = walk.started + GRACE_SECONDS
             if findings(walk, walk.started, earliest, is_cache):
                 found += findings(walk, *self._start_ended(container, walk.started), is_cache)
+        if found and labels.get(SERVICE):
+            spec = (self._get(f"/services/{labels[SERVICE]}") or {}).get("Spec") or {}
+            disposable = disposable_paths(spec.get("Labels") or {})
+            found = [one for one in found if not is_under(one.path, disposable)]
         found.sort(key=lambda one: (not one.database, -one.size, one.path))
         slot = labels.get(TASK_NAME, "..").rsplit(".", 2)[-2]
         return TaskWrites(

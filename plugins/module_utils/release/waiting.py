@@ -9,6 +9,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..engine import host
+from ..engine.container_data import disposable_paths
 from ..model import deferrals, relay
 from ..model.api import Api
 from ..model.dialect_images import is_old_check
@@ -34,16 +35,19 @@ def is_old_relay(labels: Mapping[str, str], environment: object, command: object
 
 
 def service_facts(listed: Collection[Api]) -> dict[str, Any]:
-    """Return host.summarise_services, with the keys that `services` reads."""
+    """Return host.summarise_services, with the keys that `services` and container data need."""
     stacks = host.summarise_services(listed)
     for spec in (service["Spec"] for service in listed):
         labels = spec.get("Labels") or {}
         if stack := labels.get(host.STACK_LABEL):
             container = (spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}
+            rules = ((spec.get("TaskTemplate") or {}).get("Placement") or {}).get("Constraints")
+            protected = {"disposable": disposable_paths(labels), "constraints": rules}
             stacks[stack]["services"][spec["Name"].removeprefix(f"{stack}_")] |= {
                 "deferred": labels.get(deferrals.LABEL, "").split(),
                 "old_relay": is_old_relay(labels, container.get("Env"), container.get("Args")),
                 "old_check": is_old_check((container.get("Healthcheck") or {}).get("Test") or ()),
+                **{key: value for key, value in protected.items() if value},
             }
     return stacks
 

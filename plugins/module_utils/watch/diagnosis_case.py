@@ -52,6 +52,7 @@ class Case:
     postgres: Sequence[Finding] = ()
     newer_images: Sequence[Finding] = ()
     stacks: Sequence[str] = ()  # the inventory's list
+    container_data: Sequence[Finding] = ()
 
     @property
     def encrypted(self) -> bool:

@@ -79,6 +79,8 @@ class RunResult:
     drift: list[dict[str, Any]] | None = None
     # The responses of all routes, as swarm_info lists them; None if they were not requested.
     routes: list[dict[str, Any]] | None = None
+    # The data outside volumes that the run would have deleted, or has.
+    container_data: list[dict[str, Any]] = field(default_factory=list)
     # The index in `releases` of each stack's release in progress.
     _places: dict[str, int] = field(default_factory=dict)
 
@@ -86,6 +88,7 @@ class RunResult:
         self, module: str, host: str, args: Mapping[str, Any], answer: Mapping[str, Any]
     ) -> None:
         """Collect a task's result. `module` is the last part of the module's name."""
+        self.container_data += map(dict, answer.get("container_data", ()))
         if module == "_release_plan" and "work" in answer:
             plan = answer["work"]
             self._places.pop(plan["stack"], None)
@@ -125,6 +128,7 @@ class RunResult:
             "unreachable": list(dict.fromkeys([*self.left_out, *unreachable])),
             "releases": [asdict(release) for release in self.releases],
             "probes": [asdict(probe) for probe in self.probes],
+            **({"container_data": self.container_data} if self.container_data else {}),
             **({} if self.drift is None else {"drift": self.drift}),
             **({} if self.routes is None else {"routes": self.routes}),
         }

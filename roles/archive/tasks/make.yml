@@ -18,6 +18,12 @@
   register: archive_plan
   run_once: true
 
+# The tasks of a stopped engine are replaced.
+- name: Make | Protect the data outside volumes
+  monsterstack.swarm._container_data:
+    nodes: ["{{ archive_plan.copied_from }}"]
+  run_once: true
+
 - name: Make | Announce the downtime
   monsterstack.swarm._downtime:
     interruption: engine

@@ -42,6 +42,12 @@
       {% endif %}
   changed_when: ansible_check_mode and __stack_move.needed
 
+- name: Move | Protect the data outside volumes
+  monsterstack.swarm._container_data:
+    stack: "{{ stack_name }}"
+    services: "{{ __stack_move.services }}"
+  when: __stack_move.needed
+
 - name: Move | Copy the data
   ansible.builtin.include_tasks: move_copy.yml
   when: __stack_move.copies | length > 0 and not ansible_check_mode

@@ -1,0 +1,59 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _container_data
+short_description: "[PRIVATE] Protect the data in the containers of tasks that are about to end"
+description:
+  - Fails, asks or warns, as the key C(lint) of each task's stack says. The options select the
+    tasks, and a task must meet all that are given.
+  - Runs on the controller, and reads the nodes' facts from preflight.
+extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
+options:
+  stack:
+    description: The tasks' stack.
+    type: str
+  services:
+    description: Their services, by full name, or with O(stack) also by short name.
+    type: list
+    elements: str
+  secrets:
+    description: Short names of secrets, one of which they mount.
+    type: list
+    elements: str
+  nodes:
+    description: Their hosts in the inventory.
+    type: list
+    elements: str
+  node_changes:
+    description:
+      - They must leave a node that gets these C(specs), as M(monsterstack.swarm.swarm_nodes) sets
+        them with C(purge_labels) and C(protected), or that joins or leaves the C(managers).
+    type: dict
+  jobs:
+    description: Whether the tasks of jobs count.
+    type: bool
+    default: true
+  copied:
+    description: The paths that the caller has copied, by the service's short name.
+    type: dict
+    default: {}
+  accepted:
+    description: The user has asked to delete data, so the task only warns.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+RETURN = r"""
+container_data:
+  description: The entries of result.json.
+  returned: with findings
+  type: list
+  elements: dict
+"""

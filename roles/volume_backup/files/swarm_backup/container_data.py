@@ -1,0 +1,1 @@
+../../../../plugins/module_utils/engine/container_data.py
