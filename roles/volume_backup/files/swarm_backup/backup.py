@@ -13,6 +13,7 @@ from .dumps import dumped, running_database
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
+from .outside_volumes import outside_volumes
 from .places import is_data, is_kernels, readable
 from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
 from .system import LOCK_SECONDS, STATE, BackupError, load, write
@@ -186,3 +187,4 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
     report_absent(repository, snapshots, folders | {one["Name"] for one in listed})
     gaps = left_out(config, seconds=120)
     lines += [f"{one.name}: left out: {one.problem}. {one.remedy}" for one in gaps]
+    lines += outside_volumes()
