@@ -80,7 +80,7 @@ stack_definition:
   auto_pull: false  # upstream and base images change only with `deploy --pull`
   tag_variable: RELEASE_TAG  # TAG keeps the value that it has under Compose
   lint:
-    errors: [container-database, mount-data]  # these findings reject a release
+    errors: [container-database, mount-data, route-access]  # these findings reject a release
 """
 
 

@@ -35,6 +35,10 @@ ROUTES: list[dict[str, Any]] = [
     {**HERE, "path": "/staff", "users": [f"ann:{PASSWORD}"]},
     {**HERE, "path": "/inside", "allow": ["192.0.2.0/24"]},
     {**HERE, "path": "/api", "strip_path": True},
+    {**HERE, "path": "/api/keys", "users": [f"ann:{PASSWORD}"]},
+    {**HERE, "path": "/docs/"},
+    {**HERE, "path": "/docs/own", "users": [f"ann:{PASSWORD}"]},
+    {**HERE, "path": "/panel", "users": [f"ann:{PASSWORD}"], "strip_path": True},
     {**HERE, "path": "/soon", "answer_within": "1s"},
     {**HERE, "path": "/soon2", "users": [f"ann:{PASSWORD}"]},
     {**HERE, "path": "/staff2", "allow": ["192.0.2.0/24"], "answer_within": "1s"},
@@ -194,6 +198,17 @@ def test_who_may_come(edge: Edge) -> None:
     login = base64.b64encode(b"ann:secret").decode()
     assert edge.ask("/staff", Authorization=f"Basic {login}")[0] == 200
     assert "authorization" not in edge.shop.headers
+
+
+def test_a_path_ends_at_a_segment_and_no_address_loses_its_login(edge: Edge) -> None:
+    edge.shop.asked.clear()
+    guarded = ("/staff.php", "/api/keys", "/docs/own", "/panel/a", "/panel.php")
+    assert [edge.ask(path)[0] for path in guarded] == [401] * len(guarded)
+    assert edge.ask("/insider")[0] == 403
+    login = f"Basic {base64.b64encode(b'ann:secret').decode()}"
+    for path in ("/api", "/apiary", "/offer", "/panel/a", "/panel.php"):
+        edge.ask(path, Authorization=login)
+    assert edge.shop.asked == [f"GET {p}" for p in ("/", "/apiary", "/offer", "/a", "/panel.php")]
 
 
 def test_where_a_route_leads(edge: Edge) -> None:

@@ -35,10 +35,18 @@ REDIRECTS = {
     "/to-blog": "/blog",
     "/to-login": "/login/500",
     "/garbled": "http://[x/",
+    "/to-port": f"https://{HOST}:{APP}/",
+    "/to-plain": f"http://{HOST}/",
+}
+PAGES = {
+    "/good": f'<a href="/a"><a href="https://{HOST}/"><a href="http://example.org/">',
+    "/form": f'<form action="http://{HOST}/login">',
+    "/endless": '<script src="http://localhost:5173/main.js"></script>',
+    "/long": f'{" " * 300_000}<a href="http://localhost/">',
 }
 GIVEN = {
     **{path: {} for path in ("/", "/400", "/401", "/500", "/502", "/go", "/cookie", "/stream")},
-    **{path: {} for path in (*REDIRECTS, "/grüße", "/slow", CLOSED)},
+    **{path: {} for path in (*REDIRECTS, *PAGES, "/grüße", "/slow", CLOSED)},
     "/off": {"port": OFF},
     "/login/": {"users": USERS},
     "/login/500": {"users": USERS},
@@ -58,6 +66,8 @@ class Application(BaseHTTPRequestHandler):
         status, headers, body = int(last) if last.isdecimal() else 200, {}, b"hello"
         if self.path in REDIRECTS:
             status, headers = 302, {"Location": REDIRECTS[self.path]}
+        elif self.path in PAGES:
+            headers, body = {"Content-Type": "text/html"}, PAGES[self.path].encode()
         elif last == "cookie" and self.headers["Cookie"] != "seen=1":
             status, headers = 302, {"Location": self.path, "Set-Cookie": "seen=1; Path=/"}
         elif last == "https" and self.headers["X-Forwarded-Proto"] != "https":
@@ -74,7 +84,7 @@ class Application(BaseHTTPRequestHandler):
             self.send_header(name, value)
         self.end_headers()
         self.wfile.write(body)
-        if last == "stream":
+        if last in ("stream", "endless"):
             self.server.ended.wait(30)
 
     def log_message(self, *_args): ...
@@ -163,6 +173,23 @@ def test_a_route_gets_its_state(edge, path, state, status, guarded):
     found = edge.request(path)
     assert (found.state, found.status, found.guarded) == (state, status, guarded), found
     assert found.certificate == "verified"
+
+
+@pytest.mark.parametrize(
+    ("path", "origin"),
+    [
+        ("/good", ""),
+        ("/away", ""),
+        ("/long", ""),
+        ("/form", f"http://{HOST}"),
+        ("/endless", "http://localhost:5173"),
+        ("/to-port", f"https://{HOST}:{APP}"),
+        ("/to-plain", f"http://{HOST}"),
+    ],
+)
+def test_an_address_that_clients_cannot_use_is_found(edge, path, origin):
+    found = edge.request(path)
+    assert (found.state, found.wrong_origin) == ("ok", origin)
 
 
 def test_a_local_redirect_is_named_without_its_query(edge):

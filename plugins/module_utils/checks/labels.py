@@ -14,13 +14,16 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from ..model import mounts, routes
 from ..model.compose import Compose, Service
 from ..model.findings import Finding, warning
+from ..model.route_targets import RELAYED
 from ..model.routes import EDGE
 from ..model.run import names_in
 from ..model.text import did_you_mean
+from . import access_labels
+from .access_labels import traefik_labels
 
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)
 
-RULE = "label-unused"
+RULE = access_labels.UNUSED
 MONITORING = "monitoring"  # the stack and its network
 # What stacks/edge/docker-stack.yml defines; a test compares them.
 ENTRY_POINTS = ("web", "websecure")
@@ -76,28 +79,34 @@ def check_labels(
             problems += _in_edge(service, defined)
         elif EDGE in bundled and not has_proxy:
             problems += _outside_edge(service)
+        if EDGE in {*joined, *bundled} and not _is_for_another_proxy(service, compose):
+            is_misplaced = routes.rules_of(service.labels_inside) and EDGE in joined
+            is_reported = bool(problems or is_misplaced) and not routes.rules_of(service.labels)
+            yield from access_labels.check(compose, service, is_reported)
         if MONITORING in {*joined, *bundled}:
             problems += _metrics(service, MONITORING in joined)
         for problem, remedy in dict.fromkeys(problems):
             yield warning(f"service {service.name}", problem, remedy, RULE)
 
 
-def _traefik(labels: Mapping[str, str]) -> dict[str, str]:
-    """Return the labels for Traefik, with their names in lower case."""
-    found = {name.lower(): str(value) for name, value in labels.items()}
-    return {name: value for name, value in found.items() if name.startswith("traefik.")}
-
-
 def middlewares_of(labels: Iterable[Mapping[str, str]]) -> Iterator[str]:
     """Yield the names of the HTTP middlewares that these services' labels define."""
     for of_service in labels:
-        for name in _traefik(of_service):
+        for name in traefik_labels(of_service):
             if found := re.match(r"traefik\.http\.middlewares\.([^.]+)\.", name):
                 yield found[1]
 
 
+def _is_for_another_proxy(service: Service, compose: Compose) -> bool:
+    """Whether a service without a route shares a network with a Traefik outside its stack."""
+    names = {routes.full_name(key, compose.networks.get(key)) for key in service.networks}
+    labels = traefik_labels({**service.labels_inside, **service.labels})
+    is_routed = routes.rules_of(service.labels) and (EDGE in names or RELAYED in service.labels)
+    return bool(labels and names - {"", EDGE, MONITORING}) and not is_routed
+
+
 def _outside_edge(service: Service) -> Problems:
-    labels = _traefik({**service.labels_inside, **service.labels})
+    labels = traefik_labels({**service.labels_inside, **service.labels})
     # A service that names another network is meant for another Traefik.
     networks = {value for name, value in labels.items() if _NETWORK.fullmatch(name)}
     if routes.is_enabled(labels) and networks <= {EDGE}:
@@ -106,12 +115,12 @@ def _outside_edge(service: Service) -> Problems:
 
 
 def _in_edge(service: Service, defined: Collection[str] | None) -> Problems:
-    labels = _traefik(service.labels)
+    labels = traefik_labels(service.labels)
     if labels.get(routes.ENABLE, "").lower() == "false":
         return
     # The rule route-unread covers HTTP routers that are misplaced or not enabled.
     if not routes.rules_of({**service.labels_inside, **service.labels}):
-        if routes.is_enabled(_traefik(service.labels_inside)) and not labels:
+        if routes.is_enabled(traefik_labels(service.labels_inside)) and not labels:
             yield "its labels for Traefik are those of its containers, which are not read", MOVE
         elif any(map(_ROUTER.fullmatch, labels)) and not routes.is_enabled(labels):
             yield "no label switches its routers on", f'Add {routes.ENABLE}: "true".'

@@ -83,7 +83,7 @@ def tasks_of(engine: Engine, stack: str, service: str, paths: Sequence[str], to:
 
     Raises EngineError, OSError and RejectedError.
     """
-    scanner, found = Scanner(engine.find), []
+    scanner, found = Scanner.of(engine), []
     for listed in engine.get("/containers/json", all="true", filters=stack_filter(stack)):
         inspected = TASK in listed["Labels"] and engine.find(f"/containers/{listed['Id']}/json")
         if not inspected:

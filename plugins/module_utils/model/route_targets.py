@@ -100,7 +100,8 @@ def route_at(url: str, routes: Iterable[Route]) -> Route | None:
     fitting = [
         route
         for route in routes
-        if route.host == parts.hostname and f"{parts.path}/".startswith(route.path)
+        if route.host == parts.hostname
+        and f"{parts.path}/".startswith(f"{route.path.rstrip('/')}/")
     ]
     return max(fitting, key=lambda route: len(route.path), default=None)
 
@@ -115,7 +116,8 @@ def _place(rule: str) -> tuple[str, str] | None:
     paths, methods = values.pop("Path", ["/"]), values.pop("Method", ["GET"])
     if values or not hosts or "GET" not in methods or "!" in _TEXT.sub("", rule):
         return None
-    return hosts[0].lower(), f"{paths[0]}/" if f"{paths[0]}/" in paths else paths[0]
+    # A route matches its path with and without a slash, and names its own spelling last.
+    return hosts[0].lower(), [one for one in paths if one.rstrip("/") == paths[0].rstrip("/")][-1]
 
 
 def _lower(labels: Mapping[str, str]) -> dict[str, str]:

@@ -31,6 +31,8 @@ WAITS = ("1s", "2s", "5s", "10s")
 # Only these methods have the time limit: other requests cannot be retried, and would be lost.
 _PAGES = "(Method(`GET`) || Method(`HEAD`))"
 _FORMS = "_forms"  # the suffix of the router for other methods; route names never contain "_"
+_REST = "_rest"  # the suffix of the router for /admin.php, beside a stripped /admin with a login
+_SEGMENTS = re.compile(r"\(PathPrefix\(`([^`]+)/`\) \|\| Path\(`\1`\)\)")
 # This response header tells stacks/edge/passthrough.go which headers a route removes.
 _OMIT = "X-Edge-Omit"
 _RESERVED = ("connection", "content-length", "trailer", "transfer-encoding", _OMIT.lower())
@@ -166,11 +168,16 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
     else:
         rule = f"Host(`{typed(host)}`)"
     folder = path.rstrip("/")
-    if folder and path != folder:
-        # Many applications serve the same page with and without the trailing slash.
-        rule += f" && (Path(`{folder}`) || PathPrefix(`{path}`))"
+    is_guarded = bool(route.get("allow") or route.get("users"))
+    strips = _true(route.get("strip_path")) and bool(folder)
+    prefix = f"{rule} && PathPrefix(`{path}`)"
+    if folder and (matcher := _whole_segments(path, is_guarded, strips)):
+        rule += f" && {matcher}"
+        # The longer rule must not outrank the routes below this path, which may have a login.
+        if path == folder or not is_guarded:
+            more.setdefault(f"{router}.priority", str(len(prefix.encode())))
     elif folder:
-        rule += f" && PathPrefix(`{path}`)"
+        rule = prefix
     labels = {
         **more,
         f"{router}.rule": rule,
@@ -213,12 +220,33 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
         if _true(route.get("permanent")):
             options["permanent"] = "true"  # 301 for a GET, else 308
         add("redirect", {f"redirectregex.{key}": value for key, value in options.items()})
-    if _true(route.get("strip_path")) and folder:
+    wait, rest = route.get("answer_within"), {}
+    if strips and is_guarded and path == folder:
+        # The login covers /admin.php too, but only whole segments are stripped.
+        rest = {
+            f"{router}{_REST}.rule": f"{prefix} && !{_whole_segments(path, False, True)}",
+            f"{router}{_REST}.priority": labels[f"{router}.priority"],
+            f"{router}{_REST}.service": f"{name}{_FORMS}" if wait else name,
+            f"{router}{_REST}.middlewares": ",".join(middlewares),
+        }
+    if strips:
         add("strip", {"stripprefix.prefixes": folder})
     if middlewares:
         labels[f"{router}.middlewares"] = ",".join(middlewares)
-    wait = route.get("answer_within")
-    return _with_time_limit(name, labels, str(wait)) if wait else labels
+    return (_with_time_limit(name, labels, str(wait)) if wait else labels) | rest
+
+
+def _whole_segments(path: str, is_guarded: bool, strips: bool) -> str:
+    """Return the matcher of a path and all below it, or "" if the route takes any continuation.
+
+    A login or an allow list does, and so does a path that ends with a sign, such as `/@`.
+    """
+    folder = path.rstrip("/")
+    if path != folder:
+        # Many applications serve the same page with and without the trailing slash.
+        return f"(Path(`{folder}`) || PathPrefix(`{path}`))"
+    is_prefix = (is_guarded or not path[-1].isalnum()) and not strips
+    return "" if is_prefix else f"(PathPrefix(`{path}/`) || Path(`{path}`))"
 
 
 def _with_time_limit(name: str, labels: Mapping[str, str], wait: str) -> dict[str, str]:
@@ -425,6 +453,7 @@ def claims(labels: Mapping[str, str]) -> list[str]:
             continue
         whole = rule.removesuffix(f" && {_PAGES}") if f"{router}{_FORMS}" in rules else rule
         plain = re.sub(r"\s*(&&|\|\|)\s*", r" \1 ", whole.strip())
+        plain = _SEGMENTS.sub(r"PathPrefix(`\1`)", plain)  # both forms have the same priority
         plain = re.sub(r"(?<=\bHost\()[^)]*", lambda hosts: hosts[0].lower(), plain)
         own = ", ".join(sorted(points.get(router, set()) - {"web", "websecure"}))
         found.append(f"rule {plain}{f' at {own}' if own else ''}")

@@ -34,7 +34,7 @@ def _notice(text: str) -> Rule:
 # These rules guess what an application or a proxy does, so `strict` leaves them warnings.
 GUESSES = (
     "depends-on-missing",
-    "label-unused",
+    *("label-unused", "route-access"),
     "route-neighbour",
     "volume-writers",
     "image-volume",
@@ -147,6 +147,9 @@ RULES: dict[str, Rule] = {
     "route-twice": _error("a router, or a name with a path, that two services have for Traefik"),
     "route-open": _warning(
         "a published port that bypasses the password or the networks of a service's route"
+    ),
+    "route-access": _warning(
+        "a login or an allow list in Traefik labels that have no effect; not raised by `strict`"
     ),
     "route-unread": _warning(
         "labels for Traefik that the `edge` does not read as they are meant, in its network"

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 
 
@@ -56,5 +56,9 @@ class RouteResult:
     guarded: bool = False  # the edge turned the request away, and a second one passed it by
     certificate: Certificate = Certificate.UNSEEN
     certificate_error: str = ""
+    wrong_origin: str = ""  # an address in the response that clients cannot use
+    wrong_in: str = ""  # where it stands, such as "a form"
+    variables: list[str] = field(default_factory=list)  # those of the service that have it
+    trust_setting: str = ""  # the likely setting with which the service trusts the edge
     effect: Effect = Effect.NONE
     message: str = ""

@@ -53,8 +53,9 @@ RENEW = (
 def problem(result: RouteResult) -> str:
     """Return what is wrong with a route's response, or ""."""
     detail, service = result.detail, f"the service {result.service}"
+    points = f"{result.wrong_in} from {service} points to {result.wrong_origin}"
     return {
-        State.OK: "",
+        State.OK: points if result.wrong_origin else "",
         State.BAD_REQUEST: f"{service} responds with 400",
         State.REDIRECT_LOOP: f"{service} redirects without end",
         State.LOCAL_REDIRECT: f"{service} redirects clients to {detail}",
@@ -69,7 +70,13 @@ def problem(result: RouteResult) -> str:
 def remedy(result: RouteResult) -> str:
     url = urlsplit(result.url)
     names = {"host": url.hostname, "origin": f"https://{url.netloc}"}
-    text = REMEDIES.get(result.state, "")
+    is_wrong = result.wrong_origin and result.state in (State.OK, State.LOCAL_REDIRECT)
+    if is_wrong and result.variables:
+        return f"That value is in {', '.join(result.variables)}. Clients use {names['origin']}."
+    if is_wrong and urlsplit(result.wrong_origin)[:2] == ("http", url.netloc):
+        setting = result.trust_setting or "10.0.0.0/8 among its trusted proxies"
+        return f"TLS ends at the edge. Let it trust the header X-Forwarded-Proto, with {setting}."
+    text = REMEDIES.get(State.LOCAL_REDIRECT if is_wrong else result.state, "")
     return text.format(stack=result.stack, service=result.service, **names)
 
 
@@ -99,8 +106,8 @@ def judged(
     `worked` is the result of worked_before. `changed` says that the release changes the service,
     and `is_fronted` that clients may get the certificate of a proxy in front of the edge.
     """
-    effect = Effect.NONE if result.state is State.OK else Effect.WARNING
     text, remedies = problem(result), [remedy(result)]
+    effect = Effect.WARNING if text else Effect.NONE
     if result.state in NOT_REACHED:
         effect = Effect.FAILS_RELEASE if worked or changed else Effect.FAILS_RUN
     elif result.state is State.SERVER_ERROR and worked:

@@ -20,7 +20,7 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from urllib.parse import quote, urljoin, urlsplit
@@ -28,13 +28,14 @@ from urllib.parse import quote, urljoin, urlsplit
 from ..engine.client import Engine, EngineError
 from ..model.route_targets import Route, in_url, route_at
 from ..release.route_result import NOT_REACHED, Certificate, RouteResult, State
-from . import edge, inside
+from . import edge, inside, route_page
 from .route_site import Entrance, Site
 from .secure import client_context
 
 CONNECT_SECONDS = 5.0
 RESPONSE_SECONDS = 40.0  # longer than the edge holds a request for a service without a task
 BEFORE_SECONDS = 10.0  # for the release that is about to be replaced
+PAGE_BYTES, PAGE_SECONDS = 256 * 2**10, 2.0  # a page may be large, or never end
 MOST_REDIRECTS = 20  # as in browsers
 MOST_PROXIES = 2  # one node's broken path is not the service's fault
 HEADERS = {"User-Agent": "monsterstack.swarm route check", "Accept": "text/html,*/*"}
@@ -50,7 +51,7 @@ class NoPathError(Exception):
 
 @dataclass(frozen=True)
 class Response:
-    """Header names are in lower case. `body` is read only if it may be one of Traefik's errors."""
+    """Header names are in lower case. `body` is the start of an HTML page or of an error."""
 
     status: int
     headers: Mapping[str, str] = field(default_factory=dict)
@@ -252,14 +253,43 @@ class Client:
             else:
                 connection.request("GET", target, headers=headers)
             with connection.getresponse() as response:
-                # The body of a page may be large, or a stream that never ends.
                 is_error = response.status in (404, 502, 503, 504)
+                is_page = "html" in response.headers.get("Content-Type", "").lower()
+                is_page = is_page and response.status == 200
                 return Response(
                     response.status,
                     {name.lower(): value for name, value in response.getheaders()},
-                    response.read1(64) if is_error else b"",
+                    response.read1(64) if is_error else _page(response, sock) if is_page else b"",
                     response.headers.get_all("Set-Cookie") or (),
                 )
+
+
+def _page(response: http.client.HTTPResponse, sock: socket.socket) -> bytes:
+    """Read the start of a page. One that breaks off has still responded."""
+    page, end = b"", time.monotonic() + PAGE_SECONDS
+    with suppress(*BROKEN):
+        while len(page) < PAGE_BYTES and (left := end - time.monotonic()) > 0:
+            sock.settimeout(left)
+            if not (piece := response.read1(PAGE_BYTES - len(page))):
+                break
+            page += piece
+    return page
+
+
+def _with_wrong_origin(
+    result: RouteResult, route: Route, url: str, response: Response
+) -> RouteResult:
+    """Return the result with the first address in its responses that clients cannot use."""
+    names = (route.service, f"{route.stack}_{route.service}")
+    if response.location:
+        origin = route_page.wrong_origin(response.location, url, route.port, names)
+        kind = "a redirect"
+    else:
+        origin, kind = route_page.wrong_in_page(response.body, url, route.port, names)
+    if result.wrong_origin or not origin:
+        return result
+    setting = route_page.trust_setting(response.headers, response.cookies)
+    return replace(result, wrong_origin=origin, wrong_in=kind, trust_setting=setting)
 
 
 def _is_turned_away(response: Response, route: Route) -> bool:
@@ -296,6 +326,7 @@ def _followed(
         result = replace(result, state=_state(response), status=response.status)
         if response.is_unanswered:
             return replace(result, detail=f"clients get {response.status}")
+        result = _with_wrong_origin(result, route, url, response)
         if not response.location:
             return result
         pairs = (text.partition(";")[0] for text in response.cookies)
@@ -305,7 +336,11 @@ def _followed(
             owner = route_at(target.geturl(), routes)
         except ValueError:
             return result
-        if _is_local(target.hostname or "") and target.hostname != route.host and not owner:
+        if (
+            route_page.is_local(target.hostname or "")
+            and target.hostname != route.host
+            and not owner
+        ):
             origin = f"{target.scheme}://{target.netloc.rpartition('@')[2]}"
             return replace(result, state=State.LOCAL_REDIRECT, detail=origin)
         is_ours = owner and owner.stack == route.stack and owner.is_checked
@@ -329,11 +364,6 @@ def _address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return ipaddress.ip_address(host)
     except ValueError:
         return None
-
-
-def _is_local(host: str) -> bool:
-    address = _address(host)
-    return address.is_loopback or address.is_unspecified if address else host == "localhost"
 
 
 def request_before(engine: Engine, stack: str) -> list[RouteResult]:

@@ -17,12 +17,17 @@ from ..release.route_result import RouteResult, State
 from ..release.route_verdict import ON_LOOPBACK
 from ..release.snapshot import state_of
 from .inside import process_of
+from .route_page import variables_with
 
 
 def explained(
     engine: Engine, result: RouteResult, route: Route, tasks: Sequence[Api]
 ) -> RouteResult:
-    """Return an unreachable route's result with the sockets of a task on this host."""
+    """Add to a result the variables with its wrong origin, or the sockets of a local task."""
+    if result.wrong_origin and tasks:
+        environment = tasks[0]["Spec"]["ContainerSpec"].get("Env") or ()
+        names = variables_with(result.wrong_origin, route.host, environment)
+        result = replace(result, variables=names)
     if result.state is not State.UNREACHABLE:
         return result
     running = [task for task in tasks if state_of(task) == "running"]

@@ -129,3 +129,45 @@ def test_the_tables_are_those_of_the_edge():
         "serverstransport": set(rules["http"]["serversTransports"]),
         "tls.options": set(rules.get("tls", {}).get("options", ())),
     }
+
+
+LOGIN = {
+    f"{ROUTER}.middlewares": "staff",
+    "traefik.http.middlewares.staff.basicauth.users": "ann:x",
+}
+OPEN, GUARDED = (
+    routes.labels_of("shop", [{"host": "a.test", "service": "web", "port": 80, **more}])["web"]
+    for more in ({}, {"users": ["ann:x"]})
+)
+ZIP = {"traefik.http.middlewares.zip.compress": "true"}
+# Each row: the labels of the containers, those of the service, and the rules that they break.
+WITHOUT_EFFECT = {
+    "a login of containers": ({**HTTP, **LOGIN}, OPEN, ["route-access"]),
+    "a login of a file": ({f"{ROUTER}.middlewares": "authelia@file"}, OPEN, ["route-access"]),
+    "a login that the route has too": ({**HTTP, **LOGIN}, GUARDED, ["label-unused"]),
+    "a router of containers": (HTTP, OPEN, ["label-unused"]),
+    "containers that are switched off": ({"traefik.enable": "false"}, OPEN, []),
+    "a login that no router uses": (
+        {},
+        {**HTTP, **LOGIN, f"{ROUTER}.middlewares": ""},
+        ["route-access"],
+    ),
+    "a login of another entry point": (
+        {},
+        {**OPEN, **HTTP, **LOGIN, f"{ROUTER}.entrypoints": "https"},
+        ["route-access"],
+    ),
+    "a login that works": ({}, {**HTTP, **LOGIN}, []),
+    "an unused middleware": ({}, {**HTTP, **ZIP}, ["label-unused"]),
+}
+
+
+@pytest.mark.parametrize(("inside", "given", "rules"), WITHOUT_EFFECT.values(), ids=WITHOUT_EFFECT)
+def test_labels_without_effect_are_reported(inside, given, rules):
+    assert [one.rule for one in found({**joined(given), "labels": inside})] == rules
+
+
+@pytest.mark.parametrize(("provider", "rules"), [("docker", []), ("swarm", ["route-access"])])
+def test_the_stacks_own_traefik_reads_containers_only_with_that_provider(provider, rules):
+    proxy = {"image": "traefik:3", "command": [f"--providers.{provider}=true"]}
+    assert [one.rule for one in found({"labels": {**HTTP, **LOGIN}}, proxy=proxy)] == rules

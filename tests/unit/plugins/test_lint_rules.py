@@ -591,6 +591,7 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"database-unpinned", "database-mount", "data-image-update"}
     elsewhere |= {"volume-hides", "volume-renewed"}
     elsewhere |= {"container-database", "container-data"}  # test_container_data.py
+    elsewhere |= {"route-access"}  # test_lint_labels.py
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
     elsewhere |= {"staging-equal"}  # test_cli_env.py

@@ -32,13 +32,15 @@ ALWAYS = {
     f"{ROUTER}.service": "shop-web",
     f"{SERVICE}.server.port": "8080",
 }
+API = "(PathPrefix(`/api/`) || Path(`/api`))"
 # Each row: what a route says beside host, service and port, and the labels beside those of ALWAYS.
 ROUTES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
     "a host": ({}, {f"{ROUTER}.rule": "Host(`shop.example.com`)", "traefik.swarm.lbswarm": "true"}),
     "a path": (
         {"path": "/api", "strip_path": True},
         {
-            f"{ROUTER}.rule": "Host(`shop.example.com`) && PathPrefix(`/api`)",
+            f"{ROUTER}.rule": f"Host(`shop.example.com`) && {API}",
+            f"{ROUTER}.priority": str(len("Host(`shop.example.com`) && PathPrefix(`/api`)")),
             f"{ROUTER}.middlewares": "shop-web-strip",
             "traefik.http.middlewares.shop-web-strip.stripprefix.prefixes": "/api",
             "traefik.swarm.lbswarm": "true",
@@ -47,7 +49,7 @@ ROUTES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
     "all names with one part more": (
         {"host": "*.Shop.example.com", "path": "/api"},
         {
-            f"{ROUTER}.rule": r"HostRegexp(`^[^.]+\.shop\.example\.com$`) && PathPrefix(`/api`)",
+            f"{ROUTER}.rule": rf"HostRegexp(`^[^.]+\.shop\.example\.com$`) && {API}",
             f"{ROUTER}.priority": "4",
             "traefik.swarm.lbswarm": "true",
         },
@@ -228,7 +230,7 @@ def test_visitors_are_led_to_the_maintenance_page() -> None:
     router = "traefik.http.routers.shop-maintenance-page"
     but = " && !ClientIP(`192.0.2.0/24`) && !ClientIP(`2001:db8::7/128`)"
     assert labels[f"{router}.rule"] == f"(Host(`shop.example.com`)){but}"
-    assert labels[f"{router}-2.rule"] == f"(Host(`shop.example.com`) && PathPrefix(`/api`)){but}"
+    assert labels[f"{router}-2.rule"] == f"(Host(`shop.example.com`) && {API}){but}"
     assert labels[f"{router}.service"] == labels[f"{router}-2.service"] == "pages@file"
     header = (
         "traefik.http.middlewares.shop-maintenance-page.headers.customrequestheaders.X-Edge-Message"
@@ -282,7 +284,7 @@ def test_a_route_with_a_time_limit_claims_its_rule_as_any_other() -> None:
 
 def test_the_page_comes_before_a_path_with_letters_beyond_ascii() -> None:
     """Traefik counts the bytes of a rule."""
-    routes = labels_of("shop", [{**WEB, "path": "/gr\u00fc\u00dfe"}])
+    routes = labels_of("shop", [{**WEB, "path": "/gr\u00fc\u00dfe", "allow": ["10.0.0.1"]}])
     page = closed("shop", routes)["traefik.http.routers.shop-maintenance-page.priority"]
     assert int(page) > len(routes["web"][f"{ROUTER}.rule"].encode())
 
