@@ -56,6 +56,7 @@ class Histories(RuleBasedStateMachine):
         self.now, self.restic, self.contents = 1_800_000_000, MemoryRestic(), {}
         self.production = self.spare = self.old = self.here = None
         self.holder = None  # the server with the users' data
+        self.saved_by = None
         self.wanted = None  # what the last snapshot of that data held
         self.patches = contextlib.ExitStack()
         replaced = {
@@ -132,8 +133,9 @@ class Histories(RuleBasedStateMachine):
         program.run("backup", "--host", server.hostname, "--tag", tags, FOLDER)
         name = next(reversed(self.restic.snapshots))
         self.contents[name] = server.data
-        if server is self.holder:
-            self.wanted = server.data
+        # Until its successor has saved the data, a later backup of the old server is the last one.
+        if server in (self.holder, self.saved_by):
+            self.wanted, self.saved_by = server.data, server
 
     def timers(self, server):
         before = dict(self.restic.snapshots)
