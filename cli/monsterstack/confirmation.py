@@ -15,8 +15,6 @@ from .request import Request, validate
 
 def is_destructive(request: Request) -> bool:
     command = request.command
-    if any(int(count) == 0 for count in request.replicas.values()):
-        return True
     return command.asks or any(
         command.asks_if.get(name) == value or (command.variables[name].asks and value != "false")
         for name, value in request.values.items()
@@ -66,7 +64,6 @@ def _summary(request: Request, project: Project) -> str:
             rows.append((option_name(name), command.variables[name].help_for(command.playbook)))
         else:
             rows.append((name if name in command.arguments else option_name(name), value))
-    rows += request.replicas.items()
     width = max(len(label) for label, _text in rows)
     return "\n".join(
         [f"This {command.help}.", *(f"  {label:{width}}  {text}" for label, text in rows)]

@@ -110,7 +110,7 @@ commands:
     help: undoes the last release, or returns to a recorded one
     optional: [release]
     defaults: {release: previous}
-  scale.yml: {help: sets the number of replicas per service, asks_if: {replicas: "0"}, stops: a service with 0 replicas does not respond}
+  scale.yml: {help: sets the number of replicas per service}
   restart.yml: {optional: [service], asks_later: true}
   backup.yml: {asks_later: true}
   stop.yml: {optional: [stack], asks: true}

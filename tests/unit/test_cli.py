@@ -322,8 +322,6 @@ ANSWERS = [
     ("deploy --recreate db", "n", None),
     ("volume backup list", "n", "do=list"),
     ("volume backup prune", "n", None),
-    ("scale web=0", "n", None),
-    ("scale web=2", "n", "replicas=2"),
     ("maintenance-page on", "n", None),
     ("maintenance-page off", "n", "state=off"),
     ("volume import uploads", "n", None),

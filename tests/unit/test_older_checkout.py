@@ -226,7 +226,7 @@ def test_a_template_changes_with_its_variable_and_not_with_the_shell(checkout, m
     checkout.commit({FIREWALL: "{{ is_public }}", "is_public": True}, BEFORE)
     checkout.commit({FIREWALL: "{{ is_public }}", "is_public": False}, AFTER)
     assert checkout.apply(ON) == []
-    checkout.commit({BACKUPS: "{{ lookup('ansible.builtin.env', 'PLACE') }}"}, AFTER)
+    checkout.commit({BACKUPS: "{{ lookup('env', 'PLACE') }}"}, AFTER)
     monkeypatch.setenv("PLACE", "/mnt/b")
     assert checkout.apply({BACKUPS: PLACE}, since=AFTER + 9) == []
     monkeypatch.delenv("PLACE")
@@ -276,7 +276,7 @@ def test_the_receivers_are_read_from_the_secret_that_the_stack_writes(tmp_path, 
 
 def test_a_manager_reports_the_protections_of_the_bundled_stacks():
     def service(name, *env, **labels):
-        spec = {"Name": name, "Labels": labels, "TaskTemplate": {"ContainerSpec": {"Env": env}}}
+        spec = {"Name": name, "Labels": labels, "TaskTemplate": {"ContainerSpec": {"Env": [*env]}}}
         return {"Spec": spec, "CreatedAt": "1970-01-01T00:01:00Z"}
 
     edge = yaml.safe_load((PROJECT / "stacks/edge/docker-stack.yml").read_text().replace("${", "("))
