@@ -11,6 +11,7 @@ import pytest
 
 from tests.machines import life
 from tests.machines.cluster import cluster, open_ports, until
+from tests.machines.command import monsterstack
 from tests.machines.compose_project import APPLICATIONS, SOURCES, Project
 
 pytestmark = pytest.mark.machines
@@ -72,6 +73,27 @@ def test_an_unchanged_application_is_served_only_over_https(projects, name):
         assert (projects[name].folder / file.name).read_text() == file.read_text()
     ports = (443, 3000, 3306, 5432, 8080)
     assert asyncio.run(open_ports(cluster().managers[0].address, ports, 5)) == {443}
+
+
+@each
+def test_no_data_is_found_outside_the_volumes(projects, name):
+    run = monsterstack(projects[name].folder, "restart", "--dry-run")
+    assert (run.code, run.result.get("container_data")) == (0, None), run.output
+
+
+@pytest.mark.parametrize("name", ["gitea"])
+def test_the_route_check_names_the_variable_with_a_wrong_address(projects, name):
+    project = projects[name]
+    file = project.folder / project.edited
+    text = file.read_text()
+    file.write_text(text.replace("https://gitea.test/", "http://localhost:3000/"))
+    try:
+        (route,) = monsterstack(project.folder, "deploy").release["routes"]
+    finally:
+        file.write_text(text)
+        project.run("deploy")
+    assert (route["effect"], route["wrong_origin"]) == ("warning", "http://localhost:3000")
+    assert route["variables"] == ["GITEA__server__ROOT_URL"]
 
 
 @pytest.mark.parametrize("name", ["miniflux"])  # only this one is built

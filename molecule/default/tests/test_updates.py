@@ -40,6 +40,7 @@ def test_a_good_release(tmp_path: Path, sources: Sources) -> None:
     assert rollout.run.code == 0, rollout.run.output
     assert (rollout.run.release["tag"], rollout.run.release["verdict"]) == (tag, "converged")
     assert rollout.run.lost == 0, rollout.report["failures"]
+    assert "container_data" not in rollout.run.result
     assert versions() == {tag}
     for name in ("frontend", "imagebackend"):
         tasks = cluster().tasks(f"monsterstack_{name}")
