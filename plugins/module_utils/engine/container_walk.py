@@ -26,21 +26,26 @@ from .container_layers import START_SECONDS, Layers, seconds_of
 
 # A server prepares its own files for this long after its process has begun.
 GRACE_SECONDS = 3
-# This limit bounds the memory of a walk.
-MOST_ENTRIES = 250_000
+# These limits bound the memory of a walk.
+MOST_ENTRIES, MOST_FOLDERS = 250_000, 20_000
 # So many folders and files are read however slow the node is.
 LEAST_STEPS = 500
 # So many files of each folder are read before the rest of any folder.
 FIRST_FILES = 16
 
-CACHES = re.compile(r"(.*[._-])?caches?|__pycache__|\.npm|\.pm2|\.?pnpm-store", re.IGNORECASE)
-TEMPORARY = re.compile(r"\.?te?mp|logs?", re.IGNORECASE)
-TEMPORARY_PATHS = re.compile(
-    r"(/var)?/(run|lock)|/var/lib/(apt|dpkg|nginx|php/sessions?)|.*/storage/framework"
+# Nothing below these folders is read.
+CACHES = re.compile(
+    r"(?i)(.*[._-])?caches?|__pycache__|node_modules|\.(next|npm|nuxt|pm2|pnpm-store|yarn)"
 )
+# Below these, only databases count. s6 and runit keep their state in `supervise`.
+TEMPORARY = re.compile(
+    r"(?i).*/(\.?te?mp|logs?|supervise|storage/framework|work/Catalina)"
+    r"|(/var)?/(run|lock)|/var/lib/(apt|dpkg|nginx|php/sessions?)"
+)
+# LevelDB and RocksDB keep their newest data in a file such as 000003.log.
 THROWAWAY = re.compile(
-    r".*\.(py[co]|pid|lock|te?mp|swp|cache|log([.-][\d.-]+)?(\.gz)?)|\.\w+_history|\.(viminfo|lesshst)"
-    r"|nohup\.out|celerybeat-schedule.*|.*-(shm|wal|journal)"
+    r"(?!0\d{5}\.log).*\.(py[co]|pid|lock|te?mp|swp|cache|log([.-][\d.-]+)?(\.gz)?)"
+    r"|\.\w+_history|\.(viminfo|lesshst)|nohup\.out|celerybeat-schedule.*|.*-(shm|wal|journal)"
 )
 ASSETS = (".css", ".js")
 # These folders belong to the system even where an image leaves them empty.
@@ -78,9 +83,11 @@ class Walk:
         self.entries, self.steps, self.complete = 0, 0, True
         self.lower_with = cache(self._lower_with)
         self.image_names = cache(self._image_names)
+        self.folder_for = cache(self._folder_for)
 
     def run(self) -> None:
-        folders, temporary = deque([self.top]), deque[str]()
+        folders, temporary = deque[str](), deque[str]()
+        self._queue(self.top, folders, temporary)
         rest: deque[tuple[str, list[str]]] = deque()
         while (folders or rest or temporary) and self._has_time():
             if folders or not rest:
@@ -100,37 +107,45 @@ class Walk:
         self.complete = self.complete and not (folders or rest)
 
     def _has_time(self) -> bool:
-        return self.steps < LEAST_STEPS or time.monotonic() < self.end
+        has_room = self.steps < MOST_ENTRIES and len(self.tallies) < MOST_FOLDERS
+        return self.steps < LEAST_STEPS or (has_room and time.monotonic() < self.end)
 
     def _on_host(self, path: str) -> str:
         return self.layers.upper + path[len(self.top) :]
 
+    def _queue(self, path: str, folders: deque[str], temporary: deque[str]) -> None:
+        above, _slash, name = path.rpartition("/")
+        if CACHES.fullmatch(name) or is_under(path, self.disposable):
+            return
+        if above in self.temporary or TEMPORARY.fullmatch(path):
+            self.temporary.add(path)
+        (temporary if path in self.temporary else folders).append(path)
+
     def _list(self, folder: str, folders: deque[str], temporary: deque[str]) -> list[str]:
         """Queue a folder's subfolders, and return the names of its regular files."""
-        names, is_temporary = [], folder in self.temporary
+        names = []
         self.steps += 1
-        with (
-            suppress(FileNotFoundError, NotADirectoryError),
-            os.scandir(self._on_host(folder) or "/") as entries,
-        ):
-            for entry in entries:
+        try:
+            entries = os.scandir(self._on_host(folder))
+        except (FileNotFoundError, NotADirectoryError):
+            return []
+        except OSError:  # such as a path that is too long
+            self.complete = False
+            return []
+        with entries:
+            for number, entry in enumerate(entries, 1):
                 self.entries += 1
-                if self.entries > MOST_ENTRIES or not (self.entries % 1024 or self._has_time()):
-                    self.complete = self.complete and is_temporary
+                if number % 256 == 0 and (
+                    self.entries > MOST_ENTRIES or time.monotonic() > self.end
+                ):
+                    self.complete = self.complete and folder in self.temporary
                     break
                 if entry.is_file(follow_symlinks=False):
                     names.append(entry.name)
-                elif entry.is_dir(follow_symlinks=False) and not CACHES.fullmatch(entry.name):
+                elif entry.is_dir(follow_symlinks=False):
                     path = f"{folder}/{entry.name}"
-                    if path in self.mounts or is_under(path, self.disposable):
-                        continue
-                    if (
-                        is_temporary
-                        or TEMPORARY.fullmatch(entry.name)
-                        or TEMPORARY_PATHS.fullmatch(path)
-                    ):
-                        self.temporary.add(path)
-                    (temporary if path in self.temporary else folders).append(path)
+                    if path not in self.mounts:
+                        self._queue(path, folders, temporary)
         return names
 
     def _inspect(self, folder: str, names: Sequence[str], reads_all: bool) -> None:
@@ -156,21 +171,19 @@ class Walk:
                 self._count(folder, name, changed, status.st_size)
 
     def _changed(self, folder: str, name: str, status: os.stat_result) -> float:
-        """Return when the container wrote a file, or 0 if it still is the image's.
+        """Return when the container wrote a file, or 0 if its content is from the image.
 
-        `chown`, or opening a file for writing, copies it into the layer with its old mtime.
+        `chown`, `cp -p` and opening a file for writing copy it with its old mtime.
         """
-        if status.st_ctime < self.created:
+        if status.st_mtime >= self.created:
+            return status.st_ctime if status.st_ctime >= self.created else 0
+        if status.st_ctime <= self.started + GRACE_SECONDS:
             return 0
-        if status.st_mtime < self.created and status.st_ctime > self.started + GRACE_SECONDS:
-            for layer in self.lower_with(folder):
-                with suppress(OSError):
-                    old = os.lstat(f"{layer}{folder}/{name}")
-                    same = (old.st_size, int(old.st_mtime)) == (
-                        status.st_size,
-                        int(status.st_mtime),
-                    )
-                    return 0 if same else status.st_ctime
+        for layer in self.lower_with(folder):
+            with suppress(OSError):
+                old = os.lstat(f"{layer}{folder}/{name}")
+                is_same = old.st_size == status.st_size and abs(old.st_mtime - status.st_mtime) < 1
+                return 0 if is_same else status.st_ctime
         return status.st_ctime
 
     def _note_database(self, path: str, file: str, changed: float, size: int) -> bool:
@@ -190,7 +203,7 @@ class Walk:
                     changed, size = max(changed, log.st_ctime), size + log.st_size
         for _step in range(found.up):
             path = posixpath.dirname(path)
-        if changed and path != "/":
+        if path != "/" and (changed or found.up):
             self.databases.setdefault(path, (found, changed, size))
         return not found.up
 
@@ -216,7 +229,7 @@ class Walk:
         """Return up to two visible names that the image has in a folder."""
         names: set[str] = set()
         for layer in self.lower_with(folder):
-            with suppress(OSError), os.scandir(layer + folder or "/") as entries:
+            with suppress(OSError), os.scandir(layer + folder) as entries:
                 for entry in entries:
                     if len(names) > 1:
                         return names
@@ -224,16 +237,18 @@ class Walk:
                         names.add(entry.name)
         return names
 
-    def folder_for(self, folder: str) -> str:
+    def _folder_for(self, folder: str) -> str:
         """Return the highest folder around this one in which the image has nothing else."""
-        if self.top:
-            return self.top
-        while folder and not self.image_names(folder) - self._only_child(folder):
-            above, name = posixpath.split(folder)
-            if SYSTEM.fullmatch(above) or self.image_names(above) - {name}:
-                break
-            folder = above
-        return folder or "/"
+        if self.top or not folder:
+            return self.top or "/"
+        above, _slash, name = folder.rpartition("/")
+        if SYSTEM.fullmatch(above or "/") or self.image_names(above) - {name}:
+            return folder
+        return (
+            folder
+            if self.image_names(folder) - self._only_child(folder)
+            else self.folder_for(above)
+        )
 
     def _only_child(self, folder: str) -> set[str]:
         """Return the image's only entry of a folder if that is an empty tree of folders."""
@@ -257,25 +272,23 @@ def findings(walk: Walk, certain: float, probable: float, is_cache: bool) -> lis
     found, tallies = [], dict(walk.tallies)
     whole = [path for path, (one, *_rest) in walk.databases.items() if one.up]
     for path, (one, changed, size) in sorted(walk.databases.items()):
-        folder = path if one.up else posixpath.dirname(path)
         if any(path.startswith(f"{other}/") for other in whole):
             continue
-        files = 1
+        folder, files, is_used = posixpath.dirname(path), 1, changed > certain
         if one.up:
-            parts = [
-                tallies.pop(name) for name in list(tallies) if f"{name}/".startswith(f"{path}/")
-            ]
-            files, size = (sum(part.after(-START_SECONDS)[n] for part in parts) for n in (0, 1))
-        elif changed <= certain:
+            folder, inside = path, [name for name in tallies if f"{name}/".startswith(f"{path}/")]
+            parts = [tallies.pop(name) for name in inside]
+            is_used = is_used or any(part.after(certain - walk.started)[0] for part in parts)
+            counts = [part.after(-START_SECONDS) for part in parts] or [(files, size)]
+            files, size = map(sum, zip(*counts))
+        if not is_used or (is_cache and one.kind.startswith(database_headers.SNAPSHOT)):
             continue
-        # Redis writes a snapshot into its image's volume by default, also where it is a cache.
-        if one.kind.startswith("Redis") and (
-            is_cache or (walk.top and one.kind == database_headers.SNAPSHOT)
-        ):
-            continue
-        # In a temporary folder, only a guess says that somebody needs the database.
-        kind = "" if folder in walk.temporary else one.kind
-        found.append(walk.written(path, walk.top or folder, files, size, kind))
+        # Only a guess says that somebody needs a database in a temporary folder, or the snapshot
+        # that Redis writes into its image's volume by default.
+        is_guess = folder in walk.temporary or (walk.top and one.kind == database_headers.SNAPSHOT)
+        found.append(
+            walk.written(path, walk.top or folder, files, size, "" if is_guess else one.kind)
+        )
     groups: dict[str, dict[str, _Tally]] = {}
     end = probable - walk.started + 1
     for name, tally in tallies.items():
@@ -284,7 +297,7 @@ def findings(walk: Walk, certain: float, probable: float, is_cache: bool) -> lis
     for folder, members in groups.items():
         built = _asset_build(members.values())
         late = {name: tally.after(max(end, built)) for name, tally in members.items()}
-        files, size = (sum(count[n] for count in late.values()) for n in (0, 1))
+        files, size = map(sum, zip(*late.values()))
         path = folder
         if files == 1 and late.get(folder.rstrip("/"), (0, 0))[0]:
             path = posixpath.join(folder, members[folder.rstrip("/")].newest[1])

@@ -13,7 +13,7 @@ import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from typing import Any
 
 from . import container_layers
@@ -99,7 +99,7 @@ class Scanner:
         labels, state = container["Config"].get("Labels") or {}, container["State"]
         end, found, complete = time.monotonic() + seconds, list[Written](), True
         is_cache = bool(EVICTS.search(" ".join(container.get("Args") or ())))
-        trees = _trees(container)
+        trees, start_ended = _trees(container), cache(partial(self._start_ended, container))
         for number, (layers, top) in enumerate(trees):
             if not layers or not os.access(layers.upper, os.R_OK):
                 complete = False
@@ -108,12 +108,14 @@ class Scanner:
             walk = Walk(layers, top, container, now + (end - now) / (len(trees) - number))
             try:
                 walk.run()
-            except OSError:  # such as a path that is too long
+                # Most containers write only in their first seconds, and need no further requests.
+                if walk.databases or any(
+                    max(one.seconds) > GRACE_SECONDS for one in walk.tallies.values()
+                ):
+                    found += findings(walk, *start_ended(walk.started), is_cache)
+            except (OSError, RecursionError):  # a failing disk, or folders nested a thousandfold
                 walk.complete = False
             complete = complete and walk.complete
-            earliest = walk.started + GRACE_SECONDS
-            if findings(walk, walk.started, earliest, is_cache):
-                found += findings(walk, *self._start_ended(container, walk.started), is_cache)
         if found and labels.get(SERVICE):
             spec = (self._get(f"/services/{labels[SERVICE]}") or {}).get("Spec") or {}
             disposable = disposable_paths(spec.get("Labels") or {})
