@@ -64,9 +64,8 @@ def measure(upper: Path, lower: Path, title: str) -> None:
             sum(one.files for one in written),
             sum(bool(one.database) for one in written),
         )
-        print(
-            f"| {title} | {limit} | {own:.2f} | {own / plain:.1f} | {peak:.0f} | {files} | {databases} |"
-        )
+        row = (title, limit, f"{own:.2f}", f"{own / plain:.1f}", f"{peak:.0f}", files, databases)
+        print("|", " | ".join(map(str, row)), "|")
 
 
 def main() -> None:

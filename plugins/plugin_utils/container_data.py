@@ -68,8 +68,9 @@ class ContainerData:
         return found
 
     def use_rules(self, stack: str, wishes: Mapping[str, Any]) -> None:
-        """Take these in place of the key `lint` of a stack's definition."""
-        self._wishes[stack] = wishes
+        """Take these, if there are any, in place of the key `lint` of a stack's definition."""
+        if wishes:
+            self._wishes[stack] = wishes
 
     def diagnose(self) -> list[Finding]:
         """Return the doctor's findings about all tasks."""

@@ -228,7 +228,9 @@ def test_a_drain_is_rejected_by_the_definition_of_a_stack_that_the_run_is_not_ab
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "compose.yml").write_text("services: {web: {image: web}}")
-    (folder / "definition.yml").write_text(yaml.safe_dump({"definition": {"lint": NEW_PROJECT}}))
+    (folder / "definition.yml").write_text(
+        yaml.safe_dump({"stack_definition": {"lint": NEW_PROJECT}})
+    )
     known = json.loads(json.dumps(facts()))
     inventory = {
         group: {"hosts": {name: {"survey_host": known[name]}}}
@@ -250,7 +252,14 @@ def test_result_json_has_the_findings(run):
     data, result = run.data(rules=NEW_PROJECT), RunResult("stop.yml", "")
     result.take("_container_data", "m1", {}, data.protect(data.tasks))
     assert result.document(1, False, [], [])["container_data"][1] == {
-        **{"rule": "container-data", "level": "warning"},
-        **{"stack": "shop", "service": "web", "node": "w1", "database": ""},
-        **{"path": "/app/media", "folder": "/app/media", "files": 30, "size": 1_200_000},
+        "rule": "container-data",
+        "level": "warning",
+        "stack": "shop",
+        "service": "web",
+        "node": "w1",
+        "database": "",
+        "path": "/app/media",
+        "folder": "/app/media",
+        "files": 30,
+        "size": 1_200_000,
     }
