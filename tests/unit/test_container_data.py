@@ -89,7 +89,7 @@ class Run:
         data = container_data.ContainerData(
             self, {"groups": groups, "hostvars": hostvars, **variables}
         )
-        data.use_rules("shop", rules or {})
+        data.use_rules("shop", rules or {"errors": []})
         return data
 
     def released(self, compared, **variables):
