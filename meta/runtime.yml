@@ -10,6 +10,8 @@ action_groups:
     - _node_certificate
     - _postgres_seed
     - _project_owners
+    - _recovery_data
+    - _recovery_state
     - _registry_expire
     - _registry_prune
     - _release_finish
@@ -73,6 +75,10 @@ plugin_routing:
     _patches_info:
       action_plugin: monsterstack.swarm._print_failure
     _postgres_seed:
+      action_plugin: monsterstack.swarm._print_failure
+    _recovery_data:
+      action_plugin: monsterstack.swarm._print_failure
+    _recovery_state:
       action_plugin: monsterstack.swarm._print_failure
     _standby_images:
       action_plugin: monsterstack.swarm._print_failure

@@ -53,6 +53,7 @@ playbooks:
   move_database.yml: stops the writers, and moves a Compose file's PostgreSQL into the stack postgres
   registry_prune.yml: removes images that no recorded release names from the registry
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
+  recover.yml: brings a project back on empty servers from git and the nightly backups
   restore.yml: restores a cluster from a backup onto empty machines
   recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost, or the only manager's address changed
   rotate_ca.yml: replaces the swarm's own CA
@@ -81,6 +82,7 @@ of_all_stacks:
   - node_replace.yml
   - postgres.yml
   - rebalance.yml
+  - recover.yml
   - recover_quorum.yml
   - registry_prune.yml
   - rotate_ca.yml
@@ -184,6 +186,12 @@ commands:
   move_database.yml: {required: [from_service], asks: true}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
+  recover.yml:
+    explains:
+      data: deletes the stacks and volumes of a rehearsal on these servers first
+      snapshot: a time; volumes get their last snapshots before it, and the bundled PostgreSQL its newest data
+      stack: recovers only this stack, with the edge and PostgreSQL
+      without: stacks that start without their backups
   recover_quorum.yml: {optional: [survivor], asks: true, stops: the survivor's engine restarts with all its tasks}
   rotate_ca.yml: {name: rotate ca, asks: true}
   init.yml:
@@ -214,7 +222,7 @@ words:
        maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, postgres.yml, probe.yml,
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
-       volume_import.yml, move_database.yml, volume_keep.yml]
+       volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
   stacks_dir:
     kind: path
     help: the folder that contains the stacks; by default the bundled ones
@@ -223,7 +231,7 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -233,7 +241,7 @@ words:
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml]
+       volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -565,7 +573,19 @@ words:
     asks: true
     one_of: [lost]
     help: accepts the loss of data that only a removed or reinstalled machine had
-    playbooks: [node_remove.yml, node_replace.yml, site.yml]
+    playbooks: [node_remove.yml, node_replace.yml, site.yml, recover.yml]
+  rehearsal:
+    kind: bool
+    default: false
+    scoped: true
+    help: recovers a copy that only reads the backups, runs no scheduled jobs and orders no certificates
+    playbooks: [recover.yml]
+  existing:
+    kind: text
+    one_of: [keep, replace]
+    scoped: true
+    help: whether data that the servers already have stays, or is set aside for the backup
+    playbooks: [recover.yml]
   aside:
     kind: bool
     default: false
@@ -574,7 +594,7 @@ words:
   without:
     kind: names
     help: stacks that are in no archive and may start with empty volumes
-    playbooks: [restore.yml]
+    playbooks: [restore.yml, recover.yml]
   rebalance:
     kind: bool
     default: true
@@ -593,7 +613,7 @@ words:
     kind: text
     default: latest
     help: the ID of the snapshot to restore, or a time in UTC for the last ones before it
-    playbooks: [volume_restore.yml]
+    playbooks: [volume_restore.yml, recover.yml]
   again:
     kind: bool
     default: false
@@ -674,7 +694,7 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       registry_prune.yml, volume_restore.yml, volume_import.yml]
+       registry_prune.yml, volume_restore.yml, volume_import.yml, recover.yml]
   release_lock:
     kind: name
     asks: true

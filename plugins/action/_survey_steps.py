@@ -28,7 +28,7 @@ from ..module_utils.model.references import login_key
 from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
 from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils import _compat, env_choice, git, postgres, printing, stack_inputs
+from ..plugin_utils import _compat, env_choice, git, postgres, printing, recoveries, stack_inputs
 from ..plugin_utils.advice import as_typed
 from ..plugin_utils.context import OURS, Context, as_variable
 from ..plugin_utils.edge_names import EdgeNames
@@ -178,6 +178,7 @@ class ActionModule(ActionBase):
         context = self._context
         run, inputs, values = context.run, context.inputs, context.values
         self._protect_projects()
+        self._protect_recovery()
         releases, lints = flag(values, "survey_release"), flag(values, "survey_lint")
         # Check capacity only for a release: lost nodes must not prevent stopping a stack. A
         # recorded release is linted with its plan.
@@ -209,6 +210,12 @@ class ActionModule(ActionBase):
         if errors := [one for one in found if one.level == Level.ERROR]:
             raise RejectedError(printing.refuse(self, rejections("project-owner", errors)))
         self._warnings += [one.with_rule() for one in found]
+
+    def _protect_recovery(self) -> None:
+        found = recoveries.findings(self._context)
+        if errors := [one for one in found if one.level == Level.ERROR]:
+            raise RejectedError(printing.refuse(self, rejections(recoveries.CHECK, errors)))
+        self._warnings += map(str, found)
 
     def _protect_certificates(self, found: list[Finding]) -> None:
         if found and not self._context.run.force:

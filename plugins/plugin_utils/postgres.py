@@ -14,7 +14,7 @@ from ..module_utils.model.definition import VARIABLE
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.postgres_proxy import POSTGRES, PROXY_IMAGE
 from ..module_utils.model.stack_definition import Definition
-from . import plain_stacks
+from . import plain_stacks, rehearsal
 from .backup_setup import FOR_POSTGRES, with_default_repository
 from .stack_files import listed_stacks
 
@@ -27,9 +27,10 @@ def is_cluster(inputs: Mapping[str, Any]) -> bool:
 def completed_env(templar: Templar, stack: Mapping[str, str], env: Any) -> Any:
     """Return a stack's NAME_env; that of postgres with the repository from add_backups.yml."""
     default = templar.available_variables.get(FOR_POSTGRES)
-    if default and stack["name"] == POSTGRES and is_cluster(stack) and isinstance(env, Mapping):
-        return with_default_repository(env, templar.template(default)["env"])
-    return env
+    if not (stack["name"] == POSTGRES and is_cluster(stack) and isinstance(env, Mapping)):
+        return env
+    env = with_default_repository(env, templar.template(default)["env"]) if default else env
+    return rehearsal.applied(templar, POSTGRES, env)
 
 
 def proxy_image(templar: Templar) -> str:

@@ -54,6 +54,7 @@ from . import (
     plain_stacks,
     postgres,
     printing,
+    rehearsal,
 )
 from .resolved_stack import ResolvedStack
 from .stack_files import (
@@ -465,4 +466,6 @@ def of_inventory(
         own = next((one.env for one in listed_stacks(variables, templar) if one.name == name), {})
         if own and isinstance(given.get("env", {}), Mapping):
             given["env"] = {**own, **given.get("env", {})}
+        if name == EDGE and "env" in given:
+            given["env"] = rehearsal.applied(templar, name, given["env"])
     return given, findings

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 
 from ..engine import lock
-from ..engine.client import Engine, EngineError, epoch, short_name
+from ..engine.client import REHEARSAL_LABEL, Engine, EngineError, epoch, short_name
 from ..engine.next_run import next_run
 from ..engine.specs import update_if_unchanged
 from ..model import stopped
@@ -51,6 +51,7 @@ class Pause(str, Enum):
     PREVIEW = "its stack is a preview"
     STOPPED = "its stack is stopped"
     CRONJOB = "swarm-cronjob runs it"
+    REHEARSAL = "this swarm is a rehearsal"
 
 
 @dataclass
@@ -170,10 +171,13 @@ def find_jobs(
             else:
                 job.logs.append(item)
     locked = {held.stack for held in locks if held.end > now}
+    is_rehearsal = any(REHEARSAL_LABEL in labels_of(config) for config in configs)
     for job in jobs.values():
         job.is_locked = job.stack in locked
         if job.schedule and job.schedule.from_labels and has_swarm_cronjob(services):
             job.pause = Pause.CRONJOB
+        elif job.schedule and is_rehearsal:
+            job.pause = Pause.REHEARSAL
     return [jobs[name] for name in sorted(jobs)]
 
 

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
-from ..engine import host, lock, owners
+from ..engine import host, lock, owners, recovery_record
 from ..engine.client import Engine, stack_filter
 from ..model import run_labels, schedule
 from ..model.api import Api
@@ -35,7 +35,8 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
         stack = run_labels.labels_of(entry).get(host.STACK_LABEL, "")
         by_stack.setdefault(stack, []).append(entry)
     edge = EdgeState.read(services, secrets)
-    projects = owners.read_owners(engine.get("/configs", filters=owners.FILTER))
+    records = engine.get("/configs", filters=owners.FILTER)
+    projects, recovery = owners.read_owners(records), recovery_record.read(records)
     pages = move_record.stacks_with_page(services)
     protections = read_protections(services, secrets)
     points = [asdict(one) for one in single_points.find(services, tasks, nodes)]
@@ -45,6 +46,7 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
         **({"move_pages": pages} if pages else {}),
         **({"edge": asdict(edge)} if edge else {}),
         **({"owners": projects} if projects else {}),
+        **({"recovery": recovery_record.as_fact(recovery, services)} if recovery else {}),
         "stacks": service_facts(services),
         "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
         "reserved": host.summarise_reserved(tasks, services),

@@ -36,6 +36,8 @@ DROPPED_SECONDS = 30.0
 # Every Swarm config that is a lock has this label.
 LOCK_LABEL = "monsterstack.swarm.lock"
 PROJECT_LABEL = "monsterstack.swarm.project"
+# A swarm that has a config with this label is a rehearsal of a recovery.
+REHEARSAL_LABEL = "monsterstack.swarm.rehearsal"
 
 ENGINE_OPTIONS: dict[str, Any] = {"docker_host": {"type": "str", "default": DEFAULT_HOST}}
 

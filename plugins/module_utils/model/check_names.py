@@ -76,6 +76,7 @@ CHECKS: dict[str, Check] = {
             "network-addresses": "nothing; it warns of a network or address pool that is 80% full",
             "firewall-rules": "an engine that has lost its iptables rules",
             "cluster-state": "a node that is down or outside the swarm, or a lost manager",
+            "stack-recovery": "a release of a stack whose data a recovery has not brought back yet",
             "stack-missing": "nothing; it warns of a listed stack that is not deployed",
             "service-tasks": "a service with too few tasks, or an update that stopped half-way",
             "service-drift": "nothing; it warns of a service that was changed since its release",

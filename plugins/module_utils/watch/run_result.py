@@ -81,6 +81,8 @@ class RunResult:
     routes: list[dict[str, Any]] | None = None
     # The data outside volumes that the run would have deleted, or has.
     container_data: list[dict[str, Any]] = field(default_factory=list)
+    # What recover.yml has restored, and the stacks that still wait for their projects.
+    recovery: dict[str, Any] | None = None
     # The index in `releases` of each stack's release in progress.
     _places: dict[str, int] = field(default_factory=dict)
 
@@ -98,6 +100,8 @@ class RunResult:
             release = Release.of(decode(ReleaseOutcome, answer["outcome"]))
             place = self._places.setdefault(release.stack, len(self.releases))
             self.releases[place : place + 1] = [release]
+        elif module == "_recovery" and "recovery" in answer:
+            self.recovery = dict(answer["recovery"])
         elif module == "swarm_info":
             if "drift" in answer:
                 self.drift = [dict(service) for service in answer["drift"]]
@@ -131,4 +135,5 @@ class RunResult:
             **({"container_data": self.container_data} if self.container_data else {}),
             **({} if self.drift is None else {"drift": self.drift}),
             **({} if self.routes is None else {"routes": self.routes}),
+            **({} if self.recovery is None else {"recovery": self.recovery}),
         }

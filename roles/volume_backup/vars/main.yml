@@ -14,7 +14,9 @@ __volume_backup_wanted:
   ca: "{{ volume_backup_ca }}"
   ssh_key: "{{ volume_backup_ssh_key }}"
   known_hosts: "{{ volume_backup_known_hosts }}"
-  read_only: "{{ volume_backup_read_only | bool }}"
+  # A manager's facts say whether the swarm is a rehearsal, or still waits for its data.
+  read_only: "{{ volume_backup_read_only | bool
+    or true in volume_backup_nodes | map('extract', hostvars) | map(attribute='survey_host.recovery.only_reads', default=false) }}"
   schedule: "{{ volume_backup_schedule }}"
   drill_schedule: "{{ volume_backup_drill_schedule }}"
   prune_schedule: "{{ volume_backup_prune_schedule }}"

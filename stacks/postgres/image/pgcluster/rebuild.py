@@ -14,6 +14,7 @@ WORK = VOLUME / "recovering"
 DATA = WORK / "postgres"
 _FETCHED = WORK / "fetched"  # has the backup's label once all its files are there
 _ARCHIVE_END = WORK / "archive-end"  # has the repository's last segment at the first attempt
+_RESTORED_UNTIL = DATA / "restored-until"  # has the time of the recovered data, for recover.yml
 
 
 def from_repository(settings: Settings) -> bool:
@@ -58,7 +59,10 @@ def _recover(contents: Contents) -> None:
         repository.fetch(backup, lineage.timeline, DATA)
         _FETCHED.write_text(backup.label)
     log(f"the archive ends at segment {contents.last_segment}")
-    replay.start(DATA, *replay.LASTING).close()
+    with replay.start(DATA, *replay.LASTING) as server:
+        last_commit = server.value("SELECT extract(epoch FROM pg_last_xact_replay_timestamp())")
+    earlier = _RESTORED_UNTIL.read_text() if _RESTORED_UNTIL.exists() else ""
+    _RESTORED_UNTIL.write_text(str(max(backup.finished, int(last_commit or 0), int(earlier or 0))))
     replay.stop(DATA)
 
 

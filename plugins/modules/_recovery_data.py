@@ -1,0 +1,244 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _recovery_data
+short_description: "[PRIVATE] Inspect and prepare a node's volumes for a recovery"
+description:
+  - A dump is loaded with the image of its service. The backup program finds that through the
+    service's container, so this module creates one that never starts.
+extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.engine
+options:
+  state:
+    description:
+      - V(found) returns C(seen) for the O(volumes) that may be here, and the state of C(postgres).
+      - V(described) creates the containers.
+      - V(cleaned) removes them, and the empty volumes that the restores have set aside.
+      - V(discarded) deletes the stacks' local volumes that were created since O(since).
+    type: str
+    choices: [found, described, cleaned, discarded]
+    required: true
+  volumes:
+    description: The volumes, as C(module_utils/cluster/recovery_data.py) has them.
+    type: list
+    elements: dict
+    default: []
+  placeholders:
+    description: That result of M(monsterstack.swarm._recovery_state).
+    type: dict
+    default: {}
+  logins:
+    description: The C(username) and C(password) of each registry's C(address).
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      address: {description: The registry., type: str, required: true}
+      username: {description: The user., type: str, required: true}
+      password: {description: The password., type: str, required: true}
+  since:
+    description: When the recovery began.
+    type: float
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+import json
+import os
+import re
+from collections.abc import Sequence
+from dataclasses import asdict
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.cluster import postgres
+from ..module_utils.cluster.credentials import REGISTRY
+from ..module_utils.cluster.recovery_data import Seen, Volume
+from ..module_utils.cluster.restores import is_path
+from ..module_utils.engine import backups, folders
+from ..module_utils.engine.backups import BackupError
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
+from ..module_utils.engine.host import STACK_LABEL
+from ..module_utils.engine.recovery_record import PLACEHOLDER
+from ..module_utils.engine.volume_folders import MARK, bound_folder, is_plain, opened
+from ..module_utils.engine.waiting import wait_until
+from ..module_utils.model import mounts, references
+from ..module_utils.model.api import Api
+
+SERVICE = "com.docker.swarm.service.name"
+ASIDE = re.compile(r".+[.]before[.]\d{8}T\d{6}Z")
+STOP_SECONDS = 600
+
+
+def has_data(path: Path) -> bool:
+    """Return whether a path has anything but folders. An empty file counts only inside one."""
+    if not path.is_dir():
+        return path.exists() and path.stat().st_size > 0
+    with os.scandir(path) as entries:
+        return any(not one.is_dir(follow_symlinks=False) or has_data(Path(one)) for one in entries)
+
+
+def inspect(engine: Engine, volume: Volume) -> Seen:
+    found = None if is_path(volume.name) else engine.find(f"/volumes/{volume.name}")
+    options = (found or {}).get("Options") or (volume.create or {}).get("DriverOpts") or {}
+    path = volume.name if is_path(volume.name) else bound_folder({"Options": options})
+    if path:
+        filled = folders.within(partial(has_data, Path(path)))
+    elif options.get("device") and volume.has_backup:
+        with opened({"Options": options}) as folder:
+            filled = has_data(folder)
+    elif volume.is_remote:
+        filled = True  # only its driver, or its password, could open it
+    else:
+        filled = bool(found) and has_data(Path((found or {})["Mountpoint"]))
+    file = backups.state_file("restored", volume.name)
+    file = Path(found["Mountpoint"]).parent / MARK if found else file
+    mark = json.loads(file.read_text("utf-8")) if file.is_file() else {}
+    return Seen(
+        has_data=filled,
+        is_remote=volume.is_remote or bool(path and folders.is_remote(path)),
+        is_unfinished=backups.state_file("restoring", volume.name).exists(),
+        source=mark.get("source", ""),
+        restored=mark.get("time", 0),
+    )
+
+
+def postgres_state(engine: Engine) -> dict[str, Any] | None:
+    """Describe the member's data. Only recovered data has a second timeline from its start."""
+    if not (volume := engine.find(f"/volumes/{postgres.VOLUME}")):
+        return None
+    data = Path(volume["Mountpoint"], "postgres")
+    file = data / "restored-until"
+    return {
+        "created": epoch(volume.get("CreatedAt", "")),
+        "is_recovered": file.is_file() or any(data.glob("pg_wal/*.history")),
+        "time": int(file.read_text("utf-8")) if file.is_file() else None,
+    }
+
+
+def pull(engine: Engine, image: str, logins: Sequence[Api]) -> None:
+    registry = references.registry_of(image)
+    own = [{**one, "serveraddress": registry} for one in logins if one["address"] == registry]
+    headers = references.login_header(own[0] if own else None)
+    progress = engine.raw("POST", "/images/create", {"fromImage": image}, headers=headers)
+    # Once a pull has begun, its status is 200 and an error is a line of the body.
+    for event in map(json.loads, progress.splitlines()):
+        if "errorDetail" in event:
+            raise EngineError(500, f"{image}: {event['errorDetail'].get('message', '')}")
+
+
+def describe(engine: Engine, service: str, spec: Api, name: str, logins: Sequence[Api]) -> None:
+    """Create a container of the service with only that mount, and leave the mount empty."""
+    if not engine.find(f"/images/{spec['Image']}/json"):
+        pull(engine, spec["Image"], logins)
+    own = [one for one in spec["Mounts"] if mounts.normal(one.get("Source", "")) == name]
+    body = {
+        "Image": spec["Image"],
+        "Entrypoint": spec.get("Command"),
+        "Cmd": spec.get("Args"),
+        "User": spec.get("User", ""),
+        "Env": spec.get("Env"),
+        "Labels": {SERVICE: service, PLACEHOLDER: "true"},
+        "HostConfig": {
+            "NetworkMode": "none",
+            # Unlike a mount, a bind takes a folder that does not exist yet.
+            "Binds": [f"{name}:{one['Target']}" for one in own if one["Type"] == "bind"],
+            "Mounts": [
+                {**one, "VolumeOptions": {**one.get("VolumeOptions", {}), "NoCopy": True}}
+                for one in own
+                if one["Type"] == "volume"
+            ],
+        },
+    }
+    engine.post("/containers/create", body)
+
+
+def remove_containers(engine: Engine) -> bool:
+    found = engine.get("/containers/json", all="true", filters={"label": [PLACEHOLDER]})
+    for container in found:
+        engine.raw("DELETE", f"/containers/{container['Id']}", {"v": "true"})
+    return bool(found)
+
+
+def volumes_since(engine: Engine, since: float) -> list[Api]:
+    listed = engine.get("/volumes")["Volumes"] or ()
+    return [one for one in listed if is_plain(one) and epoch(one["CreatedAt"]) >= since]
+
+
+def clean(engine: Engine, since: float) -> bool:
+    changed = remove_containers(engine)
+    for volume in volumes_since(engine, since):
+        if ASIDE.fullmatch(volume["Name"]) and folders.is_empty(volume["Mountpoint"]):
+            engine.delete(f"/volumes/{volume['Name']}")
+            changed = True
+    return changed
+
+
+def discard(engine: Engine, since: float) -> bool:
+    def stack_of(item: Api) -> str:
+        return str((item.get("Labels") or {}).get(STACK_LABEL, REGISTRY))
+
+    def containers() -> list[Api]:
+        listed = engine.get("/containers/json", all="true")
+        return [one for one in listed if stack_of(one) != REGISTRY]
+
+    remove_containers(engine)
+    if not wait_until(lambda: not containers(), STOP_SECONDS, 1):
+        raise BackupError(f"the rehearsal's containers are still there after {STOP_SECONDS} s")
+    for volume in volumes_since(engine, since):
+        if stack_of(volume) != REGISTRY:
+            engine.delete(f"/volumes/{volume['Name']}")
+    return True
+
+
+def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
+    state = params["state"]
+    if state in ("cleaned", "discarded"):
+        return {"changed": (clean if state == "cleaned" else discard)(engine, params["since"])}
+    node = engine.get("/info")["Swarm"]["NodeID"]
+    volumes = [Volume(**one) for one in params["volumes"] if node in one["nodes"]]
+    if state == "found":
+        seen = {one.name: asdict(inspect(engine, one)) for one in volumes}
+        return {"changed": False, "seen": seen, "postgres": postgres_state(engine)}
+    remove_containers(engine)
+    dumps = [(service, one.name) for one in volumes if one.has_dump for service in one.services]
+    for service, name in dumps:
+        describe(engine, service, params["placeholders"][service], name, params["logins"])
+    return {"changed": bool(dumps)}
+
+
+def main() -> None:
+    login = {
+        "address": {"type": "str", "required": True},
+        "username": {"type": "str", "required": True},
+        "password": {"type": "str", "required": True, "no_log": True},
+    }
+    states = ["found", "described", "cleaned", "discarded"]
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "choices": states, "required": True},
+            "volumes": {"type": "list", "elements": "dict", "default": []},
+            "placeholders": {"type": "dict", "default": {}},
+            "logins": {"type": "list", "elements": "dict", "default": [], "options": login},
+            "since": {"type": "float"},
+            **ENGINE_OPTIONS,
+        },
+        required_if=[("state", one, ["since"]) for one in ("cleaned", "discarded")],
+    )
+    try:
+        # A pull may stall, and deleting a volume takes as long as its files need.
+        module.exit_json(**run(Engine(module.params["docker_host"], timeout=600), module.params))
+    except (BackupError, EngineError, OSError) as error:
+        module.fail_json(msg=f"the volumes cannot be {module.params['state']}: {error}")
+
+
+if __name__ == "__main__":
+    main()
