@@ -7,12 +7,19 @@ import contextlib
 import http.client
 import json
 import os
+import re
 import shutil
+import signal
+import subprocess
+import sys
 import threading
+import time
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 
-from tests.machines import growth
+from tests.machines import growth, s3
+from tests.machines.applications import first
 from tests.machines.cluster import PROJECT, SPECS, cluster, differences, read_specs, until
 from tests.machines.command import KEPT, monsterstack
 
@@ -32,6 +39,7 @@ DEFINITION = """\
   schedule:
     report: {when: "* * * * *"}
   routes:"""
+ITEMS = {"shop_db", "shop_state", "shop_uploads", "all databases"}
 UNAVAILABLE = (AssertionError, OSError, http.client.HTTPException)
 
 
@@ -57,6 +65,25 @@ class OnServer(growth.Repository):
         assert not differences(specs, read_specs(self.server.run(SPECS))), run.output
         assert self.server.run(f"{listing} || true") == tasks, run.output
         return run
+
+    def interrupt(self, *words, when):
+        """Start a command, and press Ctrl-C once the server's shell command `when` prints text."""
+        variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
+        variables["PYTHONPATH"] = f"{self.version}/cli:{self.version}/collections"
+        command, log = [sys.executable, "-m", "monsterstack", *words], self.folder.parent / "log"
+        with log.open("w") as file:
+            options = {"stdin": subprocess.DEVNULL, "stdout": file, "stderr": file}
+            run = subprocess.Popen(
+                command, cwd=self.folder, env=variables, process_group=0, **options
+            )
+        try:
+            until(lambda: time.sleep(2) or run.poll() is not None or self.server.run(when), 2400)
+            assert run.poll() is None, log.read_text()
+        finally:
+            if run.poll() is None:
+                os.killpg(run.pid, signal.SIGINT)
+            run.wait(60)
+        return log.read_text()
 
     def browser(self, node=None):
         return self.client(self.domain, (node or self.server).address, CA)
@@ -132,6 +159,45 @@ def repeating(action, pause):
     finally:
         done.set()
         client.join()
+
+
+def objects_in(bucket):
+    """Return the time of each object's last change, by its key."""
+    command = ["curl", "-fsS", "--noproxy", "*", "--cacert", S3_CA, "--user"]
+    command += [":".join(s3.LOGIN.values()), "--aws-sigv4", "aws:amz:us-east-1:s3"]
+    url = f"{bucket.removeprefix('s3:')}?list-type=2&max-keys=10000"
+    text = subprocess.check_output([*command, url], text=True)
+    assert "<IsTruncated>false" in text
+    entries = re.findall("<Contents>(.*?)</Contents>", text)
+    return {first("<Key>(.*?)<", one): first("<LastModified>(.*?)<", one) for one in entries}
+
+
+def services_on(server):
+    return set(server.run("docker service ls --format {{.Name}}").split())
+
+
+def last_report(server):
+    """Return when the scheduled job last wrote into the shop's uploads."""
+    return server.run("cat /var/lib/docker/volumes/shop_uploads/_data/report")
+
+
+def restored(run):
+    """Return the restored items of a recovery's result.json, by name."""
+    return {
+        one["name"]: one for one in run.result["recovery"]["data"] if one["state"] == "restored"
+    }
+
+
+def assert_started_after_the_restore(server):
+    """Assert that each container of the shop is younger than the data in all of its volumes."""
+    marks = server.run(
+        "for m in /var/lib/docker/volumes/shop_*/restored.json; do cat $m; echo; done"
+    )
+    times = [json.loads(line)["time"] for line in marks.splitlines()]
+    listed = "docker ps -aq --filter label=com.docker.stack.namespace=shop"
+    created = server.run(f"docker inspect --format {{{{.Created}}}} $({listed})").split()
+    assert len(times) == 3
+    assert min(datetime.fromisoformat(one).timestamp() for one in created) > max(times)
 
 
 def wipe(server):

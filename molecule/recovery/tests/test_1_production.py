@@ -6,7 +6,7 @@ import pytest
 
 from tests.machines import s3
 from tests.machines.cluster import until
-from tests.machines.recovery import CA, HOME, S3_CA, Shop, Wiki
+from tests.machines.recovery import CA, HOME, S3_CA, Shop, Wiki, last_report
 from tests.machines.released import released
 
 pytestmark = pytest.mark.machines
@@ -51,7 +51,7 @@ def test_the_released_version_makes_a_backup(old, version):
     shop = Shop(old, version=version)
     for _order in range(5):
         shop.store()
-    until(lambda: old.run("cat /var/lib/docker/volumes/shop_uploads/_data/report"), 180, "the job")
+    until(lambda: last_report(old), 180, "the job")
     shop.succeed("volume", "backup")
     shop.succeed("postgres", "backup")
     (HOME / "backed-up").write_text("\n".join(shop.acknowledged()))
