@@ -8,6 +8,7 @@ from dataclasses import asdict, replace
 
 import pytest
 import yaml
+
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
     recovery_data,
     recovery_plan,
@@ -29,7 +30,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.recovery
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import placeholders
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import recovery_report
 from ansible_collections.monsterstack.swarm.plugins.modules import _recovery_data
-
 from tests.unit.playing import PROJECT, needs_client
 
 OWN, ALL = ["shop", "edge"], ["edge", "postgres", "shop"]
