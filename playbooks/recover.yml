@@ -32,6 +32,7 @@
     - name: Decide what is left to do
       monsterstack.swarm._recovery:
         step: plan
+        results: {without: "{{ without | default('') }}"}
       register: __plan
       run_once: true
 

@@ -19,7 +19,7 @@
 - name: Reject a PostgreSQL that has started empty
   monsterstack.swarm._recovery:
     step: check_postgres
-    results: {record: "{{ __begun.record }}", found: "{{ __all_found }}"}
+    results: {record: "{{ __begun.record }}", found: "{{ __all_found }}", without: "{{ without | default('') }}"}
   run_once: true
 
 - name: Record that PostgreSQL is back

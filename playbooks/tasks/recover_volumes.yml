@@ -20,7 +20,11 @@
 - name: Decide which volumes are restored
   monsterstack.swarm._recovery:
     step: choose
-    results: {record: "{{ __deployed.record }}", volumes: "{{ __mounted.volumes }}", found: "{{ __all_found }}"}
+    results:
+      record: "{{ __deployed.record }}"
+      volumes: "{{ __mounted.volumes }}"
+      found: "{{ __all_found }}"
+      existing: "{{ existing | default('') }}"
   register: __chosen
   run_once: true
 
@@ -42,7 +46,9 @@
     - name: Restore each stack's volumes
       monsterstack.swarm._recovery:
         step: restore
-        results: {runs: "{{ __chosen.runs }}"}
+        results:
+          runs: "{{ __chosen.runs }}"
+          source: {snapshot: "{{ snapshot | default('') }}", from_cluster: "{{ from_cluster | default('') }}"}
       run_once: true
   always:
     - name: Remove the containers and the empty volumes of the restore

@@ -17,7 +17,6 @@ from ..module_utils.cluster import recovery_data, recovery_plan
 from ..module_utils.cluster.credentials import CLUSTER_FILE, REGISTRY
 from ..module_utils.cluster.recovery_data import Existing, Seen, Volume
 from ..module_utils.cluster.recovery_plan import PLACEHOLDERS, Plan, RecoveryError, Request, Swarm
-from ..module_utils.cluster.restores import SNAPSHOT_ID
 from ..module_utils.engine.recovery_record import Record
 from ..module_utils.model.api import Api
 from ..module_utils.model.postgres_proxy import POSTGRES
@@ -60,8 +59,6 @@ class ActionModule(ControllerAction):
     def _step_plan(self) -> dict[str, Any]:
         context, values = self._context, self._values
         further_run.check_options()
-        if SNAPSHOT_ID.fullmatch(str(values.get("snapshot", ""))):
-            raise RecoveryError("snapshot: an ID names only one volume's copy. Pass a time.")
         stacks = context.listed or [context.run.stack]
         if self._is_narrowed:
             shared = [name for name in (POSTGRES, EDGE) if name in stacks]
@@ -89,7 +86,7 @@ class ActionModule(ControllerAction):
         states = {self._context.hosts.facts(name)["swarm"]["state"] for name in run.nodes}
         if states == {"inactive"} and not flag(self._values, "rehearsal"):
             Path(run.folders.credentials, CLUSTER_FILE).unlink(missing_ok=True)
-        return self._run("site", options=["--skip-tags=stack,volume_backup"])
+        return self._run("site", more=["--skip-tags=stack,volume_backup"])
 
     def _step_repository(self) -> dict[str, Any]:
         """Return the stacks that have snapshots."""
@@ -126,15 +123,16 @@ class ActionModule(ControllerAction):
         return {"volumes": [dict(vars(one)) for one in found]}
 
     def _step_choose(self) -> dict[str, Any]:
-        existing = Existing(self._values.get("existing", ""))
+        existing = Existing(self._results["existing"])
         work = recovery_data.plan(self._record, self._volumes, self._seen, existing)
         printing.say(self._display, [f"{name} keeps the data that it has." for name in work.kept])
         volumes = [dict(vars(one)) for one in self._volumes if one.name not in work.kept]
         return {"runs": work.runs, "volumes": volumes}
 
     def _step_restore(self) -> dict[str, Any]:
+        source = {name: str(value) for name, value in self._results["source"].items() if value}
         for variables in self._results["runs"]:
-            self._run("volume_restore", **variables)
+            self._run("volume_restore", **variables, **source)
         return {"changed": bool(self._results["runs"])}
 
     def _step_release(self) -> dict[str, Any]:
@@ -184,7 +182,7 @@ class ActionModule(ControllerAction):
 
     @property
     def _without(self) -> list[str]:
-        return names_in(self._values.get("without", ""))
+        return names_in(self._results["without"])
 
     @property
     def _swarm(self) -> Swarm:

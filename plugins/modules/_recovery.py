@@ -19,7 +19,7 @@ options:
               restore, release, report]
     required: true
   results:
-    description: The results of earlier tasks, as C(playbooks/recover.yml) passes them.
+    description: Results of earlier tasks and extra variables, as C(playbooks/recover.yml) passes them.
     type: dict
     default: {}
 """

@@ -343,6 +343,12 @@ def _volume_backup(asked: Asked) -> list[str]:
     return [f"do={job}: there is no such job. Use backup, list, drill or prune."]
 
 
+def _recover(asked: Asked) -> list[str]:
+    if times.is_time(text := str(asked.typed.get("snapshot", "latest"))):
+        return []
+    return [f"snapshot={text}: pass a time in UTC, such as {times.EXAMPLES}."]
+
+
 def _volume_restore(asked: Asked) -> list[str]:
     for word in ("snapshot", "from_cluster"):
         if word in asked.typed and "archive" in asked.typed:
@@ -381,6 +387,7 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "node_replace": _node_replace,
     "postgres": _postgres,
     "probe": _probe,
+    "recover": _recover,
     "rolling_update": _rolling_update,
     "scale": _scale,
     "teardown": _teardown,

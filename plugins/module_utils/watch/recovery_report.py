@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from ..cluster.credentials import REGISTRY
 from ..cluster.recovery_data import Seen, Volume
 from ..cluster.recovery_plan import COMMAND
-from ..cluster.restores import shown_time
 from ..engine.recovery_record import Record
 from ..model.api import Api
 from ..model.postgres_proxy import POSTGRES
 from ..model.text import table_lines
+from ..model.times import shown_time
 from .backups import span
 
 RESTORED, NOT_RESTORED, NO_BACKUP = "restored", "not restored", "no backup"
