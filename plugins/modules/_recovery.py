@@ -19,7 +19,7 @@ options:
               restore, release, report]
     required: true
   results:
-    description: Results of earlier tasks and extra variables, as C(playbooks/recover.yml) passes them.
+    description: Results of earlier tasks, and extra variables.
     type: dict
     default: {}
 """
