@@ -85,6 +85,7 @@ systemctl restart docker:
   where:
     - plugins/module_utils/cluster/pins.py
     - plugins/module_utils/cluster/postgres.py  # tests/unit/test_postgres.py::test_no_cluster_is_created_in_doubt
+    - plugins/module_utils/cluster/recovery_plan.py  # tests/unit/plugins/test_recover.py::test_the_plan_has_only_what_is_left
     - plugins/module_utils/cluster/removals.py
 -e dead:
   test: "tests/unit/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"
@@ -111,6 +112,8 @@ systemctl restart docker:
 -e without:
   test: "tests/unit/test_restore.py::test_a_stack_begins_empty_by_its_own_word"
   where:
+    - plugins/action/_recovery.py  # this and the next only after finding that PostgreSQL has no backup
+    - plugins/module_utils/cluster/recovery_plan.py
     - plugins/module_utils/cluster/restore_plan.py
 -e new_credentials:
   test: "tests/unit/test_credentials.py::test_new_credentials_leave_what_must_never_change"

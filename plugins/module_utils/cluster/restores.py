@@ -15,6 +15,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..engine.recovery_record import is_placeholder
 from ..model import mounts, stopped
 from ..model.api import Api
 from ..model.schedule import is_run
@@ -119,6 +120,7 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
                     "path": mounts.normal(mount.path),
                     "driver": mount.driver,
                     "remote": mount.is_remote,
+                    **({"is_placeholder": True} if is_placeholder(service) else {}),
                     # Options with a password stay out of results.
                     "create": create if mounts.masked(mount.options) == mount.options else None,
                 },
@@ -454,6 +456,11 @@ def _targets(volume: Api, name: str, nodes: Sequence[Node], copies: Sequence[Sou
     running = [node for node in nodes if node.node_id in volume["running"]]
     if volume["running"] and not volume["remote"]:
         return running if len(running) == len(volume["running"]) else []
+    # A recovery cannot know where tasks will run, so each node gets back the copy that it had.
+    hosts = {one.host for one in copies} if volume.get("is_placeholder") else ()
+    homes = [one for one in nodes if one.node_id in volume["eligible"] and one.hostname in hosts]
+    if len(homes) > 1 and not volume["remote"]:
+        return homes
     newest = max(copies, key=lambda one: (one.used, one.time))
     ranked = sorted(
         (node for node in nodes if node.node_id in volume["eligible"]),

@@ -12,6 +12,7 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
     recovery_data,
     recovery_plan,
+    restores,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery_data import (
     Existing,
@@ -208,6 +209,25 @@ def test_other_data_is_replaced_only_on_request(record, files, existing, runs):
     else:
         with pytest.raises(RecoveryError, match="files on m2"):
             recovery_data.plan(record, VOLUMES, seen)
+
+
+@pytest.mark.parametrize(("hosts", "targets"), [("ab", "ab"), ("b", "b"), ("x", "c")])
+def test_each_node_of_a_placeholder_gets_its_own_copy(hosts, targets):
+    ready = {"Status": {"State": "ready"}, "Spec": {"Availability": "active", "Role": "manager"}}
+    listed = [{"ID": name, "Description": {"Hostname": name}, **ready} for name in "abc"]
+    mounts = [{"Type": "volume", "Source": "shop_data", "Target": "/data"}]
+    spec = {
+        "Name": "shop_db",
+        "Labels": {restores.STACK: "shop", recovery_record.PLACEHOLDER: "true"},
+        "Mode": {"Replicated": {"Replicas": 0}},
+        "TaskTemplate": {"ContainerSpec": {"Mounts": mounts}},
+    }
+    volumes = restores.mounted([{"ID": "db", "Spec": spec}], [], listed)
+    nodes = [restores.Node(name, name, name, {}) for name in "abc"]
+    copies = [restores.Source(host, "shop_data", host, 50, 50, cluster="lost") for host in hosts]
+    plan = restores.plan(restores.Request("shop", "now", cluster="new"), volumes, nodes, copies)
+    found = {node: [one["source"] for one in own] for node, own in plan.hosts.items()}
+    assert found == {node: [host] for node, host in zip(targets, hosts, strict=True)}, plan.errors
 
 
 def test_only_files_count_as_data(tmp_path):
