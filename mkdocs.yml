@@ -67,6 +67,7 @@ nav:
       - locks.md
   - Data:
       - storage.md
+      - container-data.md
       - postgres.md
       - archives.md
       - disaster.md
