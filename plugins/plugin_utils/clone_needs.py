@@ -29,8 +29,8 @@ def report(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
     if lacking := lacking_files(stack, plain, stored):
         lines.append(
             f"Warning: a clone also needs these files of {stack}, which git ignores and a release "
-            f"cannot take from the vault: {', '.join(lacking)}. Commit them, make them in each "
-            "clone, or keep a copy."
+            f"cannot take from the vault: {', '.join(lacking)}. Keep a copy, make them in each "
+            "clone, or commit those without secrets."
         )
     if plain.read.findings:
         lines.append(
@@ -49,7 +49,7 @@ def of_instance(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
         return []
     return [
         f"Warning: {stack} has no copy of {', '.join(keys)} in the vault, so a clone lacks that. "
-        "Give it its own with add_staging.yml, or keep a copy."
+        "Keep a copy. For a text, add_staging.yml gives the instance its own."
     ]
 
 
