@@ -1,32 +1,17 @@
-"""Read a file of pg_dump as SQL, entry by entry and in constant memory."""
+"""Read a file of pg_dump as SQL, in constant memory."""
 
 from __future__ import annotations
 
 import contextlib
-import re
 import subprocess
 import tempfile
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
 from .system import ClusterError
 
-_HEADER = re.compile(
-    rb"-- (?:\w+ for )?Name: (.*); Type: ([A-Z ]+); Schema: .*?; Owner: ?([^;\r\n]*)"
-)
-_OPENING = re.compile(rb"""--|['"]|(?<![\w$])\$(?:[A-Za-z_]\w*)?\$""")
 _REMEDY = "Make a new one with pg_dump --format=custom."
-
-
-@dataclass(frozen=True)
-class Entry:
-    """The comment that pg_dump puts before each object. The lines before the first have no kind."""
-
-    name: str = ""
-    kind: str = ""
-    owner: str = ""
 
 
 @contextlib.contextmanager
@@ -61,42 +46,3 @@ def measure(dump: Path) -> int:
     if b"-- PostgreSQL database dump complete" not in end:
         raise ClusterError(f"dump: its end is missing. {_REMEDY}")
     return size
-
-
-def lines(sql: Iterable[bytes]) -> Iterator[tuple[Entry, bytes, bool]]:
-    """Yield each line with its entry, and whether it begins outside of rows and quoted text."""
-    entry, quote, source = Entry(), b"", iter(sql)
-    for line in source:
-        if not quote and (header := _HEADER.match(line)):
-            entry = Entry(*(part.decode(errors="replace") for part in header.groups()))
-        yield entry, line, not quote
-        quote = _open_quote(line, quote)
-        if not quote and entry.kind == "TABLE DATA" and line.rstrip().endswith(b" FROM stdin;"):
-            yield from ((entry, rows, False) for rows in _rows(source))
-
-
-def _rows(source: Iterator[bytes]) -> Iterator[bytes]:
-    """Yield the rows of a COPY in blocks, with the line that ends them."""
-    block = bytearray()
-    for row in source:
-        block += row
-        if row in (b"\\.\n", b"\\.\r\n"):
-            break
-        if len(block) > 2**16:
-            yield bytes(block)
-            block.clear()
-    yield bytes(block)
-
-
-def _open_quote(line: bytes, quote: bytes) -> bytes:
-    """Return the quote that is open after a line. pg_dump escapes a quote only by doubling it."""
-    position = 0
-    while True:
-        if quote:
-            if (end := line.find(quote, position)) < 0:
-                return quote
-            position = end + len(quote)
-        opening = _OPENING.search(line, position)
-        if not opening or opening[0] == b"--":
-            return b""
-        quote, position = opening[0], opening.end()

@@ -14,8 +14,8 @@ from collections.abc import Iterable, Iterator
 from secrets import token_hex
 from typing import IO
 
-from . import databases, dumps, extensions, loadable, recovery, restore, space, transfer
-from .dumps import Entry
+from . import databases, dumps, entries, extensions, loadable, recovery, restore, space, transfer
+from .entries import Entry
 from .recovery import SCRATCH
 from .sql import Session, quoted
 from .system import ClusterError, locked, run
@@ -28,8 +28,6 @@ _LEFT_OUT = (
     *("DATABASE PROPERTIES", "EVENT TRIGGER", "PUBLICATION", "SUBSCRIPTION"),
     *("FOREIGN DATA WRAPPER", "FOREIGN TABLE", "SERVER", "USER MAPPING"),
 )
-# From the first entry of these kinds on, the dump's functions are called.
-_CALLING = ("TABLE DATA", "INDEX", "CONSTRAINT")
 _NAME = rb'(?:"(?:[^"]|"")+"|[^\s",;]+)'
 _DROPPED = re.compile(
     rb"ALTER .* OWNER TO %b;\s*$|(RE)?SET SESSION AUTHORIZATION|SET default_tablespace "
@@ -78,17 +76,17 @@ class _Loader:
             "SET synchronous_commit = off;\n"  # the swap's commit waits for all of it
         ).encode()
         self._psql: subprocess.Popen[bytes] | None = None
-        self._changes: loadable.Changes | None = None
+        self._steps = loadable.Steps()
         self._left_out: list[str] = []
 
     def fill(self) -> list[str]:
         with dumps.opened(transfer.DUMP) as sql:
-            for entry, group in itertools.groupby(dumps.lines(sql), lambda line: line[0]):
+            for entry, group in itertools.groupby(entries.lines(sql), lambda line: line[0]):
                 self._take(entry, self._adapted(group))
         self._wait()
         self._copy.run("ANALYZE")
-        if self._changes:
-            self._changes.revert(self._copy)
+        for statement in self._steps.after():
+            self._copy.run(statement)
         return self._left_out
 
     def _take(self, entry: Entry, lines: Iterator[bytes]) -> None:
@@ -103,9 +101,9 @@ class _Loader:
         elif entry.kind.startswith(_LEFT_OUT):
             self._left_out.append(f"{entry.kind.lower()} {entry.name}")
         elif entry.kind not in _IGNORED and not is_foreign_comment:
-            if entry.kind in _CALLING and not self._changes:
+            for statement in self._steps.before(entry.kind):
                 self._wait()
-                self._changes = loadable.prepare(self._copy)
+                self._copy.run(statement)
             self._send(lines)
 
     def _adapted(self, lines: Iterable[tuple[Entry, bytes, bool]]) -> Iterator[bytes]:
