@@ -17,7 +17,11 @@ from tests.volume_backup.node import Node
 
 # The servers do not run as root.
 UNPRIVILEGED = ["unshare", "--map-user=65534"] if os.getuid() == 0 else []
-CONDA = {"postgres": "postgresql=17", "mysqld": "mysql-server=9 mysql-client=9"}
+CONDA = {
+    "postgres": "postgresql=17",
+    "mysqld": "mysql-server=9 mysql-client=9",
+    "mysqld:8.4": "mysql-server=8.4 mysql-client=8.4",
+}
 TARGETS = {
     "postgres": "/var/lib/postgresql",
     "mariadbd": "/var/lib/mysql",
@@ -44,25 +48,25 @@ exec "$1" "${options[@]}" --loose-mysqlx=OFF "${@:2}"
 
 
 @cache
-def programs(server):
+def programs(image):
     """Return the folder with a server's programs."""
-    if server not in CONDA:
+    if image not in CONDA:
         return Path("/usr/sbin")
-    script = f'source bin/lib.sh && ensure_conda {CONDA[server]} && echo "${{PATH##*:}}"'
+    script = f'source bin/lib.sh && ensure_conda {CONDA[image]} && echo "${{PATH##*:}}"'
     return Path(subprocess.check_output(["bash", "-c", script], cwd=PROJECT, text=True).strip())
 
 
 class Container:
-    def __init__(self, parent, command, variables, mounts):
+    def __init__(self, parent, image, command, variables, mounts):
         self.program, self.mounts = command[0], mounts
         self.home = Path(tempfile.mkdtemp(dir=parent))
         port, socket = str(free_ports(1)[0]), self.home / "socket"
         (self.home / ".my.cnf").write_text(f"[client]\nsocket={socket}\n")
         if self.program == "mysqld":  # these hide the host's MariaDB
             for name, own in (("mariadb", "mysql"), ("mariadb-dump", "mysqldump")):
-                (self.home / name).symlink_to(programs("mysqld") / own)
+                (self.home / name).symlink_to(programs(image) / own)
         self.variables = {
-            "PATH": f"{self.home}:{programs(self.program)}:/usr/bin",
+            "PATH": f"{self.home}:{programs(image)}:/usr/bin",
             **dict.fromkeys(("HOME", "PGHOST"), str(self.home)),
             **dict.fromkeys(("PGPORT", "MYSQL_TCP_PORT"), port),
             "MYSQL_UNIX_PORT": str(socket),
@@ -96,7 +100,7 @@ class Container:
         login = dict.fromkeys(("PGPASSWORD", "MYSQL_PWD"), password)
         for _try in range(1500):
             done = self.run(["sh", "-c", 'printf %s "$0" | "$@"', text, *client], login)
-            if not any(one in done.stderr for one in (b"2002", b"Is the server", b"starting up")):
+            if not any(one in done.stderr for one in (b"2002", b"Is the server", b"system is")):
                 break
             assert self.process.poll() is None, (self.home / "log").read_text()
             time.sleep(0.2)
@@ -119,8 +123,9 @@ def frame(number, data):
 class DatabaseNode(Node):
     """It runs the service shop_db on the volume shop_db. `damage` changes a dump's output."""
 
-    def __init__(self, program, **variables):
+    def __init__(self, image, *options, **variables):
         super().__init__(hook_timeout=600)
+        program, self.image, self.options, self.loaders = image.split(":")[0], image, options, []
         self.program, self.variables, self.target = program, variables, TARGETS[program]
         self.running, self.damage = {}, lambda output: output
         self.data = self.volume("shop_db")
@@ -135,7 +140,11 @@ class DatabaseNode(Node):
 
     def serve(self, name, data):
         self.running[name] = Container(
-            self.root, [self.program], self.variables, {self.target: data}
+            self.root,
+            self.image,
+            [self.program, *self.options],
+            self.variables,
+            {self.target: data},
         )
         return self.running[name]
 
@@ -161,12 +170,13 @@ class DatabaseNode(Node):
             case "GET", ["images", _name, "json"]:
                 return {"Config": {"Cmd": [self.program], "Entrypoint": ["docker-entrypoint.sh"]}}
             case "GET", ["containers", name, "json"]:
-                return self.inspect(name)
+                return self.inspect(name) if name in self.running else None
             case "GET", ["containers", name, "logs"]:
                 return frame(2, (self.running[name].home / "log").read_bytes())
             case "POST", ["containers", "create"]:
                 mounts = dict(one.split(":")[1::-1] for one in body["HostConfig"]["Binds"])
-                made = Container(self.root, body["Cmd"], pairs(body["Env"]), mounts)
+                made = Container(self.root, self.image, body["Cmd"], pairs(body["Env"]), mounts)
+                self.loaders.append(body)
                 self.running[path.partition("=")[2]] = made
             case "POST", ["containers", name, "stop"]:
                 self.running[name].stop()

@@ -108,22 +108,103 @@ def test_postgres_returns_with_its_databases_roles_settings_and_other_files(node
 
 
 @pytest.mark.extended
-def test_a_failed_or_truncated_dump_is_no_snapshot(node):
+def test_a_failed_or_truncated_dump_is_not_saved_but_a_new_volumes_files_are(node):
     node.damage = lambda output: output[:-400]
     node.run("backup", code=1)
     node.damage = lambda output: output
     node.database.sql("ALTER ROLE CURRENT_USER PASSWORD 'changed'", *OWNER)
     assert PASSWORD not in node.run("backup", code=1)
-    assert (node.snapshots(), list(node.volumes)) == ([], ["shop_db"])
+    assert ([one["dump"] for one in node.snapshots()], list(node.volumes)) == (
+        ["", ""],
+        ["shop_db"],
+    )
     assert "succeeded" not in node.status("backup")
 
 
 @pytest.mark.extended
-def test_a_dump_that_does_not_load_fails_the_drill(node):
+def test_a_dump_that_does_not_load_fails_the_backup_and_the_files_restore(node):
     node.damage = lambda output: output.replace(b"CREATE TABLE", b"CREATE FABLE")
-    node.run("backup")
-    assert "FABLE" in node.run("drill", code=1)
+    for _night in range(2):
+        assert "FABLE" in node.run("backup", code=1)
+    assert [bool(one["dump"]) for one in node.snapshots()] == [True, False] * 2
     assert list(node.running) == list(node.volumes) == ["shop_db"]
+    node.running.pop("shop_db").stop()  # the copied postmaster.pid names this process
+    assert node.restored().sql("TABLE notes", *OWNER) == ["first"]
+
+
+@pytest.mark.extended
+def test_rows_that_do_not_load_fail_the_drill_and_then_the_backup(node):
+    node.run("backup")
+    node.damage = lambda output: output.replace(b"\nfirst\n", b"\nfirst\tsurplus\n")
+    node.run("backup")
+    assert "extra data" in node.run("drill", code=1)
+    assert list(node.running) == list(node.volumes) == ["shop_db"]
+    node.run("backup", code=1)
+    assert not node.snapshots()[-1]["dump"]
+
+
+@pytest.mark.extended
+def test_only_a_new_schema_or_version_is_loaded_and_within_limits(node):
+    def loads_after(statement):
+        node.database.sql(statement, *OWNER)
+        node.loaders.clear()
+        node.run("backup")
+        return len(node.loaders)
+
+    assert loads_after("CREATE TABLE more (id serial); SELECT lo_from_bytea(0, 'a')") == 1
+    assert {"Memory", "CpuQuota"} <= set(node.loaders[0]["HostConfig"])
+    assert loads_after("INSERT INTO more DEFAULT VALUES; SELECT lo_from_bytea(0, 'b')") == 0
+    assert loads_after("CREATE INDEX ON more (id)") == 1
+    node.damage = lambda output: output.replace(b"database version 17", b"database version 18")
+    assert loads_after("SELECT") == 1
+
+
+DIFFICULT = """
+CREATE DATABASE shop;
+\\c shop
+CREATE EXTENSION unaccent; CREATE SCHEMA "Kitchen"; SET search_path = public, "Kitchen";
+CREATE FUNCTION "Kitchen".plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT unaccent($1)';
+CREATE FUNCTION key(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+CREATE FUNCTION inlined(text) RETURNS text LANGUAGE sql AS 'SELECT lower($1)';
+CREATE FUNCTION own() RETURNS int SET search_path = public SET jit = on RETURN 1;
+CREATE DOMAIN due AS timestamptz CHECK (VALUE >= now());
+CREATE TABLE dishes (
+  name text, at due, ends timestamptz CHECK (ends >= now()),
+  stored text GENERATED ALWAYS AS (plain(name)) STORED
+) PARTITION BY LIST (name);
+CREATE TABLE others PARTITION OF dishes DEFAULT;
+CREATE INDEX ON dishes (key(name)); CREATE INDEX ON dishes (inlined(name));
+CREATE OR REPLACE FUNCTION key(text) RETURNS text IMMUTABLE LANGUAGE sql AS
+$$SELECT plain($1) || '
+-- Name: x; Type: TABLE DATA; Schema: y; Owner: z
+'$$;
+INSERT INTO dishes VALUES ('crème', now(), now());
+ALTER TABLE dishes ADD CHECK (name = '') NOT VALID;
+CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM dishes';
+CREATE MATERIALIZED VIEW menu AS SELECT total();
+CREATE TABLE texts AS VALUES ('-- PostgreSQL database dump complete'), ('it''s');
+CREATE ROLE cook; ALTER TABLE texts OWNER TO cook;
+ALTER TABLE texts ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+CREATE POLICY everything ON texts USING (true);
+CREATE MATERIALIZED VIEW guarded AS TABLE texts; ALTER TABLE guarded OWNER TO cook;
+"""
+
+
+@pytest.mark.extended
+def test_unqualified_functions_and_expired_checks_load_and_stay_as_they_were(node):
+    def dump(server):
+        login = {"PGUSER": OWNER[0], "PGPASSWORD": PASSWORD}
+        return server.run(["pg_dump", "--restrict-key=a", "shop"], login).stdout.decode()
+
+    node.database.sql(DIFFICULT, *OWNER)
+    node.run("backup")
+    node.run("drill")
+    server = node.restored()
+    assert "creme" in server.sql("\\c shop\nTABLE dishes", *OWNER)[-1]
+    assert dump(server) == dump(node.database) != ""
+    for row in ("'', '2000-01-01', now()", "'', now(), '2000-01-01'", "'a', now(), now()"):
+        with pytest.raises(AssertionError, match="violates check constraint"):
+            server.sql(f"\\c shop\nINSERT INTO dishes VALUES ({row})", *OWNER)
 
 
 @pytest.mark.extended
@@ -180,3 +261,31 @@ def test_mysql_returns_with_its_databases_and_accounts(secret, program, knows_ro
             node.database.sql("CREATE DATABASE unseen", "root", "top")
             node.run("backup", code=1)
             assert len(node.snapshots()) == 1
+
+
+@pytest.mark.extended
+def test_a_mysql_8_snapshot_has_working_accounts_in_mysql_9():
+    accounts = {"MYSQL_ROOT_PASSWORD": "top", "MYSQL_USER": "app", "MYSQL_PASSWORD": PASSWORD}
+    with DatabaseNode("mysqld:8.4", "--mysql-native-password=ON", **accounts) as node:
+        old = f"ALTER USER app IDENTIFIED WITH mysql_native_password BY '{PASSWORD}'"
+        node.database.sql(f"{GRANTS}; {old}; CREATE USER clerk IDENTIFIED BY 'own'", "root", "top")
+        node.database.sql("CREATE TABLE blog.notes (id SERIAL)", "app", PASSWORD)
+        node.run("backup")
+        node.database.sql("INSERT INTO blog.notes VALUES ()", "app", PASSWORD)
+        node.run("backup")
+        assert len(node.loaders) == 1
+        node.image, node.options = "mysqld", ()
+        server = node.restored()
+        server.sql("CREATE USER new IDENTIFIED BY 'x'; GRANT ALL ON blog.* TO clerk", "root", "top")
+        query = "SELECT LEFT(@@version, 1), id FROM blog.notes"
+        assert server.sql(query, "app", PASSWORD) == server.sql(query, "clerk", "own") == ["9", "1"]
+
+
+@pytest.mark.extended
+def test_a_procedure_that_only_root_can_dump_names_the_remedy_and_saves_the_files():
+    accounts = {"MYSQL_ROOT_PASSWORD": "top", "MYSQL_USER": "app", "MYSQL_PASSWORD": PASSWORD}
+    with DatabaseNode("mysqld:8.4", **accounts) as node:
+        node.database.sql(f"{GRANTS}; CREATE PROCEDURE blog.answer() SELECT 42", "root", "top")
+        del node.variables["MYSQL_ROOT_PASSWORD"]
+        assert "MYSQL_ROOT_PASSWORD" in node.run("backup", code=1)
+        assert "ibdata1" in node.run("restic", "ls", "latest")

@@ -9,13 +9,13 @@ from collections.abc import Sequence
 from pathlib import Path
 from urllib.parse import quote
 
-from .dumps import dumped, running_database
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
 from .outside_volumes import outside_volumes
 from .places import is_data, is_kernels, readable
 from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
+from .saving import save
 from .system import LOCK_SECONDS, STATE, BackupError, load, write
 from .volumes import (
     SELF_BACKED_VOLUMES,
@@ -93,34 +93,6 @@ def report_absent(repository: Repository, snapshots: Sequence[Snapshot], here: s
     fresh.replace(file)
 
 
-def save(
-    repository: Repository,
-    volume: Volume,
-    root: Path,
-    command: Sequence[str],
-    earlier: Sequence[Snapshot],
-) -> str:
-    """Run restic's `command`, with a dump in place of a running database's files."""
-    has_dump = bool(earlier and earlier[-1].dump)
-    if not (database := running_database(volume.name, root)):
-        if volume.shared and has_dump and not volume.tasks:
-            return "skipped, only the node that runs its database can dump it"
-        repository.run(*command)
-        return "backed up"
-    service = database.server.service
-    try:
-        with dumped(database, root, repository.config["hook_timeout"]) as more:
-            repository.run(*command, *more)
-    except (BackupError, OSError) as error:
-        problem = f"the dump of {service} failed: {str(error).rstrip('.')}."
-        # A volume that has only ever had copies of its files must not lose those too.
-        if earlier and not any(one.dump for one in earlier):
-            repository.run(*command)
-            problem += " Its files were copied as before, and may not be a valid database."
-        raise BackupError(problem) from error
-    return f"backed up, with a dump of {service}"
-
-
 def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
     """One snapshot for each volume. A failure of one does not stop the others."""
     config, node, began = repository.config, platform.node(), int(time.time())
@@ -174,13 +146,10 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
             saved.add(place.path)
             tags = f"{TAG},stack={volume.stack},volume={quote(volume.name)},node={node},used={used}"
             command = ["backup", "--quiet", "--host", host, "--tag", tags, place.path]
+            earlier = [s for s in snapshots if (s.host, s.volume) == (host, volume.name)]
+            dumps = not any(one.get("before") for one in hooks)
             with hooked(hooks, config):
-                if any(one.get("before") for one in hooks):
-                    repository.run(*command)
-                    outcome = "backed up"
-                else:
-                    earlier = [s for s in snapshots if (s.host, s.volume) == (host, volume.name)]
-                    outcome = save(repository, volume, Path(place.path), command, earlier)
+                outcome = save(repository, volume, Path(place.path), command, earlier, dumps)
             lines.append(f"{volume.name}: {outcome}")
         except (BackupError, OSError) as error:
             errors.append(f"{volume.name}: {error}")

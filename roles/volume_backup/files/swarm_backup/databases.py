@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -16,6 +16,7 @@ POSTGRES = "postgres"
 PROGRAMS = (POSTGRES, "mariadbd", "mysqld")
 # The variables that shape a new data directory. None is a secret.
 SHAPING = re.compile("PGDATA|POSTGRES_INITDB_ARGS|LANG|LC_[A-Z]+|TZ")
+BLOCK = 2**16
 
 
 @dataclass(frozen=True)
@@ -61,7 +62,7 @@ class Recipe:
 
     `command` runs with the variables `login`, and the text `appendix` follows its output. The
     empty server starts with `options` and the variables `accounts`. Its own files with the names
-    in `renewed` stay.
+    in `renewed` stay. `remedy` is the advice if the command fails.
     """
 
     command: Sequence[str]
@@ -70,6 +71,24 @@ class Recipe:
     accounts: Mapping[str, str] = field(repr=False)
     appendix: str = field(default="", repr=False)
     renewed: Sequence[str] = ()
+    remedy: str = ""
+
+
+def without_rows(dump: Path, start: re.Pattern[bytes], end: bytes) -> Iterator[bytes]:
+    """Yield a dump's lines, without the rows from a match of `start` up to the text `end`.
+
+    It skips the rows in blocks and splits long lines, so it is quick and needs constant memory.
+    """
+    with dump.open("rb") as file:
+        while line := file.readline(BLOCK):
+            if not start.match(line):
+                yield line
+                continue
+            block = line
+            while (found := block.find(end)) < 0 and (more := file.read(BLOCK)):
+                block = block[-len(end) :] + more
+            if found >= 0:
+                file.seek(found + len(end) - len(block), os.SEEK_CUR)
 
 
 def _name(mount: Json) -> str:

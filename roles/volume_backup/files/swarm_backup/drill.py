@@ -2,35 +2,84 @@
 
 from __future__ import annotations
 
+import json
 import os
 import platform
 from pathlib import Path
 
-from .dumps import restore
+from . import sqlite
+from .capacity import (
+    CapacityError,
+    need_space,
+    reserve,
+    scratch,
+    use_half_of_the_processors,
+    watched,
+)
+from .dumps import doubt, restore
 from .engine import docker
-from .repository import Repository, newest_of
-from .system import LOCK_SECONDS, BackupError
+from .repository import Repository, Snapshot, newest_of
+from .snapshot import wrapped
+from .system import BackupError
 from .volumes import is_path
 
 DRILL_VOLUME = "swarm-backup-drill"
 
 
+def check_databases(root: Path) -> list[str]:
+    """Return what is known of the SQLite databases. Raises BackupError if any is damaged."""
+    found, gaps, damaged = sqlite.find(root, truncated=True), [], []
+    for database in found:
+        name = database.relative_to(root if root.is_dir() else root.parent)
+        try:
+            if gap := sqlite.check(database):
+                gaps.append(f"{name} is not fully checked ({gap})")
+        except BackupError as error:
+            damaged.append(f"the SQLite database {name} is damaged: {error}")
+    if damaged:
+        raise BackupError("; ".join(damaged))
+    return [f"SQLite databases: {len(found)}", *gaps] if found else []
+
+
+def try_restore(repository: Repository, snapshot: Snapshot) -> str:
+    """Restore into a scratch volume, and return what that has shown. Raises BackupError."""
+    size = json.loads(repository.run("--no-lock", "stats", "--json", snapshot.id))["total_size"]
+    with scratch(DRILL_VOLUME) as folder:
+        need_space(size, folder, reserve(folder))
+        with watched(folder):
+            root = restore(repository, snapshot, folder, trial=True)
+        files = sum(len(names) for _folder, _inner, names in os.walk(root)) + root.is_file()
+        proof = "its dump loads" if snapshot.dump else f"files: {files}"
+        return "; ".join(["is intact", proof, *check_databases(root)])
+
+
+def examine(repository: Repository, snapshot: Snapshot) -> str:
+    """Return the result for a snapshot. One that does not fit on the node is only read."""
+    try:
+        return try_restore(repository, snapshot)
+    except CapacityError as error:
+        discarding = wrapped(repository, ["sh", "-c", 'exec "$@" >/dev/null', "sh"])
+        discarding.run(*repository.locking, "dump", "--no-cache", snapshot.id, "/")
+        if snapshot.dump:
+            raise BackupError(f"it can be read, but its dump was not loaded: {error}") from error
+        return f"can be read, but was not restored, and no database was checked: {error}"
+    except BackupError:
+        if snapshot.dump:
+            doubt(snapshot.volume)
+        raise
+
+
 def drill(repository: Repository, lines: list[str], errors: list[str]) -> None:
     """Restores the newest snapshots that this node took into a scratch volume, one at a time."""
+    use_half_of_the_processors()
     here = {one["Name"] for one in docker("GET", "/volumes")["Volumes"] or ()}
     for snapshot in newest_of(repository.snapshots()):
         if snapshot.node != platform.node() or not (
             snapshot.volume in here or is_path(snapshot.volume)
         ):
             continue
-        docker("DELETE", f"/volumes/{DRILL_VOLUME}")
+        name = f"{snapshot.volume}: snapshot {snapshot.id[:8]}"
         try:
-            scratch = docker("POST", "/volumes/create", {"Name": DRILL_VOLUME})
-            root = restore(repository, snapshot, Path(scratch["Mountpoint"]))
-            files = sum(len(names) for _folder, _inner, names in os.walk(root)) + root.is_file()
-            proof = "its dump loads" if snapshot.dump else f"files: {files}"
-            lines.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]} is intact; {proof}")
+            lines.append(f"{name} {examine(repository, snapshot)}")
         except (BackupError, OSError) as error:
-            errors.append(f"{snapshot.volume}: snapshot {snapshot.id[:8]}: {error}")
-        finally:
-            docker("DELETE", f"/volumes/{DRILL_VOLUME}", seconds=LOCK_SECONDS)
+            errors.append(f"{name}: {error}")

@@ -6,37 +6,48 @@ The snapshot has two paths: the volume with an empty data directory, and the dum
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import json
 import os
-import re
-import secrets
-import shutil
-import time
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+import sqlite3
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from . import mysql, postgres
+from . import mysql, postgres, sqlite
+from .capacity import CapacityError, need_space, reserve, scratch, watched
 from .databases import POSTGRES, Database, Server, databases_in
-from .engine import docker, output_of, stream
+from .engine import docker, stream
+from .loader import Loader, Manifest, remove_loader
 from .repository import DUMP_VOLUME, SPARE_BYTES, Repository, Snapshot
+from .snapshot import COPIES_VOLUME, pattern
 from .system import LOCK_SECONDS, STATE, BackupError, load, run, write
 
-LOADER = "swarm-backup-load"
+TRIAL_VOLUME = "swarm-backup-trial"
 SQL, MANIFEST, KEPT = "dump.sql", "manifest.json", "files"
-MOUNTED = "/swarm-backup.sql"
 SERVERS = STATE / "servers.json"  # a stopped service has no container that would describe it
-LOAD_SECONDS = 86400
+LOADED = STATE / "loaded.json"  # by volume, the fingerprint of the last dump that has loaded
 
 
 @dataclass(frozen=True)
-class Manifest:
-    """`options` and `accounts` are the recipe's. `size` is that of the tables, in bytes."""
+class Dump:
+    """A complete dump in `folder`, of the data directory `data`."""
 
-    server: Server
-    options: Sequence[str]
-    accounts: Mapping[str, str] = field(repr=False)
-    size: int
+    folder: Path
+    data: Path
+    manifest: Manifest
+
+    def arguments(self) -> list[str]:
+        """Return restic's arguments that save the dump in place of the data directory."""
+        return [f"--exclude={pattern(self.data)}/*", str(self.folder)]
+
+    def fingerprint(self) -> str:
+        """Return a hash of the schema, the server's version and the options of a load."""
+        dialect = postgres if self.manifest.server.program == POSTGRES else mysql
+        digest = hashlib.sha256(json.dumps(self.manifest.options).encode())
+        for line in dialect.schema(self.folder / SQL):
+            digest.update(line)
+        return digest.hexdigest()
 
 
 def running_database(volume: str, root: Path) -> Database | None:
@@ -50,9 +61,10 @@ def running_database(volume: str, root: Path) -> Database | None:
 
 
 def discard() -> None:
-    """Remove what a dump or a load has left."""
-    docker("DELETE", f"/containers/{LOADER}?force=true&v=true")
-    docker("DELETE", f"/volumes/{DUMP_VOLUME}", seconds=LOCK_SECONDS)
+    """Remove what a killed backup or load has left."""
+    remove_loader()
+    for name in (DUMP_VOLUME, TRIAL_VOLUME, COPIES_VOLUME):
+        docker("DELETE", f"/volumes/{name}", seconds=LOCK_SECONDS)
 
 
 def _copy(entries: Sequence[Path], folder: Path) -> None:
@@ -64,28 +76,26 @@ def _copy(entries: Sequence[Path], folder: Path) -> None:
             raise BackupError(errors.strip())
 
 
-def _need_space(size: int, folder: Path) -> None:
-    if size + SPARE_BYTES > (free := shutil.disk_usage(folder).free):
-        raise BackupError(f"{folder} has only {free >> 20} MiB free: free space there.")
-
-
 @contextlib.contextmanager
-def dumped(database: Database, root: Path, seconds: float) -> Iterator[list[str]]:
-    """Yield restic's further arguments once the dump is complete. Raises BackupError, OSError."""
+def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
+    """Yield the dump once it is complete. Raises BackupError, OSError."""
     dialect = postgres if database.server.program == POSTGRES else mysql
     data = database.server.folder(root)
     _remember(database.server)
     recipe = dialect.recipe(database, data)
     discard()
-    try:
-        folder = Path(docker("POST", "/volumes/create", {"Name": DUMP_VOLUME})["Mountpoint"])
-        folder.chmod(0o700)
+    with scratch(DUMP_VOLUME) as folder:
         tail = b""
         with (folder / SQL).open("wb") as file:
-            for piece in stream(database.container, recipe.command, recipe.login, seconds):
-                _need_space(len(piece), folder)  # a full disk would stop the database
-                file.write(piece)
-                tail = (tail + piece)[-300:]
+            try:
+                for piece in stream(database.container, recipe.command, recipe.login, seconds):
+                    need_space(len(piece), folder)  # a full disk would stop the database
+                    file.write(piece)
+                    tail = (tail + piece)[-300:]
+            except CapacityError:
+                raise
+            except BackupError as error:
+                raise BackupError(f"{str(error).rstrip('.')}. {recipe.remedy}".strip()) from error
             file.write(recipe.appendix.encode())
         if dialect.LAST_LINE not in tail:
             raise BackupError("the dump ends before its last line.")
@@ -96,31 +106,59 @@ def dumped(database: Database, root: Path, seconds: float) -> Iterator[list[str]
         size = int(run(["du", "-sB1", *logs, str(data)], None)[1].partition("\t")[0] or 0)
         manifest = Manifest(database.server, recipe.options, recipe.accounts, size)
         write(folder / MANIFEST, json.dumps(asdict(manifest)))
-        pattern = re.sub(r"[\\*?\[]", r"\\\g<0>", str(data))
-        yield [f"--exclude={pattern}/*", str(folder)]
-    finally:
-        discard()
+        yield Dump(folder, data, manifest)
 
 
-def restore(repository: Repository, snapshot: Snapshot, folder: Path) -> Path:
-    """Fetch a snapshot into an empty folder, and load its dump. Return the volume's root."""
+def prove(dump: Dump, volume: str, root: Path, seconds: float) -> bool:
+    """Load a dump, unless one with its schema and version has loaded. Return whether it was loaded.
+
+    Raises BackupError, which is a CapacityError if the node is too small to tell.
+    """
+    if load(LOADED).get(volume) == (fingerprint := dump.fingerprint()):
+        return False
+    server = dump.manifest.server
+    with scratch(TRIAL_VOLUME) as folder:
+        need_space(dump.manifest.size, folder, reserve(folder))
+        # As in a restore, the folders down to the data directory exist with their owners.
+        inner = dump.data.relative_to(root)
+        for one in reversed([inner, *inner.parents]):
+            status, made = (root / one).stat(), folder / "root" / one
+            made.mkdir()
+            os.chown(made, status.st_uid, status.st_gid)
+            made.chmod(status.st_mode)
+        with watched(folder):
+            Loader(server, folder / "root", seconds, True).load(dump.manifest, dump.folder / SQL)
+    write(LOADED, json.dumps({**load(LOADED), volume: fingerprint}))
+    return True
+
+
+def doubt(volume: str) -> None:
+    """Make the next backup of a volume load its dump."""
+    write(LOADED, json.dumps({**load(LOADED), volume: ""}))
+
+
+def restore(repository: Repository, snapshot: Snapshot, folder: Path, trial: bool = False) -> Path:
+    """Fetch a snapshot into an empty folder, and load its dump. Return the volume's root.
+
+    A `trial` leaves capacity to the applications, or raises CapacityError.
+    """
     discard()
     root = repository.fetch(snapshot, folder)
+    for database in sqlite.find(root):
+        # A damaged database keeps its journals, and must not prevent the restore of the rest.
+        with contextlib.suppress(sqlite3.Error, OSError):
+            sqlite.settle(database)
     if not snapshot.dump:
         return root
     saved = folder / snapshot.dump.lstrip("/")
     fields = load(saved / MANIFEST)
     manifest = Manifest(**{**fields, "server": Server(**fields["server"])})
-    server = _present(manifest.server, snapshot.volume)
+    server, passwords = _present(manifest.server, snapshot.volume)
     if (data := server.folder(root)).resolve() != server.folder(root.resolve()):
         raise BackupError(f"{server.data} is a symbolic link in this snapshot.")
-    _need_space(manifest.size, folder)
-    try:
-        _load(server, manifest, root, saved / SQL, repository.config["hook_timeout"])
-    except BackupError as error:
-        raise BackupError(f"the dump of {server.service} does not load: {error}") from error
-    finally:
-        discard()
+    need_space(manifest.size, folder, reserve(folder) if trial else SPARE_BYTES)
+    loader = Loader(server, root, repository.config["hook_timeout"], trial, passwords)
+    loader.load(manifest, saved / SQL)
     # Another image may run the server under another user ID.
     owner = data.stat()
     for entry in (saved / KEPT).rglob("*"):
@@ -133,72 +171,13 @@ def _remember(server: Server) -> None:
     write(SERVERS, json.dumps({**load(SERVERS), server.service: asdict(server)}))
 
 
-def _present(saved: Server, volume: str) -> Server:
-    """Return how the service runs now, or last ran here. The new files must suit that image."""
+def _present(saved: Server, volume: str) -> tuple[Server, list[str]]:
+    """Return how the service runs now, or last ran here. The new files must suit that image.
+
+    The second value has the MySQL passwords that the service knows.
+    """
     for one in databases_in(volume):
         if one.server.service == saved.service:
             _remember(one.server)
-            return one.server
-    return Server(**load(SERVERS).get(saved.service, asdict(saved)))
-
-
-def _load(server: Server, manifest: Manifest, root: Path, dump: Path, seconds: float) -> None:
-    """Let the image create a server in `root`, load the dump, and shut the server down."""
-    dialect = postgres if server.program == POSTGRES else mysql
-    if manifest.server.program == POSTGRES:
-        postgres.prepare(dump, manifest.accounts)
-    dump.chmod(0o644)  # for the container's user; its folder is private
-    own = dialect.start_variables(server, secrets.token_hex(16))
-    variables = {**server.environment, **manifest.accounts, **own}
-    _start(server, [*manifest.options, *dialect.start_options(server)], variables, root, dump)
-    login, end = dialect.load_login(variables), time.monotonic() + seconds
-    while True:
-        with contextlib.suppress(BackupError):
-            if output_of(LOADER, dialect.READY, login) == "1":
-                break
-        if not _state("Running") or time.monotonic() > end:
-            raise BackupError(f"an empty server does not start: {_last_words()}")
-        time.sleep(1)
-    command = ["sh", "-c", 'exec "$@" <"$0" >/dev/null', MOUNTED, *dialect.CLIENT]
-    output_of(LOADER, command, login, LOAD_SECONDS)
-    docker("POST", f"/containers/{LOADER}/stop?t={int(seconds)}", seconds=seconds + 60)
-    if _state("ExitCode"):
-        raise BackupError(f"the server did not shut down cleanly: {_last_words()}")
-
-
-def _start(
-    server: Server, options: Sequence[str], variables: Mapping[str, str], root: Path, dump: Path
-) -> None:
-    image = next((one for one in server.images if docker("GET", f"/images/{one}/json")), None)
-    if not image:
-        raise BackupError(f"this node lacks {server.images[-1]}. Start the service once.")
-    body = {
-        "Image": image,
-        "Cmd": [server.program, *options],
-        "User": server.user,
-        "Env": [f"{name}={value}" for name, value in variables.items()],
-        "Healthcheck": {"Test": ["NONE"]},
-        "HostConfig": {
-            "NetworkMode": "none",
-            "Binds": [f"{root}:{server.target}", f"{dump}:{MOUNTED}:ro"],
-            # The dump already has what an image's own scripts would create.
-            "Tmpfs": {"/docker-entrypoint-initdb.d": ""},
-            "SecurityOpt": ["label=disable"],
-            "ShmSize": 256 * 2**20,
-            "OomScoreAdj": 500,
-            "LogConfig": {"Type": "json-file"},
-        },
-    }
-    docker("POST", f"/containers/create?name={LOADER}", body)
-    docker("POST", f"/containers/{LOADER}/start")
-
-
-def _state(key: str) -> int:
-    if not (container := docker("GET", f"/containers/{LOADER}/json")):
-        raise BackupError(f"the container {LOADER} was removed.")
-    return int(container["State"][key])
-
-
-def _last_words() -> str:
-    log = docker("GET", f"/containers/{LOADER}/logs?stderr=true&tail=5") or b""
-    return " ".join(re.sub(rb"(?s)\x02\0\0\0.{4}", b"", log).decode(errors="replace").split())
+            return one.server, mysql.passwords(one)
+    return Server(**load(SERVERS).get(saved.service, asdict(saved))), []

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
+import hashlib
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from .databases import Database, Recipe, Server
+from .databases import BLOCK, Database, Recipe, Server, without_rows
 from .engine import output_of
 from .system import BackupError
 
@@ -23,6 +25,16 @@ _QUERY = (*_program("mariadb", "mysql"), "--batch", "--raw", "--skip-column-name
 CLIENT = (*_QUERY, "--user=root", "--binary-mode", "--comments")
 # The image's entrypoint first runs a temporary server without networking.
 READY = (*CLIENT, "-e", "SELECT NOT @@skip_networking")
+VERSION = (*CLIENT, "-e", "SELECT @@version")
+# A load replaces root's password. This program succeeds even if the server rejects its login.
+ACCEPTS = ("sh", "-c", "mysqladmin --host=localhost ping >/dev/null && echo 1")
+ROWS = re.compile(rb"(INSERT|REPLACE)( IGNORE)? +INTO `")
+# The texts that change with the data, or with every dump.
+VARYING = re.compile(rb" AUTO_INCREMENT=\d+|^-- Dump completed.*|^(DO|SELECT) SETVAL\(.*")
+NEEDS_ROOT = (
+    "Give the service root's password in MYSQL_ROOT_PASSWORD, or dump the database with a `before` "
+    "command."
+)
 LAST_LINE = b"-- Dump completed"
 SYSTEM = ("information_schema", "mysql", "performance_schema", "sys")
 FACTS = f"""
@@ -85,10 +97,7 @@ def recipe(database: Database, data: Path) -> Recipe:
         return Recipe([*command, "mysql", *names], login, options, {})
     folders = [one for one in data.iterdir() if one.is_dir() and _is_users(one.name)]
     if not names or len(folders) > len(names):
-        raise BackupError(
-            f"root cannot log in, and {user} cannot read all databases. Give the service root's "
-            "password in MYSQL_ROOT_PASSWORD."
-        )
+        raise BackupError(f"root cannot log in, and {user} cannot read all databases. {NEEDS_ROOT}")
     statements = query("SHOW GRANTS")
     if re.fullmatch(r"\*\w{40}", hashed := setting("ROOT_PASSWORD_HASH")):
         alter = "ALTER USER IF EXISTS root@'{}' IDENTIFIED BY PASSWORD '{}'"
@@ -96,7 +105,9 @@ def recipe(database: Database, data: Path) -> Recipe:
     appendix = "".join(f"{one};\n" for one in statements)
     accounts = _both(USER=user, PASSWORD=password)
     # MariaDB's image gives its health check a new account, because this dump lacks the old one.
-    return Recipe([*command, *names], login, options, accounts, appendix, [".my-healthcheck.cnf"])
+    renewed = [".my-healthcheck.cnf"]
+    remedy = f"Root cannot log in, so {user} made this dump. {NEEDS_ROOT}"
+    return Recipe([*command, *names], login, options, accounts, appendix, renewed, remedy)
 
 
 def start_options(server: Server) -> list[str]:
@@ -113,3 +124,59 @@ def start_variables(_server: Server, password: str) -> dict[str, str]:
 
 def load_login(variables: Mapping[str, str]) -> dict[str, str]:
     return {"MYSQL_PWD": variables["MYSQL_ROOT_PASSWORD"]}
+
+
+def least_memory(server: Server) -> int:
+    return (192 if server.program == "mariadbd" else 448) * 2**20
+
+
+def schema(dump: Path) -> Iterator[bytes]:
+    """Yield the lines of a dump that have the schema and the server's version."""
+    return (VARYING.sub(b"", line) for line in without_rows(dump, ROWS, b";\n") if line.strip())
+
+
+def passwords(database: Database) -> list[str]:
+    """Return the passwords in a container's variables, and in its files if it runs."""
+    found = []
+    for name in ("MYSQL_ROOT_PASSWORD", "MYSQL_PASSWORD"):
+        with contextlib.suppress(BackupError):
+            found.append(database.setting(name))
+    return found
+
+
+def script(dump: Path, version: str, known: Sequence[str]) -> Iterator[bytes]:
+    """Yield a dump for a server of this version.
+
+    MySQL 9 cannot check the hashes of mysql_native_password. An account whose hash is that of a
+    `known` password gets a new hash, which the empty server computes first.
+    """
+    lacks_plugin = "MariaDB" not in version and int(version.partition(".")[0]) >= 9
+    known = sorted({"", *known}) if lacks_plugin else []
+    for number, password in enumerate(known):
+        text = password.replace("\\", "\\\\").replace("'", "''")
+        yield (
+            f"CREATE USER swarm_backup IDENTIFIED WITH caching_sha2_password BY '{text}';"
+            f"SELECT authentication_string INTO @hash{number} FROM mysql.user "
+            "WHERE user = 'swarm_backup'; DROP USER swarm_backup;\n"
+        ).encode()
+    with dump.open("rb") as file:
+        while block := file.read(BLOCK):
+            yield block
+    for number, password in enumerate(known):
+        digest = hashlib.sha1(hashlib.sha1(password.encode()).digest()).hexdigest().upper()
+        yield (
+            "UPDATE mysql.user SET plugin = 'caching_sha2_password', "
+            f"authentication_string = @hash{number} WHERE plugin = 'mysql_native_password' "
+            f"AND authentication_string = '{password and '*' + digest}';\n"
+        ).encode()
+
+
+def upgrade_options(dump: Path, version: str) -> list[str]:
+    """Return the options of a second start, if a server of this version needs one after the load.
+
+    The dump has its own version's tables of accounts, and MySQL does not notice that.
+    """
+    with dump.open("rb") as file:
+        dumped = re.search(rb"(?m)^-- Server version\s+([\d.]+)", file.read(BLOCK))
+    is_same = dumped and dumped[1].decode() == version.partition("-")[0]
+    return [] if is_same or "MariaDB" in version else ["--upgrade=FORCE"]

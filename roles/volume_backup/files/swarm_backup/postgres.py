@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from .databases import Database, Recipe, Server
+from . import entries, loadable
+from .databases import Database, Recipe, Server, without_rows
 from .engine import output_of
 from .system import BackupError
 
@@ -24,6 +26,12 @@ SELECT line FROM (
 """
 SERVERS_OWN = re.compile(
     r"base|global|log|pg_[a-z_]+|PG_VERSION|postmaster\..*|current_logfiles|backup_.*|lost\+found"
+)
+ROWS = re.compile(rb"COPY .* FROM stdin;$")
+# The lines that change with the data, or with every dump: sequences, large objects and keys.
+VARYING = re.compile(
+    rb"--(?! Dumped from)|$|\\(un)?restrict |(BEGIN|COMMIT);|.* LARGE OBJECT \d"
+    rb"|SELECT pg_catalog\.(setval|lo_\w+|lowrite)\("
 )
 
 
@@ -62,6 +70,20 @@ def recipe(database: Database, data: Path) -> Recipe:
     raise BackupError(f"POSTGRES_USER cannot log in as a superuser: {problems[0]}")
 
 
+def control_file(data: Path) -> bytes:
+    """Return the content of the file that each checkpoint changes. Raises OSError."""
+    return (data / "global/pg_control").read_bytes()
+
+
+def checkpoint(database: Database, data: Path) -> bytes:
+    """Postpone the next checkpoint by making one now. Return the control file, if there is one."""
+    with contextlib.suppress(BackupError, OSError):
+        output_of(database.container, [*CLIENT, "-c", "CHECKPOINT"], recipe(database, data).login)
+    with contextlib.suppress(OSError):
+        return control_file(data)
+    return b""
+
+
 def start_options(_server: Server) -> list[str]:
     return ["--max_wal_size=128MB", "--synchronous_commit=off", "--cron.launch_active_jobs=off"]
 
@@ -82,12 +104,29 @@ def load_login(variables: Mapping[str, str]) -> dict[str, str]:
     return {"PGUSER": variables["POSTGRES_USER"], "PGOPTIONS": options}
 
 
-def prepare(dump: Path, accounts: Mapping[str, str]) -> None:
-    """Turn the creation of the first superuser into a comment, so that any error can be fatal."""
+def least_memory(_server: Server) -> int:
+    return 96 * 2**20
+
+
+def schema(dump: Path) -> Iterator[bytes]:
+    """Yield the lines of a dump that have the schema and the server's version."""
+    return (line for line in without_rows(dump, ROWS, b"\n\\.\n") if not VARYING.match(line))
+
+
+def script(dump: Path, accounts: Mapping[str, str]) -> Iterator[bytes]:
+    """Yield a dump with the changes that let it load without any error."""
     name = accounts["POSTGRES_USER"].replace('"', '""')
-    with dump.open("r+b") as file:
-        while (line := file.readline()) and not line.startswith(b"\\connect"):
-            if line == f'CREATE ROLE "{name}";\n'.encode():
-                file.seek(-len(line), 1)
-                file.write(b"--")
-                return
+    existing = f'CREATE ROLE "{name}";\n'.encode()
+    steps, last = loadable.Steps(), None
+    with dump.open("rb") as file:
+        for entry, line, is_code in entries.lines(file):
+            statements = steps.before(entry.kind) if entry is not last else []
+            if entry is not last and entry.kind == "MATERIALIZED VIEW DATA":
+                # The view's owner may be subject to a policy, which a dump turns into an error.
+                statements.append("SET row_security = on")
+            if is_code and line == b"-- PostgreSQL database dump complete\n":
+                statements += steps.after()
+            yield from (f"{one};\n".encode() for one in statements)
+            if not (is_code and line == existing):
+                yield line
+            last = entry

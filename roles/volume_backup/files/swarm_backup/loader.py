@@ -1,0 +1,182 @@
+"""Load a dump into a temporary container of the database's own image."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import secrets
+import threading
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from . import mysql, postgres
+from .capacity import CapacityError, container_limits
+from .databases import POSTGRES, Server
+from .engine import docker, output_of
+from .system import BackupError
+
+LOADER = "swarm-backup-load"
+MOUNTED = "/swarm-backup.sql"
+LOAD_SECONDS = 86400
+
+
+@dataclass(frozen=True)
+class Manifest:
+    """`options` and `accounts` are the recipe's. `size` is that of the tables, in bytes."""
+
+    server: Server
+    options: Sequence[str]
+    accounts: Mapping[str, str] = field(repr=False)
+    size: int
+
+
+def remove_loader() -> None:
+    docker("DELETE", f"/containers/{LOADER}?force=true&v=true")
+
+
+@dataclass(frozen=True)
+class Loader:
+    """A server whose volume is the folder `root`. It gets `seconds` to start and to stop.
+
+    A `trial` only shows that a dump loads, so it gives way to the applications. `passwords` are
+    those that the service knows.
+    """
+
+    server: Server
+    root: Path
+    seconds: float
+    trial: bool
+    passwords: Sequence[str] = field(default=(), repr=False)
+
+    def load(self, manifest: Manifest, dump: Path) -> None:
+        """Let the image create a server, load the dump, and shut the server down.
+
+        Raises BackupError, which is a CapacityError if the node's memory is the cause.
+        """
+        pipe = dump.with_suffix(".pipe")
+        os.mkfifo(pipe)
+        try:
+            pipe.chmod(0o644)  # for the container's user; its folder is private
+            self._load(manifest, dump, pipe)
+        except CapacityError:
+            raise
+        except BackupError as error:
+            state = (docker("GET", f"/containers/{LOADER}/json") or {}).get("State", {})
+            if state.get("OOMKilled"):
+                raise CapacityError("the second server ran out of memory: free some.") from error
+            problem = f"the dump of {self.server.service} does not load: {error}"
+            raise BackupError(problem) from error
+        finally:
+            remove_loader()
+            pipe.unlink()
+
+    def _load(self, manifest: Manifest, dump: Path, pipe: Path) -> None:
+        server = self.server
+        dialect = postgres if server.program == POSTGRES else mysql
+        own = dialect.start_variables(server, secrets.token_hex(16))
+        variables = {**server.environment, **manifest.accounts, **own}
+        options = [*manifest.options, *dialect.start_options(server)]
+        login = dialect.load_login(variables)
+        self._start(options, variables, pipe)
+        self._wait(dialect.READY, login)
+        if dialect is postgres:
+            script, upgrade = postgres.script(dump, manifest.accounts), []
+        else:
+            version = output_of(LOADER, mysql.VERSION, login)
+            script = mysql.script(dump, version, self.passwords)
+            upgrade = mysql.upgrade_options(dump, version)
+        with _fed(pipe, script):
+            command = ["sh", "-c", 'exec "$@" <"$0" >/dev/null', MOUNTED, *dialect.CLIENT]
+            output_of(LOADER, command, login, LOAD_SECONDS)
+        self._stop()
+        if upgrade:
+            self._start([*options, *upgrade], variables, pipe)
+            self._wait(mysql.ACCEPTS, {})
+            self._stop()
+
+    def _start(self, options: Sequence[str], variables: Mapping[str, str], pipe: Path) -> None:
+        server = self.server
+        image = next((one for one in server.images if docker("GET", f"/images/{one}/json")), None)
+        if not image:
+            raise BackupError(f"this node lacks {server.images[-1]}. Start the service once.")
+        remove_loader()
+        least = (postgres if server.program == POSTGRES else mysql).least_memory(server)
+        body = {
+            "Image": image,
+            "Cmd": [server.program, *options],
+            "User": server.user,
+            "Env": [f"{name}={value}" for name, value in variables.items()],
+            "Healthcheck": {"Test": ["NONE"]},
+            "HostConfig": {
+                "NetworkMode": "none",
+                "Binds": [f"{self.root}:{server.target}", f"{pipe}:{MOUNTED}:ro"],
+                # The dump already has what an image's own scripts would create.
+                "Tmpfs": {"/docker-entrypoint-initdb.d": ""},
+                "SecurityOpt": ["label=disable"],
+                "ShmSize": 256 * 2**20,
+                "OomScoreAdj": 1000 if self.trial else 500,
+                "LogConfig": {"Type": "json-file"},
+                **(container_limits(least) if self.trial else {}),
+            },
+        }
+        docker("POST", f"/containers/create?name={LOADER}", body)
+        docker("POST", f"/containers/{LOADER}/start")
+
+    def _wait(self, ready: Sequence[str], login: Mapping[str, str]) -> None:
+        end = time.monotonic() + self.seconds
+        while True:
+            with contextlib.suppress(BackupError):
+                if output_of(LOADER, ready, login) == "1":
+                    return
+            if not _state("Running") or time.monotonic() > end:
+                raise BackupError(f"the server does not start: {_last_words()}")
+            time.sleep(1)
+
+    def _stop(self) -> None:
+        path = f"/containers/{LOADER}/stop?t={int(self.seconds)}"
+        docker("POST", path, seconds=self.seconds + 60)
+        if _state("ExitCode"):
+            raise BackupError(f"the server did not shut down cleanly: {_last_words()}")
+
+
+@contextlib.contextmanager
+def _fed(pipe: Path, pieces: Iterable[bytes]) -> Iterator[None]:
+    """Write to a named pipe while its reader runs, so an adapted dump needs no disk space.
+
+    Raises BackupError unless all was written: the reader takes any end for the dump's end.
+    """
+    problems = ["it was not read to its end"]
+
+    def write() -> None:
+        try:
+            with pipe.open("wb") as file:
+                file.writelines(pieces)
+            problems.clear()
+        except OSError as error:
+            problems.append(str(error))
+
+    writer = threading.Thread(target=write, daemon=True)
+    writer.start()
+    try:
+        yield
+    except BaseException:
+        # A writer that still waits for its reader gets an error instead.
+        os.close(os.open(pipe, os.O_RDONLY | os.O_NONBLOCK))
+        raise
+    writer.join(60)
+    if problems:
+        raise BackupError(": ".join(problems))
+
+
+def _state(key: str) -> int:
+    if not (container := docker("GET", f"/containers/{LOADER}/json")):
+        raise BackupError(f"the container {LOADER} was removed.")
+    return int(container["State"][key])
+
+
+def _last_words() -> str:
+    log = docker("GET", f"/containers/{LOADER}/logs?stderr=true&tail=5") or b""
+    return " ".join(re.sub(rb"(?s)\x02\0\0\0.{4}", b"", log).decode(errors="replace").split())

@@ -1,0 +1,92 @@
+"""Decide whether a volume's snapshot has a database's dump or its files."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Sequence
+from pathlib import Path
+
+from . import postgres
+from .capacity import CapacityError
+from .databases import POSTGRES, Database
+from .dumps import dumped, prove, running_database
+from .repository import Repository, Snapshot
+from .snapshot import Snapshots
+from .system import BackupError
+from .volumes import Volume
+
+COPIES = 3  # attempts to copy PostgreSQL's files between two checkpoints
+
+
+def save(
+    repository: Repository,
+    volume: Volume,
+    root: Path,
+    command: Sequence[str],
+    earlier: Sequence[Snapshot],
+    dumps: bool,
+) -> str:
+    """Run restic's `command`, and return the outcome. Raises BackupError, OSError.
+
+    With `dumps`, a dump replaces a running database's files.
+    """
+    has_dump = bool(earlier and earlier[-1].dump)
+    is_remote = volume.shared and not volume.tasks
+    since = earlier[-1].time if earlier else 0
+    snapshots = Snapshots(repository, root, command, since, is_remote)
+    outcome = "backed up"
+    if dumps and (database := running_database(volume.name, root)):
+        outcome += _save_database(snapshots, volume.name, database, has_dump)
+    elif dumps and is_remote and has_dump:
+        return "skipped, only the node that runs its database can dump it"
+    else:
+        snapshots.take()
+    if snapshots.problems:
+        raise BackupError(
+            " ".join(
+                f"The SQLite database {path} was saved as plain files, which may be inconsistent: "
+                f"{problem.rstrip('.')}."
+                for path, problem in snapshots.problems.items()
+            )
+        )
+    return outcome + (f"; SQLite databases: {snapshots.databases}" if snapshots.databases else "")
+
+
+def _save_database(snapshots: Snapshots, volume: str, database: Database, has_dump: bool) -> str:
+    """A restore takes the newest snapshot, so the more promising one is taken last."""
+    service, seconds = database.server.service, snapshots.repository.config["hook_timeout"]
+    with contextlib.ExitStack() as stack:
+        try:
+            dump = stack.enter_context(dumped(database, snapshots.root, seconds))
+        except (BackupError, OSError) as error:
+            problem = f"the dump of {service} failed: {str(error).rstrip('.')}."
+            # A copy of the files must not take the place of last night's good dump.
+            more = "" if has_dump else _save_files(snapshots, database)
+            raise BackupError(problem + more) from error
+        # A dump that does not load can still be repaired by hand, and a load may take hours.
+        snapshots.take(*dump.arguments(), skipped=[dump.data])
+        try:
+            loaded = prove(dump, volume, snapshots.root, seconds)
+        except CapacityError as error:
+            more = _save_files(snapshots, database)
+            snapshots.take(*dump.arguments(), skipped=[dump.data])
+            problem = f"the dump of {service} was saved, but could not be tested: {error}"
+            raise BackupError(problem + more) from error
+        except (BackupError, OSError) as error:
+            more = _save_files(snapshots, database)
+            raise BackupError(f"{str(error).rstrip('.')}.{more}") from error
+    return f", with a dump of {service}" + (", which loads" if loaded else "")
+
+
+def _save_files(snapshots: Snapshots, database: Database) -> str:
+    """Save a running database's files, and return a sentence that says so.
+
+    PostgreSQL recovers from a copy that has all WAL since the last checkpoint before the copy.
+    """
+    data = database.server.folder(snapshots.root)
+    for _try in range(COPIES):
+        before = postgres.checkpoint(database, data) if database.server.program == POSTGRES else b""
+        snapshots.take()
+        if not before or before == postgres.control_file(data):
+            break
+    return " Its files were saved too. They were in use, and may not be a valid database."

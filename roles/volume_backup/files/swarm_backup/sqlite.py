@@ -1,0 +1,218 @@
+"""Find SQLite databases by their content, copy them consistently, and check restored ones."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import sqlite3
+import stat
+import time
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from .capacity import need_space
+from .system import BackupError, run
+
+# The header is described in https://www.sqlite.org/fileformat2.html
+MAGIC = b"SQLite format 3\0"
+WAL_FLAG, WRITER_VERSION = slice(18, 19), slice(96, 100)
+SMALLEST_PAGE = 512
+JOURNALS = ("-wal", "-journal")
+SIDE_FILES = (*JOURNALS, "-shm")
+LOCK_WAIT, COPY_WAIT = 5, 120  # seconds
+
+State = dict[str, tuple[int, int, int, int]]
+
+
+def _header(path: Path | str) -> bytes:
+    # A service may just have put a link or a pipe in the file's place.
+    descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+    try:
+        return os.read(descriptor, 100)
+    finally:
+        os.close(descriptor)
+
+
+def _files(root: Path, skipped: Sequence[Path]) -> Iterator[tuple[str, int]]:
+    """Yield the regular files with their sizes. restic reports what cannot be read."""
+    if root.is_file():
+        yield str(root), root.stat().st_size
+    elif root not in skipped:
+        folders = [str(root)]
+        while folders:
+            with contextlib.suppress(OSError), os.scandir(folders.pop()) as entries:
+                for entry in entries:
+                    try:
+                        status = entry.stat(follow_symlinks=False)
+                    except OSError:
+                        continue
+                    if stat.S_ISREG(status.st_mode):
+                        yield entry.path, status.st_size
+                    elif stat.S_ISDIR(status.st_mode) and Path(entry.path) not in skipped:
+                        folders.append(entry.path)
+
+
+def find(root: Path, skipped: Sequence[Path] = (), truncated: bool = False) -> list[Path]:
+    """Return the databases at or below `root`, outside the folders `skipped`.
+
+    A database consists of whole pages, so few files are opened, unless `truncated` ones count too.
+    """
+    found = []
+    for path, size in _files(root, skipped):
+        if size and (truncated or not size % SMALLEST_PAGE):
+            with contextlib.suppress(OSError):
+                if _header(path).startswith(MAGIC):
+                    found.append(Path(path))
+    return sorted(found)
+
+
+def state(database: Path) -> State:
+    """Return (modified, changed, size, inode) of a database and its journals, by suffix."""
+    found = {}
+    for suffix in ("", *JOURNALS):
+        with contextlib.suppress(FileNotFoundError):
+            # Only opening a file renews its cached attributes on NFS.
+            flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
+            descriptor = os.open(f"{database}{suffix}", flags)
+            one = os.fstat(descriptor)
+            os.close(descriptor)
+            if one.st_size:
+                found[suffix] = (one.st_mtime_ns, one.st_ctime_ns, one.st_size, one.st_ino)
+    return found
+
+
+def last_write(files: State) -> float:
+    """Return when one of the files was last written, in seconds since 1970."""
+    return max((one[0] for one in files.values()), default=0) / 1e9
+
+
+def _connect(database: Path, mode: str) -> contextlib.closing[sqlite3.Connection]:
+    uri = f"{database.absolute().as_uri()}?mode={mode}"
+    connection = sqlite3.connect(uri, uri=True, timeout=0, isolation_level=None)
+    connection.text_factory = lambda text: text.decode(errors="replace")
+    return contextlib.closing(connection)
+
+
+def _copy_file(source: str, target: str) -> None:
+    # Closing a file ends all of a process's locks on it, so another process copies it.
+    code, _output, errors = run(["cp", "-PT", "--reflink=auto", source, target], None)
+    if code:
+        raise OSError(errors.strip())
+
+
+def _copy_locked(database: Path, copy: Path) -> None:
+    """Copy within a read transaction. Without WAL, writers wait for it. Raises sqlite3.Error."""
+    # A connection that may write would roll back or checkpoint the application's files.
+    with _connect(database, "ro") as source:
+        source.execute("BEGIN")
+        end = time.monotonic() + LOCK_WAIT
+        while True:
+            try:
+                source.execute("PRAGMA schema_version").fetchall()
+                break
+            except sqlite3.OperationalError as error:
+                if "locked" not in str(error) or time.monotonic() > end:
+                    raise
+                time.sleep(0.001)  # SQLite's own pauses miss the gaps of a busy writer
+        if not os.path.exists(f"{database}-wal"):
+            _copy_file(str(database), str(copy))  # the quickest way, for the waiting writers
+            return
+        with _connect(copy, "rwc") as target:
+            target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
+            source.backup(target)
+
+
+def _base(database: Path) -> tuple[State, bytes]:
+    """Return what must not change during a copy. A WAL only grows until it gets a new header."""
+    files = state(database)
+    return files, _header(f"{database}-wal")[:32] if files.pop("-wal", None) else b""
+
+
+def _copy_still(database: Path, copy: Path) -> bool:
+    """Copy the files without a lock. Return False if they changed meanwhile."""
+    before = files, wal = _base(database)
+    if abs(time.time() - last_write(files)) < 2:
+        time.sleep(0.02)  # a further write within one tick of the clock would go unnoticed
+    for suffix in [*files, *(["-wal"] if wal else [])]:
+        if _base(database) != before:
+            return False
+        _copy_file(f"{database}{suffix}", f"{copy}{suffix}")
+    return _base(database) == before
+
+
+def copy_of(database: Path, copy: Path, is_remote: bool) -> bool:
+    """Make one file with the committed data, and the database's owner and mode.
+
+    With `is_remote` its users may run on another node, whose WAL index this one cannot share.
+    Return False if the database was deleted. Raises BackupError, OSError.
+    """
+    end, problem = time.monotonic() + COPY_WAIT, "it changes all the time"
+    while time.monotonic() < end:
+        for suffix in ("", *SIDE_FILES):
+            Path(f"{copy}{suffix}").unlink(missing_ok=True)
+        if "" not in (files := state(database)):
+            return False
+        need_space(sum(one[2] for one in files.values()), copy.parent)
+        try:
+            owner = database.stat()
+            # Without its index, a database in WAL mode is unused, or has an exclusive user.
+            is_open = os.path.exists(f"{database}-shm") and not is_remote
+            if not _copy(database, copy, is_open or _header(database)[WAL_FLAG] == b"\1"):
+                continue
+            os.chown(copy, owner.st_uid, owner.st_gid, follow_symlinks=False)
+            shutil.copystat(database, copy, follow_symlinks=False)
+            return True
+        except (OSError, sqlite3.Error) as error:
+            problem = str(error)
+            if state(database) == files:
+                break
+    raise BackupError(problem)
+
+
+def _copy(database: Path, copy: Path, can_lock: bool) -> bool:
+    if can_lock:
+        # An exclusive lock, read-only storage or a crashed writer's journal can prevent this.
+        with contextlib.suppress(sqlite3.Error):
+            _copy_locked(database, copy)
+            return True
+        copy.unlink(missing_ok=True)
+    if copied := _copy_still(database, copy):
+        settle(copy)
+    return copied
+
+
+def settle(database: Path) -> None:
+    """Apply the journals of a database that nothing uses, and remove them. Raises sqlite3.Error."""
+    if state(database).keys() - {""}:
+        with _connect(database, "rw") as connection:
+            connection.execute("PRAGMA schema_version").fetchall()
+    # SQLite removes a WAL once it has applied it. A journal that remains now is not a hot one.
+    if "-wal" in state(database):
+        raise sqlite3.OperationalError("its WAL cannot be applied")
+    for suffix in SIDE_FILES:
+        Path(f"{database}{suffix}").unlink(missing_ok=True)
+
+
+def check(database: Path) -> str:
+    """Check the integrity. Return why the check is incomplete, or "". Raises BackupError."""
+    writer = int.from_bytes(_header(database)[WRITER_VERSION], "big")
+    is_newer = (writer // 10**6, writer // 1000 % 1000) > sqlite3.sqlite_version_info[:2]
+    gap = ""
+    # The quick check omits the indexes, which may need the application's functions or collations.
+    for pragma in ("integrity_check", "quick_check"):
+        try:
+            with _connect(database, "rw") as connection:
+                # A constraint may depend on the time, or on the application's functions.
+                connection.execute("PRAGMA ignore_check_constraints = ON")
+                [(result,)] = connection.execute(f"PRAGMA {pragma}(1)").fetchall()
+        except sqlite3.Error as error:
+            lacks = any(one in str(error) for one in ("no such ", "unknown function"))
+            if not (lacks or (is_newer and "malformed database schema" in str(error))):
+                raise BackupError(str(error)) from error
+            gap = str(error)
+        else:
+            if result != "ok":
+                raise BackupError(" ".join(result.split()))
+            break
+    return gap
