@@ -159,10 +159,11 @@ def test_only_a_new_schema_or_version_is_loaded_and_within_limits(node):
     assert loads_after("SELECT") == 1
 
 
+# PostgreSQL 17 gets such an index or view by an upgrade, or when its function is replaced.
 DIFFICULT = """
-CREATE DATABASE shop;
+CREATE DATABASE shop; ALTER DATABASE shop SET search_path = public, "Kitchen";
 \\c shop
-CREATE EXTENSION unaccent; CREATE SCHEMA "Kitchen"; SET search_path = public, "Kitchen";
+CREATE EXTENSION unaccent; CREATE SCHEMA "Kitchen";
 CREATE FUNCTION "Kitchen".plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT unaccent($1)';
 CREATE FUNCTION key(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1';
 CREATE FUNCTION inlined(text) RETURNS text LANGUAGE sql AS 'SELECT lower($1)';
@@ -180,8 +181,9 @@ $$SELECT plain($1) || '
 '$$;
 INSERT INTO dishes VALUES ('crème', now(), now());
 ALTER TABLE dishes ADD CHECK (name = '') NOT VALID;
-CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM dishes';
+CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT 1';
 CREATE MATERIALIZED VIEW menu AS SELECT total();
+CREATE OR REPLACE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM dishes';
 CREATE TABLE texts AS VALUES ('-- PostgreSQL database dump complete'), ('it''s');
 CREATE ROLE cook; ALTER TABLE texts OWNER TO cook;
 ALTER TABLE texts ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
