@@ -155,8 +155,8 @@ def _has_survived(old: _Series, series: Sequence[_Series], target: Target) -> bo
     """Whether a later swarm has gone on with the very volume of this series."""
     head = old.head
     later = [one.head for one in series if one.head.joined > head.joined]
-    if head.born:
-        return any((one.host, one.born) == (head.host, head.born) for one in later)
+    if head.born:  # an empty folder of that age may come from the machine's image
+        return any((one.host, one.born) == (head.host, head.born) for one in later if not one.empty)
     is_old = target.created is not None and target.created < target.founded
     is_continued = any(one.cluster == target.cluster for one in later)
     return is_old and is_continued and not head.tagged and head.time < target.founded

@@ -60,7 +60,12 @@ CHOICES = {
     "a name of two": ([LOST, REHEARSAL], {"from_cluster": "l"}, None),
     "an ID decides": ([LOST, BLANK, REHEARSAL], {"snapshot": "e" * 8}, "e"),
     "a new swarm on the same disk": ([LOST, replace(BLANK, born=10)], {}, "b"),
-    "the same, upgraded": ([snapshot("a", "", 50), replace(BLANK, born=5)], {"created": 5}, "b"),
+    "a folder from the same image": ([LOST, replace(BLANK, born=10, empty=True)], {}, "a"),
+    "a kept disk without tags": (
+        [snapshot("a", "", 50), replace(BLANK, born=5)],
+        {"created": 5},
+        "b",
+    ),
     "an upgraded cluster": ([snapshot("a", "own", 300, born=0, tagged=False), BLANK], {}, "b"),
     "a replaced node, empty": ([BLANK, replace(REPLACED, empty=True)], {}, "b"),
     "a replaced node, with new tables": ([BLANK, REPLACED], {}, None),

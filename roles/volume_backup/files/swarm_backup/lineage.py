@@ -61,4 +61,4 @@ def _has_missed(later: Snapshot, last: Snapshot) -> bool:
     else:
         is_newer = later.born > (last.born or last.time)
     is_same_folder = later.born and (later.host, later.born) == (last.host, last.born)
-    return is_newer and not is_same_folder and later.restored < last.time
+    return is_newer and (later.empty or not is_same_folder) and later.restored < last.time
