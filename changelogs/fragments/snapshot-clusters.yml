@@ -2,8 +2,8 @@
 major_changes:
   - >-
     After the next ``apply``, each snapshot names its cluster, and only that cluster writes to its repository. Another
-    swarm can restore from it, but its backups fail, and ``apply`` warns. **Add ``--data lost`` to the ``apply`` of your
-    recovery steps,** and leave it out of rehearsals. Existing clusters keep their repository and their snapshots.
+    swarm can restore from it, but its backups fail, and ``apply`` warns. **If your recovery steps use ``apply``, add
+    ``--data lost``,** and leave it out of rehearsals. Existing clusters keep their repository and their snapshots.
 minor_changes:
   - >-
     ``volume restore`` takes ``--from-cluster``, and ``volume backup list`` shows each snapshot's cluster. If several

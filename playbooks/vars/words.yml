@@ -614,6 +614,10 @@ words:
     default: latest
     help: the ID of the snapshot to restore, or a time in UTC for the last ones before it
     playbooks: [volume_restore.yml, recover.yml]
+  from_cluster:
+    kind: text
+    help: the cluster whose snapshots are restored, as the list of snapshots names it
+    playbooks: [volume_restore.yml, recover.yml]
   again:
     kind: bool
     default: false

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from roles.volume_backup.files.swarm_backup import ownership
+from roles.volume_backup.files.swarm_backup import lineage, ownership
 from roles.volume_backup.files.swarm_backup.ownership import Access, Member, Writer
 from tests.volume_backup.node import Node
 
@@ -142,6 +142,17 @@ def test_an_upgraded_swarm_keeps_its_snapshots_without_the_tag():
         assert found == [("old", False), ("old", True)]
         node.run("prune")
         assert [one["tagged"] for one in new.snapshots()] == [True]
+
+
+def test_a_snapshot_records_where_its_volume_came_from():
+    with SwarmNode("own") as node:
+        node.install()
+        node.volume("shop_new")
+        (node.data.parent / "restored.json").write_text('{"source": "a", "time": 5.5}')
+        node.save("restored")
+        found = [(one["cluster"], one["restored"], one["empty"]) for one in node.snapshots()]
+        assert found == [("own", 5, False), ("own", 0, True)]
+        assert node.snapshots()[0]["born"] == lineage.birth(node.data.parent)
 
 
 def test_a_rehearsal_creates_no_repository():

@@ -12,6 +12,7 @@ from urllib.parse import quote
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
+from .lineage import lineage_tags
 from .outside_volumes import outside_volumes
 from .places import is_data, is_kernels, readable
 from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
@@ -145,6 +146,7 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
                 continue
             saved.add(place.path)
             tags = f"{TAG},stack={volume.stack},volume={quote(volume.name)},node={node},used={used}"
+            tags += lineage_tags(volume, place)
             command = ["backup", "--quiet", "--host", host, "--tag", tags, place.path]
             earlier = [s for s in snapshots if (s.host, s.volume) == (host, volume.name)]
             dumps = not any(one.get("before") for one in hooks)
