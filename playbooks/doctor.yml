@@ -17,6 +17,7 @@
       monsterstack.swarm.host_info:
         services: true
         scan_within: 15
+        scan_ended: true
       register: survey_host
 
     - name: Read the swarm from every manager

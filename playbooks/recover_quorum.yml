@@ -30,6 +30,12 @@
         survivor: "{{ survivor | default('') }}"
       register: __recovery
 
+    # Without a quorum nothing can move this data, so it must not stop the recovery.
+    - name: Warn of the data outside volumes
+      monsterstack.swarm._container_data:
+        nodes: "{{ ([__recovery.survivor] if __recovery.force else []) + __recovery.rejoin }}"
+        accepted: true
+
 - name: Rebuild the cluster from the surviving manager
   # Nobody in a dry run: the plan has said it all.
   hosts: "{{ 'all:!all' if ansible_check_mode else (hostvars.localhost.__recovery | default({})).answering | default(['all:!all']) }}"

@@ -55,6 +55,11 @@ options:
     elements: str
     default: []
     version_added: 1.2.0
+  scan_ended:
+    description: Also find the databases that a crash or a reboot has left in ended tasks.
+    type: bool
+    default: false
+    version_added: 1.2.0
   envelope_key:
     description: Hides a manager's responses from Ansible's logs. Filled in by the action plugin.
     type: str
@@ -631,7 +636,9 @@ def container_writes(params: dict[str, Any]) -> dict[str, Any]:
     if not (seconds := params["scan_within"]):
         return {}
     engine = Engine(params["docker_host"], timeout=10, within=seconds + 20)
-    found = Scanner.of(engine).tasks(seconds, params["scan_stacks"])
+    scanner = Scanner.of(engine)
+    found = scanner.tasks(seconds, params["scan_stacks"])
+    found += scanner.ended(seconds / 2) if params["scan_ended"] else []
     return {"container_writes": list(map(asdict, found))} if found else {}
 
 
@@ -644,6 +651,7 @@ def main() -> None:
             "cloud_init_within": {"type": "int", "default": 0},
             "scan_within": {"type": "float", "default": 0},
             "scan_stacks": {"type": "list", "elements": "str", "default": []},
+            "scan_ended": {"type": "bool", "default": False},
             "envelope_key": {"type": "str", "no_log": True},
             **ENGINE_OPTIONS,
         },

@@ -12,9 +12,9 @@ from ..engine.container_data import (
     DATABASE_RULE,
     TaskWrites,
     Written,
-    describe,
     disposable_paths,
     is_under,
+    problem,
     remedy,
 )
 from ..model.api import Api
@@ -106,13 +106,13 @@ def losses(task: Task, wishes: Api, skip: Collection[str], fate: str = LOST_NOW)
     """
     found = []
     for one in task.writes.written:
-        what = describe(one, task.writes.complete)
-        problem = f"its task on {task.node} has data outside its volumes: {what}, {fate}"
+        text = problem(task.writes, one, f" on {task.node}", fate)
         advice = remedy(task.writes, one, as_playbook=True)
-        given = warning(f"service {task.writes.service}", problem, advice, one.rule)
+        given = warning(f"service {task.writes.service}", text, advice, one.rule)
         judged = lint.judge([given], wishes, skip=skip)
         found += [Loss(task, one, finding) for finding in judged if finding.rule == one.rule]
-    return found
+    # The application has lost the data of an ended task already, so that stops nothing.
+    return found if task.writes.running else list(map(accepted, found))
 
 
 def unfinished(tasks: Iterable[Task]) -> list[Finding]:
@@ -128,5 +128,5 @@ def unfinished(tasks: Iterable[Task]) -> list[Finding]:
 
 
 def accepted(loss: Loss) -> Loss:
-    """Return the loss as a warning, because the user has asked to delete data."""
+    """Return the loss as a warning."""
     return replace(loss, finding=replace(loss.finding, level=Level.WARNING))

@@ -14,6 +14,7 @@ from typing import Any
 DISPOSABLE = "monsterstack.swarm.disposable"
 DATABASE_RULE, DATA_RULE = "container-database", "container-data"
 LOST_LATER = "which no backup has, and which the next deploy, restart or crash deletes"
+LOST_SOON = "which the running task lacks, and which Swarm will delete with the ended container"
 
 
 @dataclass(frozen=True)
@@ -85,6 +86,14 @@ def describe(found: Written, complete: bool = True) -> str:
     if found.path != found.folder:
         return f"{least}1 file ({amount}), {found.path}"
     return f"{least}{found.files} file{'s' * (found.files != 1)} ({amount}) in {found.path}"
+
+
+def problem(task: TaskWrites, found: Written, place: str = "", fate: str = LOST_LATER) -> str:
+    """Return what is at risk. `place` names the node."""
+    subject, fate = ("its task", fate) if task.running else ("an ended task", LOST_SOON)
+    return (
+        f"{subject}{place} has data outside its volumes: {describe(found, task.complete)}, {fate}"
+    )
 
 
 def remedy(task: TaskWrites, found: Written, as_playbook: bool = False) -> str:

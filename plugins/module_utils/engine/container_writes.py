@@ -15,6 +15,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from typing import Any
+from urllib.parse import parse_qsl
 
 from . import container_layers
 from .container_data import (
@@ -48,6 +49,12 @@ def _trees(container: Mapping[str, Any]) -> list[tuple[Layers | None, str]]:
     return [*anonymous, (container_layers.layers_of(container), "")]
 
 
+def _setup(container: Mapping[str, Any]) -> tuple[object, ...]:
+    """Return what a release changes when it gives data another place."""
+    mounts = sorted(one["Destination"] for one in container.get("Mounts") or ())
+    return container.get("Image"), mounts, sorted(container["Config"].get("Env") or ())
+
+
 class Scanner:
     """Scans containers of this node, as root."""
 
@@ -58,7 +65,12 @@ class Scanner:
     @classmethod
     def of(cls, engine: Any) -> Scanner:
         """Return the scanner for a client.Engine, which the backup program does not have."""
-        return cls(engine.get)
+
+        def request(target: str) -> Any:
+            path, _mark, query = target.partition("?")
+            return engine.get(path, **dict(parse_qsl(query)))
+
+        return cls(request)
 
     def _get(self, path: str) -> Any:
         """Return None for the client's errors: the engine may be stopped, or be no manager."""
@@ -89,12 +101,41 @@ class Scanner:
                 found[name] = self.container(inspected[name], left)
         return [one for one in found.values() if one.written or not one.complete]
 
+    def ended(self, seconds: float) -> list[TaskWrites]:
+        """Return the databases in tasks that a crash, a reboot or a restart has just replaced.
+
+        Their successors have the same image and mounts. After a release, the data may have moved.
+        """
+        end, found = time.monotonic() + seconds, []
+        by_slot: dict[str, list[Any]] = {}
+        for one in self._get("/containers/json?all=true") or ():  # the newest is first
+            if name := (one.get("Labels") or {}).get(TASK_NAME):
+                by_slot.setdefault(name.rpartition(".")[0], []).append(one)
+        for newest, *older in by_slot.values():
+            if newest["State"] != "running" or not older or older[0]["State"] != "exited":
+                continue
+            new, old = (self._get(f"/containers/{one['Id']}/json") for one in (newest, older[0]))
+            if not (new and old) or _setup(new) != _setup(old) or time.monotonic() > end:
+                continue
+            # Only a running task shows how long the start takes.
+            started = seconds_of(new["State"]["StartedAt"])
+            start = self._start_ended(new, started)[1] - started
+            task = self.container(old, (end - time.monotonic()) / 2, start_seconds=2 * start)
+            if databases := tuple(one for one in task.written if one.database):
+                found.append(replace(task, written=databases))
+        return found
+
     def container(
-        self, container: Mapping[str, Any], seconds: float, for_messages: bool = True
+        self,
+        container: Mapping[str, Any],
+        seconds: float,
+        for_messages: bool = True,
+        start_seconds: float = 0,
     ) -> TaskWrites:
         """Scan an inspected container, running or ended, for about `seconds` at most.
 
-        Without `for_messages`, the result has every finding with its exact path.
+        Without `for_messages`, the result has every finding with its exact path. `start_seconds`
+        is the length of the container's start, if the caller knows it better.
         """
         labels, state = container["Config"].get("Labels") or {}, container["State"]
         end, found, complete = time.monotonic() + seconds, list[Written](), True
@@ -112,7 +153,9 @@ class Scanner:
                 if walk.databases or any(
                     max(one.seconds) > GRACE_SECONDS for one in walk.tallies.values()
                 ):
-                    found += findings(walk, *start_ended(walk.started), is_cache)
+                    given = [walk.started + start_seconds] * 2
+                    certain, probable = given if start_seconds else start_ended(walk.started)
+                    found += findings(walk, certain, probable, is_cache)
             except (OSError, RecursionError):  # a failing disk, or folders nested a thousandfold
                 walk.complete = False
             complete = complete and walk.complete

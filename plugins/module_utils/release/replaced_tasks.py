@@ -30,11 +30,11 @@ def by_release(
     change = compared.plan.get(name)
     if not change or change["action"] == "unchanged":
         return False
-    if _replaces_all(change) or name in compared.obstacles.get("services", ()):
-        return True
     own = next((one for one in tasks if one["ID"] == task), None)
     if not own:
-        return False  # it is ending already
+        return False  # it has ended since the scan
+    if _replaces_all(change) or name in compared.obstacles.get("services", ()):
+        return True
     constraints = compose.parse(compared.compose).services[name].constraints
     node = next((node_from_api(one) for one in nodes if one["ID"] == own.get("NodeID")), None)
     if not (node and _allows(node, constraints)):

@@ -343,3 +343,23 @@ def test_the_start_ends_when_the_script_has_started_its_server(monkeypatch, how,
         )
     assert started + 0.9 < probable < listens + 0.1
     assert (certain == probable) == is_certain
+
+
+@pytest.mark.parametrize(
+    ("second", "image", "found"),
+    [(LATER, "same", ["/app/db"]), (25, "same", []), (LATER, "new", [])],
+    ids=["crash", "only migrated", "release"],
+)
+def test_a_database_that_a_crash_left_in_an_ended_task_is_found(web, second, image, found):
+    web.write("/app/db", second, SQLITE)
+    web.write("/app/media/a", LATER)
+    web.becomes_healthy(20)
+    labels = web.inspected["Config"]["Labels"]
+    web.api["/containers/c2/json"] = {**web.inspected, "Image": image}
+    web.inspected |= {"Image": "same", "State": {"StartedAt": stamp(0), "Running": False}}
+    web.api["/containers/json?all=true"] = [
+        {"Id": "c2", "State": "running", "Labels": labels},
+        {"Id": "c1", "State": "exited", "Labels": labels},
+    ]
+    tasks = container_writes.Scanner(web.api.get).ended(5)
+    assert [one.path for task in tasks for one in task.written] == found

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .container_data import LOST_LATER, describe, remedy
+from .container_data import problem, remedy
 from .container_writes import Scanner
 from .engine import docker
 
@@ -13,8 +13,7 @@ def outside_volumes() -> list[str]:
     """Return a line for each database and each folder with other data."""
     scanner = Scanner(lambda path: docker("GET", path, seconds=30))
     return [
-        f"{task.service}: left out: its task has data outside its volumes: "
-        f"{describe(one, task.complete)}, {LOST_LATER}. {remedy(task, one)} [{one.rule}]"
-        for task in scanner.tasks(SCAN_SECONDS)
+        f"{task.service}: left out: {problem(task, one)}. {remedy(task, one)} [{one.rule}]"
+        for task in (*scanner.tasks(SCAN_SECONDS), *scanner.ended(SCAN_SECONDS))
         for one in task.written
     ]
