@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -31,6 +31,7 @@ from ..plugin_utils import (
 from ..plugin_utils.application_model import Application
 from ..plugin_utils.application_project import listed_files
 from ..plugin_utils.backup_setup import FOR_POSTGRES, with_default_repository
+from ..plugin_utils.container_data import ContainerData
 from ..plugin_utils.context import Context
 from ..plugin_utils.controller_action import ControllerAction
 from ..plugin_utils.database_files import Replacement
@@ -60,6 +61,7 @@ class ActionModule(ControllerAction):
         self._service, self._stack = args["service"], context.run.stack
         self._definition = Path(context.stack.folder, FILE)
         self._saved = printing.run_file(FILE)
+        self._clients: Sequence[str] = ()
         self._stacks = context.hosts.facts(context.hosts.primary).get("stacks") or {}
         found = {n: Database(**r["database"]) for n, r in args["found"].items() if "database" in r}
         self._members = {
@@ -90,6 +92,11 @@ class ActionModule(ControllerAction):
         new = Replacement(service, key) if key else Replacement.of(service, list(databases))
         warnings = [text for one in found.items() for text in self._check_target(*one)]
         files = {} if key else self._files(new, *next(iter(found.items())))
+        # The further runs have no terminal to ask in.
+        data = ContainerData(self, self._context.values.raw)
+        stopped = [one for one in data.tasks if one.stack == stack and one.service in self._clients]
+        if (at_risk := data.protect(stopped)).get("failed"):
+            return at_risk
         if dry:
             self._rehearse(files)
         for path, text in files.items():
@@ -210,6 +217,7 @@ class ActionModule(ControllerAction):
                 )
             files[override] = new.override(application, plain)
         clients = new.clients(files.get(override) or override.read_text("utf-8"))
+        self._clients = clients
         printing.say(self._display, f"These services stop for the copy: {', '.join(clients)}.")
         text = self._definition.read_bytes()
         self._saved.write_bytes(text)
