@@ -16,10 +16,11 @@ from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ..module_utils.engine.owners import CLUSTER
 from ..module_utils.engine.private_files import ensure
 from ..module_utils.model.postgres_proxy import POSTGRES
-from ..plugin_utils import backup_setup, encrypted_files, postgres, printing
+from ..plugin_utils import backup_setup, encrypted_files, postgres, postgres_repository, printing
 from ..plugin_utils.backup_setup import FOR_POSTGRES, PREFIX, Settings
 from ..plugin_utils.context import Context
 from ..plugin_utils.controller_action import ControllerAction
+from ..plugin_utils.postgres_repository import Variable
 from ..plugin_utils.protections import Protections
 
 SPEC: dict[str, Any] = {
@@ -62,7 +63,7 @@ class ActionModule(ControllerAction):
         # JSON drops Ansible's own types.
         given = Settings(**json.loads(json.dumps({k: v for k, v in found.items() if v})))
         if given.repository.rstrip("/") == repository.rstrip("/"):
-            return {"settings": asdict(given), "vault": "", "advice": self._advice({})}
+            return self._repair(given, path)
         self._check_unused(given, path)
         wanted = replace(given, repository=repository)
         if repository.startswith("s3:"):
@@ -72,7 +73,8 @@ class ActionModule(ControllerAction):
         own = given.password or os.environ.get("RESTIC_PASSWORD")
         earlier = self._pending.read_text("utf-8") if self._pending.exists() else ""
         wanted = replace(wanted, password=own or earlier or secrets.token_hex(32))
-        new, stored = backup_setup.new_variables(given, wanted), encrypted_files.read(path)
+        default = self._for_postgres(wanted, {}, is_new=True)
+        new, stored = backup_setup.new_variables(given, wanted, default), encrypted_files.read(path)
         if hidden := sorted(new.keys() & values.keys() - stored.keys()):
             raise ValueError(f"the inventory's {hidden[0]} would override {path}. Take it out.")
         if FOR_POSTGRES in stored:
@@ -80,6 +82,26 @@ class ActionModule(ControllerAction):
         vault = encrypted_files.encrypted(stored | encrypted_files.literal(new))
         ensure(self._pending, earlier if own else wanted.password, self._task.check_mode)
         return {"settings": asdict(wanted), "vault": vault, "advice": self._advice(new)}
+
+    def _repair(self, given: Settings, path: Path) -> dict[str, Any]:
+        """Complete PostgreSQL's repository in a vault file that an earlier run wrote."""
+        stored, new, vault = encrypted_files.read(path), {}, ""
+        is_ours = FOR_POSTGRES in stored or FOR_POSTGRES not in self._context.values
+        if PREFIX + "repository" in stored and is_ours:
+            old = stored.get(FOR_POSTGRES) or {}
+            if (default := self._for_postgres(given, old, is_new=False)) != old:
+                new = {FOR_POSTGRES: default}
+                vault = encrypted_files.encrypted(stored | encrypted_files.literal(new))
+        return {"settings": asdict(given), "vault": vault, "advice": self._advice(new)}
+
+    def _for_postgres(self, settings: Settings, old: Variable, is_new: bool) -> Variable:
+        """Say at once why the stack postgres cannot use the repository. Raises ValueError."""
+        default = postgres_repository.derive(settings, old)
+        if default.problem and "REPOSITORY" not in (self._context.values.get("postgres_env") or {}):
+            if default.is_error and is_new:
+                raise ValueError(default.problem)
+            printing.say(self._display, f"[WARNING]: {default.problem}", quoted=True)
+        return default.variable
 
     def _check_unused(self, given: Settings, path: Path) -> None:
         """Raises ValueError if a new setup could replace another one, and with it its password."""

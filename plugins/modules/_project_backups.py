@@ -9,7 +9,7 @@ module: _project_backups
 short_description: "[PRIVATE] Add a backup repository and its login to the project"
 description:
   - Returns the C(settings) for the role C(volume_backup), the encrypted text of the C(vault) file,
-    and C(advice). The text is empty if the inventory already has this repository.
+    and C(advice). The text is empty if the inventory already has all of it.
   - That call needs C(no_log), so it returns a C(problem) instead of failing.
   - A new password waits in the credentials folder until that text is stored.
 extends_documentation_fragment:

@@ -22,7 +22,9 @@ REGION = "AWS_DEFAULT_REGION"
 # These are the repositories that the stack postgres can use too: it needs TLS, or a full path.
 _SERVER, _PATH = r"[\w.-]+(?::\d+)?", r"((?:/[\w.-]+)+)/?"
 _S3 = re.compile(rf"s3:(?:https://|//)?({_SERVER}){_PATH}")
-_SFTP = re.compile(rf"sftp:(?://([\w.-]+@{_SERVER})/|([\w.-]+@[\w.-]+):){_PATH}")
+_SFTP = re.compile(rf"sftp:(?://([\w.-]+@{_SERVER})/|([\w.-]+@[\w.-]+):)(?:{_PATH}|/)")
+AWS_GLOBAL = "s3.amazonaws.com"
+_REGION_IN_NAME = re.compile(r"s3(?:-fips)?(?:\.dualstack)?[.-]([a-z]{2}-[a-z0-9-]+)\.")
 
 
 @dataclass(frozen=True)
@@ -56,7 +58,9 @@ def with_s3_login(given: Settings, shell: Mapping[str, str], ask: Callable[[str]
         login[name] = (shell.get(name) or ask(name)).strip()
         if not login[name]:
             raise ValueError(f"{name} is not set. Export it, or enter it in a terminal.")
-    if region := shell.get("AWS_REGION") or shell.get(REGION):
+    # A shell often has the region of other work, and AWS accepts only that of the host's name.
+    is_named = re.search(rf"[/:]{_REGION_IN_NAME.pattern}amazonaws\.com", given.repository)
+    if not is_named and (region := shell.get("AWS_REGION") or shell.get(REGION)):
         login[REGION] = region
     return replace(given, environment=login)
 
@@ -108,25 +112,30 @@ def for_postgres(settings: Settings) -> dict[str, dict[str, str]]:
     """Return {env, login} for a folder in the repository, which restic ignores; {} if none fits."""
     variables = settings.environment
     if (url := _S3.fullmatch(settings.repository)) and set(KEYS) <= set(variables):
-        env = {"REPOSITORY": f"s3://{url[1]}{url[2]}/postgres"}
-        # restic asks the server for the region, and pgBackRest does not.
-        in_name = re.match(r"s3[.-]([a-z]{2}-[a-z0-9-]+)\.", url[1])
-        if region := variables.get(REGION) or (in_name and in_name[1]):
+        # restic asks the server for the region and follows its redirects. pgBackRest does neither.
+        host, in_name = url[1], _REGION_IN_NAME.match(url[1])
+        region = variables.get(REGION) or (in_name and in_name[1])
+        if host == AWS_GLOBAL and region and region != "us-east-1":
+            host = f"s3.{region}.amazonaws.com"
+        env = {"REPOSITORY": f"s3://{host}{url[2]}/postgres"}
+        if region:
             env["S3_REGION"] = region
         login = {"access_key": variables[KEYS[0]], "secret_key": variables[KEYS[1]]}
         return {"env": env, "login": login | ({"ca": settings.ca} if settings.ca else {})}
     if url := _SFTP.fullmatch(settings.repository):
         return {
-            "env": {"REPOSITORY": f"sftp://{url[1] or url[2]}{url[3]}/postgres"},
+            "env": {"REPOSITORY": f"sftp://{url[1] or url[2]}{url[3] or ''}/postgres"},
             "login": {"private_key": settings.ssh_key, "known_hosts": settings.known_hosts},
         }
     return {}
 
 
-def new_variables(given: Settings, wanted: Settings) -> dict[str, Any]:
+def new_variables(
+    given: Settings, wanted: Settings, postgres: Mapping[str, object] | None = None
+) -> dict[str, Any]:
     """Return the variables that the vault file must add to the inventory."""
     new = {PREFIX + name: one for name, one in asdict(wanted).items() if not getattr(given, name)}
-    new[FOR_POSTGRES] = for_postgres(wanted)
+    new[FOR_POSTGRES] = for_postgres(wanted) if postgres is None else dict(postgres)
     return {name: value for name, value in new.items() if value}
 
 

@@ -220,10 +220,7 @@ def contents() -> Contents:
     if status["code"] not in _READABLE:
         # Later lines quote the request's headers, or undecipherable data.
         reason = status["message"].splitlines()[0]
-        raise ClusterError(
-            f"The repository cannot be read: {reason} Check postgres_env.REPOSITORY, "
-            "postgres_repository_login, and that postgres.cluster_key is the key of these backups."
-        )
+        raise ClusterError(f"The repository cannot be read: {reason} {_remedy(status['message'])}")
     found = [
         Backup(
             label=entry["label"],
@@ -239,6 +236,23 @@ def contents() -> Contents:
     ]
     archive = stanza["archive"][-1] if stanza["archive"] else {"id": "", "max": ""}
     return Contents(found, f"archive/postgres/{archive['id']}", archive["max"] or "")
+
+
+def _remedy(message: str) -> str:
+    if "LIBSSH2_KNOWNHOST_CHECK" in message:
+        return (
+            "The login's known_hosts needs all keys of the server, also its ECDSA key. Run "
+            "add_backups.yml again, or add them to postgres_repository_login.known_hosts."
+        )
+    if re.search(r"failed with 30[17] |AuthorizationHeaderMalformed", message):
+        return (
+            "Set postgres_env.S3_REGION to the bucket's region. On AWS, the host in "
+            "postgres_env.REPOSITORY must be s3.REGION.amazonaws.com."
+        )
+    return (
+        "Check postgres_env.REPOSITORY and S3_REGION, postgres_repository_login, and that "
+        "postgres.cluster_key is the key of these backups."
+    )
 
 
 def fetch(backup: Backup, timeline: int, folder: Path, *options: str) -> None:

@@ -1,0 +1,56 @@
+"""PostgreSQL gets an S3 endpoint and a region that need no redirect."""
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import backup_setup
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import KEYS, Settings
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.postgres_repository import derive
+
+# Each row has restic's host and the shell's region, and then pgBackRest's host and region.
+HOSTS = [
+    ("s3.amazonaws.com", "eu-west-3", "s3.eu-west-3.amazonaws.com", "eu-west-3"),
+    ("https://s3.amazonaws.com", "us-east-1", "s3.amazonaws.com", "us-east-1"),
+    ("s3.eu-west-3.amazonaws.com", "us-east-1", "s3.eu-west-3.amazonaws.com", "eu-west-3"),
+    ("s3-us-gov-west-1.amazonaws.com", "", "s3-us-gov-west-1.amazonaws.com", "us-gov-west-1"),
+    (
+        "s3.dualstack.ap-east-1.amazonaws.com",
+        "",
+        "s3.dualstack.ap-east-1.amazonaws.com",
+        "ap-east-1",
+    ),
+    ("s3.cn-north-1.amazonaws.com.cn", "", "s3.cn-north-1.amazonaws.com.cn", "cn-north-1"),
+    ("s3.fr-par.cloud.test", "paris", "s3.fr-par.cloud.test", "paris"),
+]
+
+
+def settings(host, region=""):
+    shell = dict.fromkeys(KEYS, "key") | {"AWS_REGION": region}
+    return backup_setup.with_s3_login(Settings(f"s3:{host}/b"), shell, input)
+
+
+@pytest.mark.parametrize(("host", "shell", "endpoint", "region"), HOSTS)
+def test_the_endpoint_is_that_of_the_region(host, shell, endpoint, region):
+    default = derive(settings(host, shell))
+    assert not default.problem
+    assert default.variable["env"] == {
+        "REPOSITORY": f"s3://{endpoint}/b/postgres",
+        "S3_REGION": region,
+    }
+
+
+@pytest.mark.parametrize(
+    ("host", "is_error"), [("s3.amazonaws.com", True), ("http://s3.test", False)]
+)
+def test_an_unfit_endpoint_has_a_reason(host, is_error):
+    default = derive(settings(host))
+    assert (default.variable, bool(default.problem), default.is_error) == ({}, True, is_error)
+
+
+@pytest.mark.parametrize(
+    ("region", "host"), [("", "s3"), ("us-east-1", "s3"), ("eu-west-3", "s3.eu-west-3")]
+)
+def test_an_earlier_setup_changes_only_if_it_cannot_work(region, host):
+    stored = {"env": {"REPOSITORY": "s3://s3.amazonaws.com/b/postgres"}, "login": {"a": "own"}}
+    found = derive(settings("s3.amazonaws.com", region), stored).variable
+    assert found["env"]["REPOSITORY"] == f"s3://{host}.amazonaws.com/b/postgres"
+    assert found["login"] == stored["login"]
