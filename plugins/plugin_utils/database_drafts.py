@@ -9,6 +9,7 @@ import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import cast
 
 import yaml
 
@@ -35,9 +36,10 @@ def write(
     for path, content in files.items():
         if path.parent != definition.parent:
             # Only the list changes in its file, whose other variables must keep their precedence.
-            top = yaml.compose(content)
-            top.value = [pair for pair in top.value if pair[0].value == LIST] or top.value
-            group = "all" if top.value[0][0].value == LIST else "managers"
+            top = cast(yaml.MappingNode, yaml.compose(content))
+            listed = [pair for pair in top.value if pair[0].value == LIST]
+            top.value = listed or top.value
+            group = "all" if listed else "managers"
             (overlay / f"group_vars/{group}.yml").write_text(yaml.serialize(top), "utf-8")
         elif path != definition:
             (folder / path.name).write_text(content, "utf-8")

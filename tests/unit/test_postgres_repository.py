@@ -1,10 +1,16 @@
 """PostgreSQL gets an S3 endpoint and a region that need no redirect."""
 
+from pathlib import Path
+
 import pytest
+import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import backup_setup
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import KEYS, Settings
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.postgres_repository import derive
+from tests.machines import sftp
+from tests.unit.test_add_backups import staged
 
 # Each row has restic's host and the shell's region, and then pgBackRest's host and region.
 HOSTS = [
@@ -54,3 +60,35 @@ def test_an_earlier_setup_changes_only_if_it_cannot_work(region, host):
     found = derive(settings("s3.amazonaws.com", region), stored).variable
     assert found["env"]["REPOSITORY"] == f"s3://{host}.amazonaws.com/b/postgres"
     assert found["login"] == stored["login"]
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(not Path("/usr/sbin/sshd").exists(), reason="OpenSSH's server is missing.")
+def test_a_second_run_completes_what_the_first_could_not_ask_the_server(tmp_path):
+    stage, box = staged(tmp_path), tmp_path / "box"
+    box.mkdir()
+    (tmp_path / "password").write_text("of the vault")
+    vault = stage.inventory.parent / "group_vars/all/00-backups.yml"
+    with sftp.server(box) as (url, login):
+        (tmp_path / "known_hosts").write_text(login["known_hosts"])
+
+        def add():
+            words = f"repository={url}/b sftp_key={box}/user"
+            done = stage.play("add_backups.yml", "-e", words, "--vault-password-file=password")
+            assert done.code == 0, done.output
+            secret = VaultSecret(b"of the vault")
+            stored = yaml.safe_load(VaultLib([("default", secret)]).decrypt(vault.read_bytes()))
+            return stored, done.output
+
+        (box / "user.pub").rename(box / "later")
+        first, output = add()
+        assert backup_setup.FOR_POSTGRES not in first
+        assert "Permission denied" in output
+        (box / "later").rename(box / "user.pub")
+        second, text = add()[0], vault.read_text()
+        add()
+    assert vault.read_text() == text
+    assert second.pop(backup_setup.FOR_POSTGRES)["env"] == {
+        "REPOSITORY": f"{url}{box}/home/b/postgres"
+    }
+    assert second == first
