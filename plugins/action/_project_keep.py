@@ -165,7 +165,7 @@ class ActionModule(ControllerAction):
     def _release(self, plan: Plan) -> bool:
         rules = self._context.stack.lint
         paths = [path for copy in plan.copies for path in copy.entries or [copy.folder]]
-        inputs = {
+        inputs: dict[str, Any] = {
             "stack_kept": asdict(plan),
             "stack_copied_paths": dict.fromkeys(plan.services, paths),
             # This run cannot ask, so the database of another service must reject it.
