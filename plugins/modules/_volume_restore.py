@@ -275,6 +275,15 @@ def copy_over(source: Path, target: Path) -> None:
     command("sync", "-f", str(target))
 
 
+def side_files(root: Path, target: Path) -> list[Path]:
+    """Return the journals beside a file that a SQLite database replaces. They would damage it."""
+    if not root.is_file():
+        return []
+    with root.open("rb") as file:
+        suffixes = ("-wal", "-shm", "-journal") if file.read(16) == b"SQLite format 3\0" else ()
+    return [one for suffix in suffixes if (one := Path(f"{target}{suffix}")).is_file()]
+
+
 def exchange(root: Path, target: Path, aside: Path) -> None:
     """Copies `target` into the folder `aside`, and `root` over it. A failure undoes that."""
     if not target.exists():
@@ -282,12 +291,16 @@ def exchange(root: Path, target: Path, aside: Path) -> None:
     kept = aside if target.is_dir() else aside / target.name
     if target.exists():
         copy_over(target, kept)
+    for one in (stale := side_files(root, target)):
+        copy_over(one, aside / one.name)
     try:
         copy_over(root, target)
     except BackupError:
         if kept.exists():
             copy_over(kept, target)
         raise
+    for one in stale:
+        one.unlink()
 
 
 def users_of(engine: Engine, name: str) -> list[str]:

@@ -25,6 +25,7 @@ CREATE TABLE dishes (
 );
 CREATE INDEX ON dishes (key(note));
 INSERT INTO dishes (name, note, v) VALUES ('Crème', note(), '[1,2]');
+CREATE TABLE offers (ends timestamptz CHECK (ends >= now())); INSERT INTO offers VALUES (now());
 CREATE MATERIALIZED VIEW menu AS TABLE dishes;
 SELECT lo_from_bytea(7, 'photo');
 GRANT SELECT ON dishes TO reader; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader;

@@ -4,6 +4,7 @@ import hashlib
 import json
 import re
 
+import pytest
 import yaml
 
 from tests.unit.playing import PROJECT
@@ -54,8 +55,26 @@ def test_a_dry_run_of_the_role_reports_its_changes(tmp_path):
     assert done.code == 0, done.output
     installed, scheduled = done.of("_volume_backup")
     assert json.loads(installed["args"]["config"])["max_age"] == 26 * 3600
-    assert scheduled["args"]["jobs"] == ["backup", "prune"]
+    assert scheduled["args"]["jobs"] == ["backup", "drill", "prune"]
     assert re.findall(r"changed: .*item=(shop|blog)", done.output) == ["shop"]
+
+
+@pytest.mark.extended
+def test_a_node_without_a_drill_gets_one_and_is_told_unless_the_inventory_says_no(tmp_path):
+    new = {"files": {}, "commands": {"restic": True}, "os": {"package_manager": "apt"}}
+    old = {"volume_backup_host_info": {**new, "stopped_units": ["swarm-backup@drill.timer"]}}
+    hosts = {
+        "m1": old,
+        "w1": {**old, "volume_backup_drill_schedule": ""},
+        "w2": {"volume_backup_host_info": new},
+    }
+    stage = Stage(tmp_path, {f"{OURS}._volume_backup": [({}, {})]})
+    (play,) = role("volume_backup", **GOOD)
+    done = stage.play([{**play, "hosts": "all"}], "--check", hosts=hosts)
+    assert done.code == 0, done.output
+    assert re.findall(r"NOTE (\w+): .*Sun 05:00", done.output) == ["m1"]
+    timers = [one["args"]["jobs"] for one in done.of("_volume_backup") if one["args"].get("jobs")]
+    assert sorted("drill" in one for one in timers) == [False, True, True]
 
 
 def test_site_names_what_the_nodes_with_backups_leave_out(tmp_path):

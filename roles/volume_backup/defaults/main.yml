@@ -17,7 +17,7 @@ volume_backup_read_only: false
 # When to back up, to run a drill, and to apply the retention: systemd calendar events, in the node's time zone.
 # Empty: only by hand.
 volume_backup_schedule: "02:30"
-volume_backup_drill_schedule: ""
+volume_backup_drill_schedule: "Sun 05:00"
 volume_backup_prune_schedule: "12:30"
 # How many snapshots of each volume stay: last, hourly, daily, weekly, monthly, yearly.
 volume_backup_keep: {last: 3, daily: 7, weekly: 4, monthly: 6}

@@ -43,7 +43,7 @@ argument_specs:
         description: When to back up, as a systemd calendar event. If empty, only by hand.
       volume_backup_drill_schedule:
         type: str
-        default: ""
+        default: "Sun 05:00"
         description: When to run a restore drill. If empty, only by hand.
       volume_backup_prune_schedule:
         type: str

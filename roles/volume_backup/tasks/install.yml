@@ -60,6 +60,15 @@
     files: "{{ {'/etc/systemd/system/swarm-backup@' ~ item.key ~ '.timer': lookup('ansible.builtin.template', 'swarm-backup.timer.j2')} }}"
   loop: "{{ __volume_backup_plan.timers | dict2items }}"
 
+- name: Install | Announce the drill on a node that has had none
+  monsterstack.swarm.say:
+    lines: >-
+      NOTE {{ inventory_hostname }}: a restore drill now runs at '{{ volume_backup_drill_schedule }}', and downloads the newest snapshots.
+      To drill only by hand, set volume_backup_drill_schedule to "".
+  when:
+    - "'drill' in __volume_backup_plan.jobs"
+    - "'swarm-backup@drill.timer' in volume_backup_host_info.stopped_units | default([])"
+
 - name: Install | Start the timers that have a schedule
   monsterstack.swarm._volume_backup:
     command: schedule

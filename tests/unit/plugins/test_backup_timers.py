@@ -18,8 +18,8 @@ def plan(there=None, host="m1", **changes):
     return backup_timers.plan(host, there or {}, backup_timers.Wanted(**GOOD | changes))
 
 
-def installed():
-    first = plan()
+def installed(**changes):
+    first = plan(**changes)
     return {
         backup_timers.CONFIG: sha256(first["config"]),
         backup_timers.DONE: sha256(first["digest"]),
@@ -52,16 +52,17 @@ def test_an_interrupted_or_edited_installation_is_repeated(lost):
     assert plan(installed() | {lost: sha256("")})["outdated"]
 
 
-@pytest.mark.parametrize(("job", "outdated"), [("backup", True), ("drill", False)])
+@pytest.mark.parametrize(("job", "outdated"), [("backup", True), ("drill", True), ("prune", False)])
 def test_a_stopped_timer_is_started_only_if_it_has_a_schedule(job, outdated):
     stopped = [f"swarm-backup@{job}.timer"]
-    found = backup_timers.plan("m1", installed(), backup_timers.Wanted(**GOOD), stopped)
+    wanted = backup_timers.Wanted(**GOOD | {"nodes": ["w1", "m1"]})
+    found = backup_timers.plan("m1", installed(nodes=["w1", "m1"]), wanted, stopped)
     assert found["outdated"] is outdated
 
 
 def test_the_first_node_alone_prunes_and_goes_first():
     first, second = plan(), plan(host="w1")
-    assert (first["jobs"], second["jobs"]) == (["backup", "prune"], ["backup"])
+    assert (first["jobs"], second["jobs"]) == (["backup", "drill", "prune"], ["backup", "drill"])
     assert json.loads(first["config"])["delay"] < json.loads(second["config"])["delay"]
 
 

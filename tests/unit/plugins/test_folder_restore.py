@@ -214,6 +214,15 @@ def test_a_single_file_comes_back(host):
     assert (host.path.read_text(), (host.aside / "now").read_text()) == ("then", "now")
 
 
+def test_the_wal_of_a_single_sqlite_file_is_set_aside_with_it(host):
+    (host.path / "now-wal").write_text("newer pages")
+    (host.saved / "then").write_bytes(b"SQLite format 3\0")
+    host.path, host.saved = host.path / "now", host.saved / "then"
+    host.restore()
+    assert "now-wal" not in names(host.path.parent)
+    assert (host.aside / "now-wal").read_text() == "newer pages"
+
+
 def test_a_link_in_the_backup_removes_nothing_elsewhere(host, tmp_path):
     (host.path / "run").mkdir()
     os.mkfifo(host.path / "run/pipe")
