@@ -41,9 +41,7 @@ class Notes(growth.Repository):
         return {"PYTHON_IMAGE": f"{growth.mirror()}/debian-python:3.13"}
 
     def create(self):
-        shutil.rmtree(self.home, ignore_errors=True)
         super().create()
-        self._writes.touch()
         if not DJANGO.exists():
             pip = [sys.executable, "-m", "pip", "install", "--quiet", "--target", str(DJANGO)]
             subprocess.run([*pip, "django==5.2.7"], check=True)
@@ -58,7 +56,9 @@ class Notes(growth.Repository):
 
     def set_up(self):
         """Make and apply the project. Without `.:/app`, nothing tells `init` of any data."""
+        shutil.rmtree(self.home, ignore_errors=True)
         self.create()
+        self._writes.touch()
         self.edit("compose.yml", "    volumes:\n      - .:/app\n", "")
         run = self.init()
         assert run.code == 0, run.output

@@ -21,11 +21,12 @@ def found_by(run):
 
 
 def found_by_doctor(notes):
-    return sorted(one["rule"] for one in notes.doctor() if one["rule"].startswith("container-"))
+    checks = (one.get("check", "") for one in notes.doctor())
+    return sorted(check for check in checks if check.startswith("container-"))
 
 
-def test_init_stops_for_the_database_below_a_dropped_mount():
-    notes = Notes()
+def test_init_stops_for_the_database_below_a_dropped_mount(tmp_path):
+    notes = Notes(tmp_path / "notes")
     notes.create()
     run = notes.init()
     assert run.code == 2, run.output
