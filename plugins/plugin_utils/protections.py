@@ -15,16 +15,25 @@ from typing import Any
 
 from ansible.parsing.dataloader import DataLoader
 
-from ..module_utils.checks.protections import ALERTS, BACKUPS, PROTECTIONS, Protection, rejection
+from ..module_utils.checks.protections import (
+    ALERTS,
+    BACKUPS,
+    PROTECTIONS,
+    Protection,
+    backup_commands,
+    rejection,
+)
 from ..module_utils.engine.private_files import ensure
 from ..module_utils.model import bundled, objects
 from ..module_utils.model.check_names import skipped
+from ..module_utils.model.definition import FILE
 from ..module_utils.model.findings import Finding, notice
 from ..module_utils.model.run import flag
 from ..module_utils.model.stack_definition import Definition
 from . import _compat, plain_stacks, postgres, stack_inputs
 from .backup_setup import FOR_POSTGRES
 from .context import Context
+from .projects import Projects
 from .setting_history import Keys, Setting, SettingHistory
 from .skip_checks import skip_checks
 from .stack_files import content_of
@@ -64,7 +73,10 @@ class Protections:
                 self._remember(wish)
             elif self._is_deliberate(wish, in_force):
                 # The last value justifies a repetition of this run, but no later removal.
-                self._last.get(self._key(wish), {}).setdefault("ends", in_force["stamp"])
+                last = self._last.setdefault(self._key(wish), {"value": wish.value})
+                if last.get("ends") not in (None, in_force["stamp"]):
+                    last["value"] = last["next"]
+                last |= {"ends": in_force["stamp"], "next": wish.value}
                 found.append(notice(protection.setting, f"this run will {protection.effect}"))
             else:
                 found.append(rejection(protection, wish.is_set))
@@ -85,41 +97,45 @@ class Protections:
         self.save()
 
     def _wishes(self) -> Iterator[Wish]:
-        run = self._context.run
-        for part in filter(self._applies, dict.fromkeys(one.part for one in PROTECTIONS)):
-            for host in run.managers[:1] if part in (*BUNDLED, "swarm") else run.nodes:
-                wishes: dict[str, Wish] = {}
-                for one in PROTECTIONS:
-                    is_due = not one.needs or (one.needs in wishes and wishes[one.needs].value)
-                    if one.part == part and is_due and (wish := self._wish(one, host)):
-                        wishes[one.setting] = wish
-                yield from filter(self._counts, wishes.values())
+        context = self._context
+        rows = [*PROTECTIONS, *map(backup_commands, context.stacks)]
+        for protection in filter(self._applies, rows):
+            is_of_cluster = protection.part in (*BUNDLED, "swarm")
+            for host in context.run.managers[:1] if is_of_cluster else context.run.nodes:
+                needed = [self._wish(one, host) for one in rows if one.setting == protection.needs]
+                if all(one and one.value for one in needed) and (
+                    wish := self._wish(protection, host)
+                ):
+                    yield wish
 
-    def _applies(self, part: str) -> bool:
-        """Return whether the run applies a role, or releases a bundled stack."""
-        values, stacks = self._values, self._context.stacks
-        if part not in BUNDLED:
-            if values.get("survey_operation") == "add_backups":
-                return part == "volume_backup"
-            # The doctor has no survey_roles, and checks them all.
-            roles = values.get("survey_roles", [part] if flag(values, "survey_join") else ())
-            return part in roles and selects(part, (), values)
-        if part not in stacks or stacks[part]["unread"] or not flag(values, "survey_release"):
-            return False
-        is_ours = not bundled.describe(part).marker or postgres.is_cluster(stacks[part])
-        return is_ours and selects("stack", (), values)
-
-    def _counts(self, wish: Wish) -> bool:
-        protection = wish.protection
-        if protection.part in BUNDLED:
-            return protection.is_secret or not self._context.from_record
-        # add_backups.yml has its own check of the repository.
-        return (
-            protection.setting != BACKUPS or self._values.get("survey_operation") != "add_backups"
-        )
+    def _applies(self, protection: Protection) -> bool:
+        """Return whether the run applies a setting."""
+        context, values, part = self._context, self._values, protection.part
+        operation = values.get("survey_operation")
+        releases = flag(values, "survey_release") and selects("stack", (), values)
+        if part in BUNDLED:
+            stack = context.stacks.get(part)
+            if not (releases and stack) or stack["unread"]:
+                return False
+            is_ours = not bundled.describe(part).marker or postgres.is_cluster(stack)
+            return is_ours and (protection.in_releases or not context.from_record)
+        if operation == "add_backups":  # it has its own check of the repository
+            return part == "volume_backup" and protection.setting != BACKUPS
+        if releases and (protection.in_releases or protection.stack):
+            # A second project's deploy writes its backup commands, and no setting of the cluster.
+            if Projects(context).is_guest:
+                return bool(protection.stack) and operation == "rolling_update"
+            if protection.in_releases:
+                return True
+        # The doctor has no survey_roles, and checks them all.
+        roles = values.get("survey_roles", [part] if flag(values, "survey_join") else ())
+        return part in roles and selects(part, (), values)
 
     def _wish(self, protection: Protection, host: str) -> Wish | None:
         """Return None for a user's own stack of a bundled name, which lacks the setting."""
+        if protection.stack:
+            entries = self._context.stacks[protection.stack]["backup"]
+            return Wish(protection, host, protection.measure.read(entries), False)
         given: Mapping[str, Any] = self._variables(protection, host)
         name, part = protection.key or protection.variable, protection.part
         defaults: Mapping[str, Any] = {}
@@ -173,21 +189,22 @@ class Protections:
         return {} if is_same else {"unknown": 1}
 
     def _is_deliberate(self, wish: Wish, in_force: Mapping[str, Any]) -> bool:
-        protection = wish.protection
-        setting = self._setting(wish)
+        protection, setting, histories = wish.protection, self._setting(wish), self._histories
+        if protection.stack:
+            definition = Path(self._context.stacks[protection.stack]["folder"], FILE)
+            histories = [SettingHistory(self._loader, definition)]
         typed = wish.is_set and protection.variable in _compat.extra_variables()
         # A value outside the inventory's files has no history, and is taken at its word.
-        if typed or (wish.is_set and not any(one.has(setting) for one in self._histories)):
+        if typed or (wish.is_set and not any(one.has(setting) for one in histories)):
             return True
-        if any(one.has_changed(setting, in_force["since"]) for one in self._histories):
+        if any(one.has_changed(setting, in_force["since"]) for one in histories):
             return True
-        last = self._last.get(self._key(wish))
         # A lookup's result can change without an edit, as when the shell lacks a variable.
-        is_looked_up = "lookup(" in str(self._raw(wish))
-        if not last or is_looked_up or protection.measure.weakens(in_force["value"], last["value"]):
+        if "lookup(" in str(self._raw(wish)) or not (last := self._last.get(self._key(wish))):
             return False
-        is_current = last.get("ends") in (None, in_force["stamp"])
-        return is_current and not any(one.differs_elsewhere(setting) for one in self._histories)
+        value = last["value"] if last.get("ends") in (None, in_force["stamp"]) else last["next"]
+        had_it = not protection.measure.weakens(in_force["value"], value)
+        return had_it and not any(one.differs_elsewhere(setting) for one in histories)
 
     def _raw(self, wish: Wish) -> object:
         protection = wish.protection
@@ -223,5 +240,5 @@ class Protections:
         return " ".join([*self._sources, wish.host, wish.protection.setting])
 
     def _remember(self, wish: Wish) -> None:
-        if wish.is_set or self._key(wish) in self._last:
+        if wish.is_set or (wish.protection.stack and wish.value) or self._key(wish) in self._last:
             self._last[self._key(wish)] = {"value": wish.value}

@@ -22,6 +22,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import f
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import protections as node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, git
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.projects import Projects
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.protections import Protections
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.variables import Variables
 from tests.unit import test_release_recordings as recordings
@@ -40,6 +41,10 @@ class Checkout:
     def __init__(self, folder):
         self.folder = folder
         self.write("inventory/hosts.yml", {"managers": {"hosts": {"m1": None}}}, BEFORE)
+        self.stacks = {
+            name: {"name": name, "folder": f"{PROJECT}/stacks/{name}", "unread": "", "backup": []}
+            for name in STACKS
+        }
         self.loader = DataLoader()
         self.loader.set_vault_secrets(SECRETS)
 
@@ -58,7 +63,7 @@ class Checkout:
     def commit(self, content, at, name=ALL, vault=False):
         self.write(name, content, at, vault)
         self.git("init", "--quiet")
-        self.git("add", "inventory")
+        self.git("add", "inventory", name)
         self.git("commit", "--quiet", "--allow-empty", "--message", "Edit", at=at)
         return self.git("rev-parse", "HEAD")
 
@@ -84,9 +89,7 @@ class Checkout:
             values=Variables(Templar(self.loader), raw),
             run=SimpleNamespace(here=self.folder, managers=["m1"], nodes=["m1"]),
             hosts=SimpleNamespace(facts=lambda _host: facts),
-            stacks={
-                n: {"name": n, "folder": f"{PROJECT}/stacks/{n}", "unread": ""} for n in STACKS
-            },
+            stacks=self.stacks,
             from_record=False,
         )
         protections = Protections(self.loader, context)
@@ -99,6 +102,7 @@ class Checkout:
 @pytest.fixture
 def checkout(tmp_path, monkeypatch):
     monkeypatch.setattr(_compat, "extra_variables", dict)
+    monkeypatch.setattr(Projects, "is_guest", False)
     return Checkout(tmp_path / "project")
 
 
@@ -114,6 +118,8 @@ ROWS = {
     "volume_backup_schedule": ("02:30", "02:30", ""),
     "volume_backup_drill_schedule": ("Sun 05:00", "Sun 05:00", ""),
     "volume_backup_prune_schedule": ("", "", "12:30"),
+    "volume_backup_read_only": (False, False, True),
+    "swarm_repair_endpoints": (True, True, False),
     "volume_backup_keep": ({"daily": -1}, {"daily": -1}, {"daily": 90}),
     "volume_backup_include": (["/a", "/b"], ["/a", "/b"], ["/a"]),
     "volume_backup_exclude": (["a"], ["a"], ["a", "b"]),
@@ -217,6 +223,23 @@ def test_a_setting_that_git_never_had_ends_where_it_was_used(checkout):
     assert checkout.apply(ON, since=AFTER) == [FIREWALL]  # somebody has added it again
 
 
+def test_a_checkout_ends_what_it_has_changed_before(checkout):
+    keep = "volume_backup_keep"
+    for since, (running, wanted) in enumerate([(99, 99), (99, 50), (50, None)]):
+        checkout.write(ALL, {BACKUPS: "/mnt/b", **({keep: {"daily": wanted}} if wanted else {})})
+        assert checkout.apply({keep: {"daily": running}}, since=SINCE + since) == []
+
+
+def test_a_backup_command_ends_by_its_definitions_history(checkout):
+    file, in_force = "stacks/shop/definition.yml", {"shop/backup": ["shop_dump"]}
+    checkout.stacks = {"shop": {"folder": checkout.folder / "stacks/shop", "backup": []}}
+    checkout.commit({"stack_definition": {}}, BEFORE, file)
+    assert checkout.apply(in_force) == ["shop/backup"]
+    checkout.commit({"stack_definition": {"backup": [{"before": ["dump"]}]}}, AFTER, file)
+    checkout.commit({"stack_definition": {}}, AFTER + 1, file)
+    assert checkout.apply(in_force) == []
+
+
 def test_a_password_that_was_left_shows_a_removal_without_git(checkout):
     checkout.write(ALL, {"volume_backup_password": "p"})
     assert checkout.apply({BACKUPS: PLACE}) == []
@@ -247,12 +270,16 @@ def test_a_node_reports_its_protections_without_secrets(tmp_path, monkeypatch):
     monkeypatch.setattr(node.backups, "CONFIG", config)
     monkeypatch.setattr(node, "FIREWALL_RULES", rules)
     config.write_text(json.dumps({"repository": "rest:https://a:hunter2@b/", "include": ["/a"]}))
+    (tmp_path / "stacks").mkdir()
+    entries = [{"name": "shop_dump", "before": ["dump"]}, {"name": "shop_files"}]
+    (tmp_path / "stacks/shop.json").write_text(json.dumps(entries))
     sources = ["192.0.2.0/24", "2001:db8::/32"]
     rules.write_text(firewall.rules(["198.51.100.1"], [22], 4789, published_from=sources))
     found = node.look({"auto_updates": None, "swarm": {"autolock": False}})
     assert {name: one["value"] for name, one in found.items()} == {
         BACKUPS: node.fingerprint("rest:https://a:hunter2@b"),
         "volume_backup_include": ["/a"],
+        "shop/backup": ["shop_dump"],
         FIREWALL: True,
         "docker_engine_published_from": sources,
     }

@@ -10,13 +10,14 @@ from __future__ import annotations
 
 import ipaddress
 import math
+import operator
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..engine.protections import count_receivers, fingerprint
+from ..engine.protections import count_receivers, fingerprint, with_commands
 from ..model.findings import Finding, error
 from ..model.text import listed_in
 
@@ -67,6 +68,7 @@ def _admits_more(in_force: list[str], wanted: list[str]) -> bool:
 
 
 SWITCH = Measure(lambda value: bool(boolean(value, strict=False)), _is_off)
+MODE_SWITCH = Measure(SWITCH.read, operator.ne)
 PRESENCE = Measure(lambda value: bool(value) and value not in ("false", "0"), _is_off)
 PLACE = Measure(fingerprint, lambda in_force, wanted: in_force not in ("", wanted))
 DAYS = Measure(str, lambda in_force, wanted: float(wanted) < float(in_force))
@@ -87,7 +89,8 @@ class Protection:
     `setting` is a variable, or VARIABLE.KEY for a value of a stack. `part` is the role or the
     bundled stack that applies it. `off` is the value that ends it, in YAML. A row counts only
     while the row `needs` stays on. A change to a variable in `beside` also shows that a checkout
-    knows the setting. `is_secret` marks what even a rollback takes from the inventory.
+    knows the setting. `in_releases` marks what even a rollback takes from the inventory. A
+    setting in a stack's definition.yml has that `stack`.
     """
 
     setting: str
@@ -97,16 +100,17 @@ class Protection:
     off: str = ""
     needs: str = ""
     beside: tuple[str, ...] = ()
-    is_secret: bool = False
+    in_releases: bool = False
+    stack: str = ""
 
     @property
     def variable(self) -> str:
-        return self.setting.partition(".")[0]
+        return "backup" if self.stack else self.setting.partition(".")[0]
 
     @property
     def key(self) -> str:
         """The key in a stack's values, or "" for a plain variable."""
-        return self.setting.partition(".")[2]
+        return "" if self.stack else self.setting.partition(".")[2]
 
 
 BACKUPS, FIREWALL = "volume_backup_repository", "docker_engine_firewall"
@@ -126,6 +130,7 @@ PROTECTIONS = (
             ("schedule", PRESENCE, "end the scheduled backups", '""'),
             ("drill_schedule", PRESENCE, "end the scheduled restore drills", '""'),
             ("prune_schedule", PRUNING, "start to delete old snapshots", ""),
+            ("read_only", MODE_SWITCH, "change whether this cluster writes backups", ""),
             ("keep", RETENTION, "keep fewer snapshots", ""),
             ("include", INCLUSIONS, "take included data out of the backups", ""),
             ("exclude", EXCLUSIONS, "exclude more data from the backups", ""),
@@ -147,16 +152,24 @@ PROTECTIONS = (
         "unmanaged",
     ),
     Protection("swarm_autolock", "swarm", SWITCH, "turn autolock off", "false"),
+    Protection(
+        "swarm_repair_endpoints",
+        "swarm",
+        SWITCH,
+        "end the repair of lost endpoints",
+        "false",
+        in_releases=True,
+    ),
     Protection("virtual_address", "virtual_address", PRESENCE, "remove the virtual IP", "[]"),
     Protection("edge_env.ACME_EMAIL", "edge", PRESENCE, "end the certificates by ACME", '""'),
     Protection(
-        "edge_certificates", "edge", PRESENCE, "drop your own certificates", "[]", is_secret=True
+        "edge_certificates", "edge", PRESENCE, "drop your own certificates", "[]", in_releases=True
     ),
     Protection("edge_env.RATE_LIMIT", "edge", PRESENCE, "remove the rate limit", "0"),
     Protection("edge_env.HSTS_SECONDS", "edge", PRESENCE, "remove the HSTS header", "0"),
-    Protection(ALERTS, "monitoring", RECEIVERS, "remove alert receivers", "{}", is_secret=True),
+    Protection(ALERTS, "monitoring", RECEIVERS, "remove alert receivers", "{}", in_releases=True),
     Protection(
-        "monitoring_heartbeat", "monitoring", PRESENCE, "end the heartbeat", '""', is_secret=True
+        "monitoring_heartbeat", "monitoring", PRESENCE, "end the heartbeat", '""', in_releases=True
     ),
     Protection("monitoring_env.WATCHDOG", "monitoring", SWITCH, "remove the watchdog", "false"),
     Protection(
@@ -177,16 +190,23 @@ PROTECTIONS = (
 )
 
 
+def backup_commands(stack: str) -> Protection:
+    """Return the row for the commands that a stack runs before its volumes' backups."""
+    measure = Measure(with_commands, INCLUSIONS.is_weaker)
+    effect = "remove a command that prepares a backup"
+    return Protection(f"{stack}/backup", "volume_backup", measure, effect, stack=stack)
+
+
 def rejection(protection: Protection, is_set: bool) -> Finding:
     """Return the error for a checkout that may be older; `is_set` if it has some value."""
     text = (
         f"this run would {protection.effect}, but this checkout has not changed that setting "
         "since the cluster got it, so the checkout may be older"
     )
-    if is_set:
-        wish = f"If its value is right, add -e skip_checks={CHECK} once."
+    if is_set or not protection.off:
+        wish = f"If the checkout is right, add -e skip_checks={CHECK} once."
     else:
         place = f"{protection.variable} in the inventory" if protection.key else "the inventory"
-        line = f"{protection.key or protection.variable}: {protection.off or 'VALUE'}"
+        line = f"{protection.key or protection.variable}: {protection.off}"
         wish = f"To do it on purpose, add this to {place}: {line}"
     return error(protection.setting, text, f"Get the newest commit (git pull). {wish}", CHECK)

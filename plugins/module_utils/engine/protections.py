@@ -21,6 +21,7 @@ from .system import read
 
 FIREWALL_RULES = Path("/etc/monsterstack-swarm-firewall.nft")
 VIRTUAL_ADDRESS = Path("/etc/monsterstack-swarm-address")
+REPAIR_SWITCH = Path("/usr/local/lib/swarm-jobs/repair-endpoints")
 ALERTMANAGER = "monitoring_alertmanager"
 
 
@@ -42,9 +43,19 @@ def count_receivers(receivers: Mapping[str, Any]) -> dict[str, int]:
     return {kind: len(one) for kind, one in receivers.items() if isinstance(one, list) and one}
 
 
+def with_commands(entries: Iterable[Mapping[str, object]]) -> list[str]:
+    """Return the volumes that have a command among a stack's `backup` entries."""
+    return [str(entry["name"]) for entry in entries if entry.get("before")]
+
+
 def look(facts: Mapping[str, Any]) -> dict[str, InForce]:
     """Return the node's protections by setting. `facts` are host_info's other results."""
     found = _written(backups.CONFIG, _backup_settings(read(backups.CONFIG) or ""))
+    for file in backups.CONFIG.with_name("stacks").glob("*.json") if found else ():
+        with suppress(KeyError, ValueError):
+            volumes = with_commands(json.loads(read(file) or ""))
+            found |= _written(file, {f"{file.stem}/backup": volumes})
+    found |= _written(REPAIR_SWITCH, {"swarm_repair_endpoints": True})
     if rules := read(FIREWALL_RULES):
         lists = re.findall(r"set published\d \{[^{]*\{(.*)\}", rules)
         sources = [one.strip() for text in lists for one in text.split(",")]
@@ -73,7 +84,7 @@ def _backup_settings(text: str) -> dict[str, object]:
         config = dict(json.loads(text))
     except (TypeError, ValueError):
         return {}
-    lists = [name for name in ("include", "exclude", "keep") if name in config]
+    lists = [name for name in ("include", "exclude", "keep", "read_only") if name in config]
     return {
         "volume_backup_repository": fingerprint(config.get("repository")),
         **{f"volume_backup_{name}": config[name] for name in lists},
