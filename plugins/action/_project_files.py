@@ -84,7 +84,8 @@ class ActionModule(ControllerAction):
         changed = bool(created or plan.replaced or any(added.values()))
         result = {"changed": changed, "created": created, "kept": kept}
         if dry or not plan.linted:
-            self._warn(plan.findings)
+            said = {found.problem for found in plan.findings}
+            self._warn([*plan.findings, *(f for f in plan.predicted if f.problem not in said)])
         elif obstacle := self._report(folder, plan):
             if must_pass:
                 return printing.refuse(self, obstacle) | result
@@ -105,12 +106,12 @@ class ActionModule(ControllerAction):
         """Print the lint, the public ports and the next step. Return why `apply` would fail."""
         passed, output = offline_lint(folder, plan.linted)
         printing.say(self._display, output, quoted=True)
-        lines, passwords = application_project.state(folder, plan.linted)
-        self._warn([*plan.findings, *passwords])
-        printing.say(self._display, lines)
+        # A lint that cannot read the stack stops before its own rules.
+        self._warn([one for one in plan.findings if one.problem not in " ".join(output)])
+        printing.say(self._display, application_project.state(folder, plan.linted))
         if not passed or any(found.level == Level.ERROR for found in plan.findings):
             return NOT_READY.format(folder, plan.linted)
-        has_warnings = plan.findings or passwords or any("[WARNING]" in line for line in output)
+        has_warnings = plan.findings or any("[WARNING]" in line for line in output)
         printing.say(self._display, [READ_FIRST] if has_warnings else [])
         printing.say(self._display, READY.format(folder, plan.command))
         return ""

@@ -12,7 +12,7 @@ from ..module_utils.model.stack_definition import Definition
 from ..module_utils.model.stack_file import StackFile
 from ..module_utils.model.stack_schema import as_list
 from . import plain_stacks
-from .application_kinds import is_private
+from .application_kinds import is_private, is_tool
 from .application_model import Application, Target
 from .application_proxies import PROXIES, Proxy, labelled_port
 
@@ -33,6 +33,22 @@ def read(
     if stack.findings:
         raise ValueError("\n".join(map(str, stack.findings)))
     return stack
+
+
+def _own_site(application: Application, targets: set[Target]) -> set[Target]:
+    """Return the targets that are named like a site, if the others run other makers' images."""
+
+    def maker(target: Target) -> str:
+        service = application.services[target.service]
+        return "." if service.context else str(service.body.get("image")).rpartition("/")[0]
+
+    sites = {one for one in targets if one.service in ("web", "app", "site", "www")}
+    makers = {".", *map(maker, sites)}
+    has_rival = any(
+        maker(one) in makers or PROXIES.fullmatch(application.services[one.service].program)
+        for one in targets - sites
+    )
+    return set() if has_rival else sites
 
 
 def web_target(
@@ -102,6 +118,7 @@ def web_target(
         if target.service != name
     }
     likely = {one for one in likely if one.service not in inner}
+    likely = {one for one in likely if not is_tool(services[one.service])} or likely
     public = [(target, one) for target, one in published if not one.is_loopback]
     best = (
         likely & {target for target, one in public if one.published == 80}
@@ -109,6 +126,7 @@ def web_target(
         or likely & {target for target, _port in published}
         or likely
     )
+    best = _own_site(application, best) or best
     if len(best) == 1:
         found = best.pop()
         return (not service and proxies.get(found.service, Proxy()).only_target) or found

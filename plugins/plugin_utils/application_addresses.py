@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..module_utils.model.stack_schema import pairs
 from .application_kinds import is_console, is_database
@@ -21,7 +21,7 @@ _URL = re.compile(rf"(?:(http|ws)s?://){_LOCAL}(?::(\d+))?(/[^\s,]*)?")
 _HOST = re.compile(r"(?:localhost|127\.0\.0\.1)(?::(\d+))?")
 _PLACEHOLDER = re.compile(
     r"(https?://)?[\w.-]*(?:\bexample\.(?:com|org|net)|\b(?:your|my)[-_.]?(?:domain|site|host)"
-    r"[\w.]*|\.(?:localhost|localtest\.me)|(?i:(?:replace|change)[-_]?me))(?::\d+)?(/\S*)?"
+    r"[\w.]*|\.(?:localhost|localtest\.me|local|lan|test)|(?i:(?:replace|change)[-_]?me))(?::\d+)?(/\S*)?"
 )
 _ALLOWED = re.compile(r"(?:ALLOW(?:ED)?|TRUSTED|STATEFUL|CORS|CSRF)_?\w*(?:HOST|DOMAIN|ORIGIN)S?$")
 _OWN = "APP|APPLICATION|SITE|PUBLIC|BASE|ROOT|EXTERNAL|WEB|WEBSITE|SERVER|HOME|CANONICAL|DEFAULT"
@@ -38,13 +38,26 @@ _FOR_CLIENTS = re.compile(
 )
 _OWN_HOST = re.compile(
     r"(?:^|_)(?:DOMAIN(?:_?NAME)?|FQDN|SERVER_?NAME"
-    r"|(?:PUBLIC|SITE|EXTERNAL|VIRTUAL|URL|DEFAULT)_HOST(?:NAME)?)$"
+    r"|(?:PUBLIC|SITE|EXTERNAL|VIRTUAL|URL|DEFAULT)_HOST(?:_?NAME)?)$"
 )
+_ANY_HOST = re.compile(r"(?:HOST(?:_?NAME)?|DOMAIN\w*|ADDRESS)$")
 # These words mark the address of another program, or one that only the container itself uses.
 _OTHER = re.compile(
     r"(?:^|_)(?:INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH\w*|PROXY|UPSTREAM|URLS|TEST|DB|DATABASE"
     r"|PG\w*|POSTGRES\w*|\w*SQL|MONGO\w*|REDIS|CACHE|BROKER|\w*MQP?|\w*SEARCH|ELASTIC|SMTP|IMAP"
     r"|E?MAIL|LDAP|SSH|OTEL|SENTRY|STATSD|XDEBUG)(?:_|$)"
+)
+_INNER = re.compile(r"INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH|PROXY|UPSTREAM|URLS|TEST")
+# Each entry has a wrong NAME=VALUE, the right value, and whether that is certain. The uncertain
+# ones may also change how a server listens.
+_URL_PARTS = (
+    (r"\w*SCHEME=http", "https", True),
+    (r"\w*PROTOCOL_\w*SSL=false", "true", True),
+    (r"\w*URL_\w*PORT=true", "false", True),
+    (r"(?:\w+_)?(?:URL|PUBLIC|EXTERNAL)_+PORT=(?!443$)\d+", "443", True),
+    (r"(?:\w+_)?(?:SITE|DOMAIN)_+PORT=(?!443$)\d+", "443", False),
+    (r"\w*PROTOCOL=http", "https", False),
+    (r"\w*(?:USE_?SSL|HTTPS)=(?:false|0)", "true", False),
 )
 
 
@@ -86,6 +99,51 @@ def is_for_others(name: str) -> bool:
     return bool(_OTHER.search(name.upper()))
 
 
+def url_parts(service: Service) -> Iterator[tuple[str, str, bool]]:
+    """Yield the variables that may complete a host to a wrong URL.
+
+    Each is a name, the right value, and whether that is certain.
+    """
+    moved = {str(one.published) for one in service.ports if one.published != one.target}
+    for name, value in service.environment.items():
+        found = [part for part in _URL_PARTS if re.fullmatch(part[0], f"{name}={value.lower()}")]
+        # The container does not listen on the port that a laptop publishes.
+        if name.endswith("_PORT") and value in moved - {"0", "443"}:
+            found.append(("", "443", False))
+        if found and not re.search("MAIL|SMTP|S3|DB|LDAP", name):
+            _pattern, right, is_certain = found[0]
+            yield name, _spelt_like(right, value), is_certain
+
+
+def _spelt_like(word: str, old: str) -> str:
+    """Return a word in the notation of the value that it replaces."""
+    if old == "0":
+        return "1"
+    return word.upper() if old.isupper() else word.title() if old.istitle() else word
+
+
+def addresses_in(application: Application, front: Collection[str], domain: str) -> list[Address]:
+    """Return all wrong addresses. A URL that is certainly the site's is so in every variable."""
+
+    def old(one: Address) -> str:
+        return (one.service.arguments if one.is_argument else one.service.environment)[one.name]
+
+    services = application.services.values()
+    found = [one for s in services for one in addresses_of(application, s, front, domain)]
+    own = {old(one): one for one in found if one.is_certain and _URL.fullmatch(old(one))}
+    result = {(one.service.name, one.name, one.is_argument): one for one in found}
+    for service in (one for one in services if not PROXIES.fullmatch(one.program)):
+        for is_argument, values in ((False, service.environment), (True, service.arguments)):
+            for name, text in values.items():
+                if text in own and not (_INNER.search(name.upper()) or is_database(service)):
+                    key = (service.name, name, is_argument)
+                    repeat = replace(own[text], service=service, name=name, is_argument=is_argument)
+                    # Without a port, localhost may be any program in the container.
+                    if re.search(r":\d", text) and not (key in result and result[key].is_certain):
+                        result[key] = repeat
+    return list(result.values())
+
+
 def addresses_of(
     application: Application, service: Service, front: Collection[str], domain: str
 ) -> Iterator[Address]:
@@ -100,8 +158,9 @@ def addresses_of(
     has_domain = re.compile(rf"(?<![\w.-]){re.escape(domain)}(?![\w.-])")
     for is_argument, values in ((False, environment), (True, service.arguments)):
         for name, text in values.items():
+            key = re.sub(r"[_.]+", "_", name.upper())
             if not (is_for_others(name) or has_domain.search(text)):
-                value, is_certain, other = finder.right_value(name.upper(), text, is_argument)
+                value, is_certain, other = finder.right_value(key, text, is_argument)
                 if value:
                     was = "localhost" if re.search(_LOCAL, text) else "a placeholder"
                     yield Address(service, name, is_argument, value, is_certain, other, was)
@@ -128,20 +187,22 @@ class _Finder:
             return "" if allows_all else _allowed(self.service, text), True, ""
         if url := _URL.fullmatch(text):
             products = (self.service.name, self.service.program)
-            is_named = _OWN_URL.search(key) or key in [f"{one.upper()}_URL" for one in products]
+            is_own = _OWN_URL.search(key) or key in [f"{one.upper()}_URL" for one in products]
             port = int(url[2] or 0)
             # A container may call itself by the port on which it listens.
             is_self = not is_argument and port in [one.target for one in self.service.ports]
             is_public = not is_self or _FOR_CLIENTS.search(key)
-            is_certain = self._is_site(key, port, bool(is_named), bool(is_public))
+            is_certain = self._is_site(key, port, bool(is_own), bool(is_public))
             value = f"{url[1]}s://{SITE}{url[3] or ''}"
             return value, is_certain and "?" not in text, self.owners.get(port, "")
         if host := _HOST.fullmatch(text):
             port, is_host = int(host[1] or 0), bool(_OWN_HOST.search(key))
             # Another name may be that of the address on which the server listens.
-            if is_host or (self.is_front and re.search(r"HOST(?:NAME)?$", key)):
+            if is_host or (self.is_front and _ANY_HOST.search(key)):
                 return SITE, self._is_site(key, port, is_host, is_host), self.owners.get(port, "")
-        if (placeholder := _PLACEHOLDER.fullmatch(text)) and (value := _by_name(key)):
+        placeholder = _PLACEHOLDER.fullmatch(text)
+        is_named = placeholder and self.is_front and _ANY_HOST.search(key)
+        if placeholder and (value := _by_name(key) or (SITE if is_named else "")):
             value = f"https://{SITE}" if placeholder[1] else value
             # Unlike example.com or mysite.org, these words are nobody's host.
             is_blank = re.search(r"(?i)(?:replace|change)[-_]?me|your[-_.]?domain", text)

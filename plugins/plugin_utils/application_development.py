@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 import re
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
@@ -15,6 +16,7 @@ from pathlib import Path
 from ..module_utils.model.findings import Finding, warning
 from ..module_utils.model.stack_schema import as_mapping
 from .application_model import Application, Service, place_in
+from .application_sources import Sources
 
 RULE = "route-development"
 _SERVER = re.compile(
@@ -28,6 +30,7 @@ _WIPES = re.compile(r"manage\.py flush|migrate:(?:fresh|refresh)|\bdb:(?:reset|d
 _DEBUG = re.compile(
     r"(?i)(?:\w+_)?DEBUG(?:_MODE)?=(?:1|true|on|yes)|(?:\w+_)?ENV(?:IRONMENT)?=dev(?:elopment)?"
 )
+_LIVE = re.compile(r"(?i)(?<![\w./-])(?:prod(?:uction)?|prd|live)(?![\w/-]|\.\w)")
 _PRODUCTION = re.compile(r"(?i)0|false|off|no|prod(?:uction)?")
 
 
@@ -96,6 +99,24 @@ def production_defaults(service: Service) -> Iterator[tuple[str, bool, str]]:
                 yield name, is_argument, default
 
 
+def _for_production(application: Application, service: Service, key: str, value: str) -> str:
+    """Return the opposite of a value for development, or "" if the project names none."""
+    right = {"1": "0", "on": "off", "yes": "no", "true": "false"}.get(value.lower(), "")
+    if not right:
+        files = [*application.folder.glob(".env*"), *application.folder.glob("*.y*ml")]
+        texts = [application.text(file) for file in (*files, *service.env_files)]
+        texts += Sources(service.context).texts.values() if service.context else ()
+        offers = re.compile(rf"(?i)(?<![a-z])(?:{re.escape(key)}|{value})(?![a-z])")
+        lines = (line for text in texts for line in text.splitlines() if offers.search(line))
+        named = Counter(one for line in lines for one in _LIVE.findall(line))
+        # A framework defines these variables, and their values.
+        is_standard = re.fullmatch(r"(?:NODE|RAILS|RACK|FLASK|ASPNETCORE|DOTNET)_ENV\w*", key)
+        if named and not is_standard:
+            return str(named.most_common(1)[0][0])
+        right = "production" if is_standard else ""
+    return right.upper() if value.isupper() else right.title() if value.istitle() else right
+
+
 def check(application: Application, service: Service) -> Iterator[Finding]:
     """Warn of a service on a public route that runs for development."""
     name = service.name
@@ -108,8 +129,8 @@ def check(application: Application, service: Service) -> Iterator[Finding]:
             yield warning(place, text, "Remove that command.", RULE)
     for key, value in service.environment.items():
         if _DEBUG.fullmatch(f"{key}={value}"):
-            off = {"1": "0", "on": "off", "yes": "no", "True": "False"}.get(value, "false")
-            right = "production" if value.lower().startswith("dev") else off
+            right = _for_production(application, service, key, value)
+            remedy = f"Write {key}={right}." if right else "Write its value for production."
             text = f"{name} runs with {key}={value} on a public route"
             place = application.place_of_variable(service, key)
-            yield warning(place, text, f"Write {key}={right}.", RULE)
+            yield warning(place, text, remedy, RULE)

@@ -83,4 +83,5 @@ def check_migrations(application: Application, service: Service) -> Iterator[Fin
     if may_have_database and not any("migrate" in text for text in texts):
         text = f"no command of {service.name} creates Django's tables, so a login can fail"
         command = f"monsterstack exec {shlex.quote(service.name)} -- python manage.py migrate"
-        yield warning(application.place(service), text, f"After the first release, run: {command}")
+        remedy = f"Let its command migrate first, or after each new migration run: {command}"
+        yield warning(application.place(service), text, remedy, "database-tables")

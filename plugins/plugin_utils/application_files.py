@@ -71,6 +71,14 @@ def choices(folder: Path, given: Sequence[str] = ()) -> list[Choice]:
     raise ValueError(f"{folder} has no Compose file. Name yours with -e compose_file=FILE.")
 
 
+def others_than(folder: Path, chosen: Sequence[Path]) -> list[str]:
+    """Return a line with the Compose files that are not chosen, if there are any."""
+    names = [os.path.relpath(path) for path in files_below(folder) if path not in chosen]
+    listed = ", ".join(names[:8]) + (" and others" if len(names) > 8 else "")
+    text = f"Other Compose files, which may have services that the application needs: {listed}."
+    return names and [f"{text} Choose files for a new project with -e compose_file=FILE,FILE."]
+
+
 def files_below(folder: Path, depth: int = 2) -> Iterator[Path]:
     """Yield the Compose files of a folder and of its subfolders."""
     with suppress(OSError):

@@ -7,21 +7,34 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from ..module_utils.model.dialect_networks import DATABASE_PORTS
-from ..module_utils.model.findings import Finding, warning
-from ..module_utils.model.routes import rules_of
+from ..module_utils.model.findings import Finding, Level, warning
+from ..module_utils.model.routes import EDGE, full_name, rules_of
 from ..module_utils.model.site_variable import DOMAIN, site_variables
 from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_schema import as_mapping
-from . import application_data, application_development, application_django, application_mounts
-from .application_addresses import addresses_of
-from .application_kinds import is_database, is_private
-from .application_model import Application
-from .application_proxies import Proxy, proxies_of
+from ..module_utils.model.stack_schema import as_mapping, networks_of
+from . import (
+    application_data,
+    application_development,
+    application_django,
+    application_mounts,
+    application_secrets,
+    application_trust,
+    example_env,
+)
+from .application_addresses import SITE, addresses_in, url_parts
+from .application_kinds import MQTT, is_console, is_database, is_private, lacks_login
+from .application_model import Application, Service, place_in
+from .application_proxies import PROXIES, Proxy, proxies_of
+from .application_sources import Sources, mounted_texts
+from .application_unset import unset_of
 
 OVERRIDE = application_data.OVERRIDE
+# SSH, mail, DNS, MQTT and TLS cannot go through a route, and have logins of their own.
+_FOR_CLIENTS = (22, 2222, 25, 465, 587, 110, 143, 993, 995, 53, 443, 8443, *MQTT)
 
 
 def behind(
@@ -40,8 +53,10 @@ def behind(
 
 def _addresses(application: Application, front: Collection[str], domain: str) -> Iterator[Finding]:
     rule = "route-address"
+    addresses = addresses_in(application, front, domain)
     for service in application.services.values():
-        for address in addresses_of(application, service, front, domain):
+        own = [one for one in addresses if one.service.name == service.name]
+        for address in own:
             place = application.place_of_variable(service, address.name, address.is_argument)
             remedy = f"write {address.shown(domain)}"
             if address.other:
@@ -54,6 +69,52 @@ def _addresses(application: Application, front: Collection[str], domain: str) ->
         if found := re.search(r"(--[\w-]*(?:url|origin))[= ]https?://localhost", service.command):
             text, remedy = f"{found[1]} names localhost", f"Write https://{domain}"
             yield warning(application.place(service, "command"), text, remedy, rule)
+        if domain in service.environment.values() or any(one.value == SITE for one in own):
+            yield from _url_parts(application, service, domain)
+        if not (is_console(service) or is_database(service) or PROXIES.fullmatch(service.program)):
+            yield from _repeats(application, service, front, domain, [one.name for one in own])
+            has_address = bool(own) or domain in " ".join(service.environment.values())
+            for unset in (
+                unset_of(application, service, has_address) if service.name in front else ()
+            ):
+                text = f"{unset.name} has no value, and the site's address is https://{domain}"
+                shown = unset.value.replace(SITE, domain)
+                remedy = f"If it tells {service.name} that address, set it to {shown}"
+                yield warning(unset.place, text, remedy, rule)
+
+
+def _url_parts(application: Application, service: Service, domain: str) -> Iterator[Finding]:
+    for name, right, _is_certain in url_parts(service):
+        text = f"{name} is {service.environment[name]}, and the site's address is https://{domain}"
+        remedy = f"If it is a part of that address, write {right}."
+        yield warning(application.place_of_variable(service, name), text, remedy, "route-address")
+
+
+def _repeats(
+    application: Application,
+    service: Service,
+    front: Collection[str],
+    domain: str,
+    named: Collection[str],
+) -> Iterator[Finding]:
+    """Report the site's address on a laptop within a longer value, and in a mounted file."""
+    ports = {port.published for name in front for port in application.services[name].ports}
+    ports -= {0, *(port.target for port in service.ports)}  # the container may call itself
+    local = re.compile(rf"https?://localhost:(?:{'|'.join(map(str, ports))})(?!\d)")
+    places = [
+        (application.place_of_variable(service, name), name)
+        for name, text in service.environment.items()
+        if local.search(text) and domain not in text and name not in named
+    ]
+    places += [
+        (place_in(file, text, found.start()), "it")
+        for file, text in mounted_texts(application, service)
+        if (found := local.search(text)) and domain not in text
+        if file not in service.mounted_files
+    ]
+    for place, name in places if ports else ():
+        text, remedy = f"{name} has the site's address on a laptop", f"Write https://{domain}"
+        yield warning(place, text, remedy, "route-address")
 
 
 def _proxy(application: Application, name: str, proxy: Proxy, domain: str) -> Iterator[Finding]:
@@ -74,28 +135,76 @@ def _proxy(application: Application, name: str, proxy: Proxy, domain: str) -> It
             yield warning(application.place(service, "labels"), text, remedy, "route-address")
 
 
-def _consoles(application: Application, closed: Collection[str]) -> Iterator[Finding]:
+def _consoles(
+    application: Application, closed: Collection[str], front: Collection[str]
+) -> Iterator[Finding]:
     for name, service in application.services.items():
         for port in service.ports:
             # The rule port-database has the databases' usual ports.
             is_known = port.target in DATABASE_PORTS or f"{name}:{port.target}" in closed
-            if is_private(service, port) and not (is_known or port.is_loopback):
+            if is_known or port.is_loopback:
+                continue
+            is_beside = bool(front) and name not in front
+            is_foreign = is_beside and not service.context and port.protocol == "tcp"
+            remedy = "Take it out of `ports`, and reach it with 'monsterstack forward'."
+            if is_private(service, port) or (is_beside and lacks_login(service, port)):
                 text = f"publishes its private port {port.target} to everybody, without TLS"
-                remedy = "Take it out of `ports`, and reach it with 'monsterstack forward'."
+                yield warning(f"service {name}", text, remedy, "port-console")
+            elif is_foreign and port.target not in _FOR_CLIENTS:
+                text = f"publishes port {port.target} without TLS, and may lack a proper login"
+                remedy += " If clients need it, give it a route."
                 yield warning(f"service {name}", text, remedy, "port-console")
 
 
+def _external_networks(application: Application, shared: Collection[str]) -> Iterator[Finding]:
+    for key, body in application.document["networks"].items():
+        users = [
+            service
+            for service in application.services.values()
+            if key in (networks_of(service.body.get("networks")) or ["default"])
+        ]
+        is_known = full_name(key, body) in (EDGE, "host", "monitoring", *shared)
+        if users and body.get("external") and not is_known:
+            text = f"the network {key} is external, so a release fails on a server that lacks it"
+            remedy = f"Unless another stack needs it, write `networks: {{{key}: !override {{}}}}`"
+            place = application.place(users[0], "networks")
+            yield warning(place, text, f"{remedy} in {OVERRIDE}.", "network-external")
+
+
+def _overridden(
+    before: Application, after: Application, routed: Collection[str], proxies: Mapping[str, Proxy]
+) -> Iterator[Finding]:
+    """Report what the override file has taken away. `before` has only the user's files."""
+    yield from application_mounts.hidden(before, after)
+    yield from application_data.check_dropped(before, after)
+    for found in application_mounts.empty_images(before, after):
+        yield replace(found, level=Level.WARNING, rule=application_data.CERTAIN)
+    for name in sorted(before.services.keys() & set(routed)):
+        service = before.services[name]
+        has_tls = any(443 in (port.published, port.target) for port in service.ports)
+        if has_tls and not proxies.get(name, Proxy()).tls:
+            text = f"{name} has a port for HTTPS, but gets plain HTTP from the edge"
+            remedy = "Make sure that the route's port does not redirect to HTTPS."
+            yield warning(before.place(service, "ports"), text, remedy, "route-tls")
+
+
 def check(
-    paths: Sequence[Path], definition: Definition, values: Mapping[str, str]
+    paths: Sequence[Path],
+    definition: Definition,
+    values: Mapping[str, str],
+    planned: Mapping[Path, str] | None = None,
 ) -> list[Finding]:
-    """Return the warnings for a stack whose files have no errors."""
+    """Return the findings for a stack whose files have no errors.
+
+    `planned` has the texts that replace files on the disk, such as the vault's.
+    """
     routes = [as_mapping(route) for route in definition.routes if not route.get("redirect")]
     if not (routes or definition.is_compose):
         return []
     paths = [Path(os.path.abspath(path)) for path in paths]
     values = site_variables(definition) | dict(values)
     try:
-        application = Application(paths, values, profiles=definition.profiles)
+        application = Application(paths, values, planned, definition.profiles)
     except ValueError:
         return []  # only Docker's client can read the files
     proxies, domain = proxies_of(application), values.get(DOMAIN, "")
@@ -108,19 +217,30 @@ def check(
     ]
     if not definition.is_compose:
         return list(dict.fromkeys(found))
+    routed = [str(one["service"]) for one in routes]
+    front = sorted(behind(application, proxies, routed))
+    built = {name: Sources(top) for name in front if (top := application.services[name].context)}
     closed = [f"{one['service']}:{one.get('port')}" for one in routes if one.get("edge_only")]
-    found += _consoles(application, closed)
+    found += _consoles(application, closed, front)
     found += application_data.check_databases(application)
+    found += application_secrets.check_known(application, built)
+    found += application_secrets.check_empty(application)
     if domain:
-        front = behind(application, proxies, [str(one["service"]) for one in routes])
         found += _addresses(application, front, domain)
-        for name in sorted(front):
+        for name in front:
             found += application_django.check_hosts(application, application.services[name], domain)
-        for name in sorted(front & proxies.keys()):
-            found += _proxy(application, name, proxies[name], domain)
+            found += _proxy(application, name, proxies[name], domain) if name in proxies else ()
+        for name, sources in built.items():
+            found += application_trust.check(application.services[name], sources)
     names = [path.name for path in paths]
     if OVERRIDE in names[1:]:
-        before = Application(paths[: names.index(OVERRIDE, 1)], values, None, definition.profiles)
-        found += application_mounts.hidden(before, application)
-        found += application_data.check_dropped(before, application)
+        count = names.index(OVERRIDE, 1)
+        before = Application(paths[:count], values, planned, definition.profiles)
+        found += _overridden(before, application, routed, proxies)
+        found += _external_networks(application, definition.shared_networks)
+        found += example_env.unused_example(application)
+        found += example_env.unread_above(application, paths[count].parent)
+        found += example_env.built_in(application)
+        for name in () if definition.hooks else front:  # a hook may migrate
+            found += application_django.check_migrations(application, application.services[name])
     return list(dict.fromkeys(found))

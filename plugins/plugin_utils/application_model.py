@@ -15,7 +15,7 @@ from typing import Any
 from ..module_utils.model import builds, compose, includes, stack_yaml
 from ..module_utils.model.compose import Port, Volume
 from ..module_utils.model.dialect_files import Interpolation
-from ..module_utils.model.dotenv import read_dotenv
+from ..module_utils.model.dotenv import read_dotenv, with_line_feeds
 from ..module_utils.model.references import image_name
 from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, pairs
 from ..module_utils.model.stack_values import profiles_of
@@ -140,7 +140,8 @@ class Application:
         }
 
     def _read(self, path: str) -> str:
-        return self.planned[Path(path)] if Path(path) in self.planned else text_of(Path(path))
+        file = Path(path)
+        return with_line_feeds(self.planned[file] if file in self.planned else text_of(file))
 
     def text(self, path: Path) -> str:
         """Return a file's text, or "" if it is no readable text file."""

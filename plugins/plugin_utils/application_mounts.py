@@ -8,6 +8,7 @@ import os
 import posixpath
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from ..module_utils.checks.database_images import POSTGRES, POSTGRES_17
@@ -109,9 +110,15 @@ def is_unused_project(
     return is_stock and holds_project(application, mount, root) and not (is_named or is_own)
 
 
-def empty_images(application: Application) -> Iterator[Finding]:
-    """Report the services that get their code only from a mount that the server cannot have."""
-    for service in application.services.values():
+def empty_images(application: Application, after: Application | None = None) -> Iterator[Finding]:
+    """Report the services that get their code only from a mount that the server cannot have.
+
+    `after` has the override file too, which may give a service another build or leave it out.
+    """
+    for name, given in application.services.items():
+        if not (final := (after or application).services.get(name)):
+            continue
+        service = replace(given, built=final.built)
         for mount in of_sources(application, service):
             places = service.built.places_of(".")
             start = str(service.body.get("working_dir") or service.built.folder)

@@ -22,14 +22,15 @@ from ..module_utils.checks.projects import VARIABLE as PROJECT_NAME
 from ..module_utils.checks.stack_folders import is_override
 from ..module_utils.model.addresses import is_ip
 from ..module_utils.model.definition import FILE, VARIABLE, inventory_variable
-from ..module_utils.model.findings import Finding, Level, warning
-from ..module_utils.model.routes import is_host
+from ..module_utils.model.findings import Finding, Level
+from ..module_utils.model.rules import raised
 from ..module_utils.model.stack_definition import Definition
 from ..module_utils.model.stack_schema import as_list, as_mapping
 from . import (
     application,
+    application_data,
     application_files,
-    application_mounts,
+    application_lint,
     example_env,
     plain_stacks,
     project,
@@ -41,6 +42,7 @@ from .application_lint import OVERRIDE
 from .application_model import Application
 from .application_proxies import proxies_of
 from .application_report import public_ports
+from .application_servers import Server, hosts_text, is_address
 from .project import File, text_or_empty
 from .subcommands import PROGRAM, Invocation, option_name
 
@@ -52,7 +54,6 @@ IGNORED_WITH_PIPELINE = ("/collections/ansible_collections/", "/.cache/pip/")
 PIPELINE = (".gitlab-ci.yml", ".github/", "ci/", "inventory/group_vars/", "requirements.yml")
 # Applications use these names themselves, so the pipeline has its own in ci/.
 MOVED = re.compile(r"requirements\.txt|constraints\.txt|vendor/(?=monsterstack)")
-SERVER = re.compile(r"(?:(\w[\w.-]*)@)?(?:\[(.+)\]|([^:]+|.*:.*:.*))(?::(\d{1,5}))?", re.ASCII)
 DOMAIN_LINE = r"""(?m)^domain: ["']?([\w.:-]+)"""
 EMAIL = re.compile(r"[\w.+'=%-]+@[\w-]+(?:\.[\w-]+)+", re.ASCII)
 OTHER_SETTINGS = (
@@ -97,27 +98,12 @@ class Options:
 
 
 @dataclass(frozen=True)
-class Server:
-    address: str
-    user: str = ""
-    port: int = 0
-
-    @classmethod
-    def parse(cls, text: str) -> Server:
-        """Read [USER@]ADDRESS[:PORT]. Raises ValueError."""
-        found = SERVER.fullmatch(text.strip())
-        if not (found and _is_address(found[2] or found[3]) and 0 < int(found[4] or 22) < 2**16):
-            # The message leaves the text out, because it may be USER:PASSWORD@ADDRESS.
-            raise ValueError("host: write each server as [USER@]ADDRESS[:PORT].")
-        return cls(found[2] or found[3], found[1] or "", int(found[4] or 0))
-
-
-@dataclass(frozen=True)
 class Plan:
     """The files by relative path, the lines that .gitignore needs, and the messages.
 
     `docker_ignored` has the lines that each .dockerignore needs, and `linted` the stack to lint.
-    The files in `replaced` get a new content, and `command` releases the result.
+    `predicted` are that lint's findings, for a dry run. The files in `replaced` get a new
+    content, and `command` releases the result.
     """
 
     files: dict[str, File]
@@ -128,6 +114,7 @@ class Plan:
     linted: str = ""
     replaced: dict[str, File] = field(default_factory=dict)
     command: str = "ansible-playbook monsterstack.swarm.site"
+    predicted: list[Finding] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -169,7 +156,7 @@ def new(folder: Path, stack: str, options: Options, ask: application.Ask) -> Pla
     def texts(own: Mapping[str, str]) -> dict[str, str]:
         return {
             "ansible.cfg": text_or_empty(project.EXAMPLE / "ansible.cfg"),
-            HOSTS: _hosts(servers),
+            HOSTS: hosts_text(servers),
             SETTINGS: _settings(stack, domain, options.email, own),
         }
 
@@ -181,8 +168,19 @@ def around(
     folder: Path, stack: str, layout: Layout, options: Options, ask: application.Ask
 ) -> Plan:
     """Plan an application's stack in the project `folder`. Raises ValueError and OSError."""
+    choice = _chosen(layout.source, stack, options, ask)
+    others = application_files.others_than(layout.source, choice.paths)
+    try:
+        plan = _around(folder, stack, layout, choice, options, ask)
+    except ValueError as problem:
+        raise ValueError("\n".join([str(problem), *others])) from None
+    return replace(plan, lines=[*plan.lines[:1], *others, *plan.lines[1:]])
+
+
+def _around(
+    folder: Path, stack: str, layout: Layout, choice: Choice, options: Options, ask: application.Ask
+) -> Plan:
     home, source, domain = folder / "stacks" / stack, layout.source, layout.domain
-    choice = _chosen(source, stack, options, ask)
     paths, first = list(choice.paths), Application(choice.paths)
     examples = example_env.missing_files(first)
     planned = example_env.copies(first, examples)
@@ -226,11 +224,6 @@ def around(
         f"HTTPS for {domain} goes to {target}, with a certificate from {signer}.",
         FORWARDED,
     ]
-    findings = [*override.findings, *example_env.unused_example(app)]
-    is_read = any(source / ".env" in service.env_files for service in app.services.values())
-    if paths[0].parent != source and (source / ".env").is_file() and not is_read:
-        remedy = f"To use it, link it as {home}/.env."
-        findings.append(warning(f"{source}/.env", "it is not read", remedy))
     files = project.password(folder) | {name: File(text.encode) for name, text in texts.items()}
     copies = {os.path.relpath(file, folder): text for file, text in planned.items()}
     files |= {name: File(text.encode, 0o600) for name, text in copies.items()}
@@ -238,7 +231,14 @@ def around(
     docker_ignored = _docker_ignored(folder, paths)
     if foreign := _foreign_env_files(folder, source, app):
         docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
-    return Plan(files, ignored, lines, findings, docker_ignored, stack)
+    plan = Plan(files, ignored, lines, override.findings, docker_ignored, stack)
+    route = {"host": domain, "service": target.service, "port": target.port, "edge_only": True}
+    definition, planned[home / OVERRIDE] = (
+        Definition(dialect="compose", routes=[route]),
+        override.text(),
+    )
+    found = application_lint.check([*paths, home / OVERRIDE], definition, given, planned)
+    return replace(plan, predicted=raised(found, [application_data.CERTAIN]))
 
 
 def existing(folder: Path, stack: str) -> Plan:
@@ -248,10 +248,7 @@ def existing(folder: Path, stack: str) -> Plan:
     lines = [f"The project {folder} has the stack {stack}. Its files are kept."]
     domain = re.search(DOMAIN_LINE, text_or_empty(folder / SETTINGS))
     users = paths[: paths.index(home / OVERRIDE)] if home / OVERRIDE in paths else []
-    if users and os.path.lexists(home / OVERRIDE):
-        with suppress(ValueError):  # the lint reports it
-            findings = list(application_mounts.empty_images(Application(users)))
-    elif users and domain:
+    if users and domain and not os.path.lexists(home / OVERRIDE):
         app = Application(users)
         route = as_mapping(next(iter(as_list(_definition(home / FILE).get("routes"))), None))
         proxies, port = proxies_of(app), str(route.get("port"))
@@ -269,8 +266,8 @@ def _changes(stack: str, override: server_override.Override) -> list[str]:
     return lines and [f"stacks/{stack}/{OVERRIDE} has these changes:", *lines]
 
 
-def state(folder: Path, stack: str) -> tuple[list[str], list[Finding]]:
-    """Return the line about public ports and the warnings about passwords, for written files."""
+def state(folder: Path, stack: str) -> list[str]:
+    """Return the line about public ports, for written files."""
     home = folder / "stacks" / stack
     with suppress(ValueError, LookupError, TypeError):  # the lint has reported it
         written = _definition(home / FILE)
@@ -279,9 +276,8 @@ def state(folder: Path, stack: str) -> tuple[list[str], list[Finding]]:
         app = Application(listed_files(home / FILE), values, None, written.get("profiles", ()))
         routes = [one for one in written.get("routes", ()) if one.get("edge_only") == "true"]
         closed = [f"{route['service']}:{route['port']}" for route in routes]
-        findings = [*example_env.known_passwords(app), *example_env.built_in(app)]
-        return [public_ports(app, closed)], findings
-    return [], []
+        return [public_ports(app, closed)]
+    return []
 
 
 def _chosen(folder: Path, stack: str, options: Options, ask: application.Ask) -> Choice:
@@ -422,14 +418,10 @@ def _definition(file: Path, text: str = "") -> dict[str, Any]:
     return {}
 
 
-def _is_address(text: str) -> bool:
-    return is_host(text) and (is_ip(text) or not re.fullmatch(r"[\d.]+|.*\.\..*", text))
-
-
 def validated_host(variable: str, text: str) -> str:
     """Return a route's host in lower case. Raises ValueError."""
     domain = text.lower().removesuffix(".")
-    if not (domain and _is_address(domain)):
+    if not (domain and is_address(domain)):
         problem = f"{domain} is no host name" if domain else "the application needs a host name"
         raise ValueError(f"{variable}: {problem}. Write it like shop.example.com.")
     return domain
@@ -447,19 +439,6 @@ def _validated_domain(options: Options, servers: Sequence[Server]) -> str:
     if options.email and (is_ip(domain) or "." not in domain):
         raise ValueError("email: Let's Encrypt needs a name in public DNS. Set -e domain=NAME.")
     return domain
-
-
-def _hosts(servers: Sequence[Server]) -> str:
-    # Two managers survive no more failures than one.
-    count = 3 if len(servers) >= 3 else 1
-    groups = {}
-    for group, members in (("managers", servers[:count]), ("workers", servers[count:])):
-        hosts = {}
-        for number, server in enumerate(members, 1):
-            login = {"host": server.address, "user": server.user, "port": server.port}
-            hosts[f"{group[0]}{number}"] = {f"ansible_{k}": v for k, v in login.items() if v}
-        groups[group] = {"hosts": hosts}
-    return yaml.safe_dump(groups, explicit_start=True, sort_keys=False)
 
 
 def env_line(stack: str, own: Mapping[str, str], site: str = "{{ domain }}") -> str:

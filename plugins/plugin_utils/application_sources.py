@@ -9,14 +9,21 @@ import re
 import subprocess
 import tempfile
 from collections import deque
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property
+from itertools import islice
 from pathlib import Path
+
+from ..module_utils.model.relative_mounts import DATA
+from .application_model import Application, Service
 
 # A release's lint reads the folder too. The entries nearest to the top come first.
 MOST_ENTRIES, MOST_TEXTS, MOST_BYTES = 3000, 300, 64 * 1024
 CODE = re.compile(r".*\.(?:py|[cm]?[jt]sx?|rb|go|rs|java|kt|exs?|cs|php|sh)")
-_SETTINGS = re.compile(r".*\.(?:ini|toml|prisma|properties)|(?:database|storage|config)\.ya?ml")
+_SETTINGS = re.compile(
+    r".*\.(?:ini|toml|prisma|properties)|(?:database|storage|config|framework)\.ya?ml"
+)
 # These names belong to packages, builds, caches, tests and developers' tools.
 PASSED_OVER = re.compile(
     r"\..*|node_modules|bower_components|vendor|v?env|site-packages|__\w+__|.*\.egg-info|dist"
@@ -33,6 +40,19 @@ def head_of(file: Path, size: int) -> bytes:
             with file.open("rb") as opened:
                 return opened.read(size)
     return b""
+
+
+def mounted_texts(application: Application, service: Service) -> Iterator[tuple[Path, str]]:
+    """Yield the files that a service mounts from the repository, alone or at a folder's top."""
+    for mount in service.mounts:
+        path = application.path(mount.source)
+        is_local = mount.kind == "bind" and mount.source.startswith(".")
+        if is_local and not (
+            application.folder.is_relative_to(path) or DATA.fullmatch(mount.target)
+        ):
+            for file in (path, *sorted(islice(path.glob("*"), 20))):
+                if (text := head_of(file, MOST_BYTES)) and b"\0" not in text:
+                    yield file, text.decode(errors="replace")
 
 
 def git_names(folder: Path, *words: str | Path) -> list[str]:
@@ -59,6 +79,7 @@ class Sources:
         self.folder = folder
         self.files: list[Path] = []
         self.folders: list[Path] = []
+        self._lines: dict[re.Pattern[str], list[tuple[Path, str]]] = {}
         waiting = deque([folder])
         while waiting and len(self.files) + len(self.folders) < MOST_ENTRIES:
             with suppress(OSError), os.scandir(waiting.popleft()) as entries:
@@ -76,21 +97,28 @@ class Sources:
     @cached_property
     def texts(self) -> dict[Path, str]:
         """The code and the settings by file, with empty lines in place of comments."""
-        files = [f for f in self.files if CODE.fullmatch(f.name) or _SETTINGS.fullmatch(f.name)]
+        return self.matching(re.compile(""), MOST_TEXTS)
+
+    def matching(self, pattern: re.Pattern[str], most: int = 40) -> dict[Path, str]:
+        """Return such texts for the files whose path below the folder has a pattern."""
+        start = len(str(self.folder))
+        files = (f for f in self.files if CODE.fullmatch(f.name) or _SETTINGS.fullmatch(f.name))
         return {
             file: _COMMENT.sub("", head_of(file, MOST_BYTES).decode(errors="replace"))
-            for file in files[:MOST_TEXTS]
+            for file in islice((f for f in files if pattern.search(str(f)[start:])), most)
         }
 
     def lines(self, pattern: re.Pattern[str]) -> list[tuple[Path, str]]:
         """Return the lines that match, with their files. Long lines are generated code."""
-        return [
-            (file, line)
-            for file, text in self.texts.items()
-            for line in text.splitlines()
-            if len(line) < 300 and ("'" in line or '"' in line or ": " in line)
-            if pattern.search(line)
-        ]
+        if pattern not in self._lines:
+            self._lines[pattern] = [
+                (file, line)
+                for file, text in self.texts.items()
+                for line in text.splitlines()
+                if len(line) < 300 and ("'" in line or '"' in line or ": " in line)
+                if pattern.search(line)
+            ]
+        return self._lines[pattern]
 
     @cached_property
     def _ignored(self) -> set[Path]:

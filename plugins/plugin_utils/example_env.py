@@ -1,49 +1,32 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Make missing env files from their examples, and find the passwords that everybody knows."""
+"""Make missing env files from their examples, and report those that are not read as meant."""
 
 from __future__ import annotations
 
 import os
 import re
 import secrets
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ..module_utils.model.findings import Finding, warning
+from ..module_utils.model.interpolation import line_of
 from ..module_utils.model.stack_schema import as_list, as_mapping
 from .application_model import Application, Service
+from .application_secrets import ISSUED, OFF, SECRET, example_of, holders
 from .env_files import is_kept_from_git
 
-_WORDS = ("example", "sample", "template", "dist")
-_SECRET = re.compile(
-    r"(?i)(?:PASS(?:WORD|WD|PHRASE)?|PWD|SECRET(?:_\w+)?|(?<!PUBLIC)_KEY|SALT|_PIN)$"
-)
-# The application chooses these secrets itself, in any format. Another party issues the _ISSUED.
+# The application chooses these secrets itself, in any format.
 _OWN = re.compile(r"(?i)(?:PASS(?:WORD|WD)?|SECRET(?:_KEY(?:_BASE)?)?)$")
-_ISSUED = re.compile(
-    r"(?i)SMTP|MAIL|CLIENT|AWS|S3|LDAP|OAUTH|OIDC|API|STRIPE|CAPTCHA|WEBHOOK|PROXY"
-)
 # Other empty secrets may turn a feature off.
 _NEEDED = re.compile(
     r"(?:POSTGRES|(?:MYSQL|MARIADB)_ROOT)_PASSWORD|(?:DJANGO_)?SECRET_KEY(?:_BASE)?"
     r"|(?:JWT|NEXTAUTH|AUTH|SESSION|APP)_SECRET"
 )
-_PLACEHOLDER = re.compile(
-    r"(?i).*(?:change.?(?:me|this|it)|replace.?(?:me|with)|insecure).*|example|admin|root|postgres"
-    r"|(?:my|your|some|strong|super|not)?[a-z_-]{0,12}(?:password|secret)(?:.?key)?\d{0,4}|1234\d*"
-)
 _LINE = re.compile(r"(?m)^((?:export +)?(\w+)=)([\"']?)([^\s\"'$#]*)\3(?=[ \t]+#|[ \t\r]*$)")
-
-
-def example_of(file: Path) -> Path | None:
-    """Return the example beside an env file, such as .env.example or .env.prod-sample."""
-    stem = file.name.removesuffix(".env")
-    names = [f"{file.name}{mark}{word}" for word in _WORDS for mark in ".-_"]
-    for word in _WORDS:
-        names += [f"{stem}.{word}.env", f"{stem}{word}.env", f"{file.name.lstrip('.')}.{word}"]
-        names.append(f"{file.name.lstrip('.')}-{word}")
-    return next((file.parent / name for name in names if os.path.isfile(file.parent / name)), None)
+# A URL and a connection string have a password in these places.
+_IN_ADDRESS = (r"([\w+]+://[\w.-]*:)([^@\s]*)(?=@)", r"(?i)([;?& ](?:password|pwd)=)([^;&\s\"']+)")
 
 
 def missing_files(application: Application) -> dict[Path, Path]:
@@ -60,7 +43,7 @@ def missing_files(application: Application) -> dict[Path, Path]:
     needed += [
         file
         for service in application.services.values()
-        for file in service.copied_files
+        for file in (*service.copied_files, *service.mounted_files)
         if _has_needed_secret(application, service, file)
     ]
     examples = {file: example_of(file) for file in needed if not os.path.lexists(file)}
@@ -81,7 +64,19 @@ def unused_example(application: Application) -> Iterator[Finding]:
     is_missing = not (os.path.lexists(file) or file in application.planned)
     if is_built and is_missing and (example := example_of(file)):
         remedy = "If the application needs its settings, copy it, and name it under `env_file`."
-        yield warning(str(example), "there is no .env beside this example", remedy)
+        yield warning(str(example), "there is no .env beside this example", remedy, "env-unread")
+
+
+def unread_above(application: Application, home: Path) -> Iterator[Finding]:
+    """Report a .env above the Compose file that has its variables. `home` is the stack's folder."""
+    folders = [one for one in application.folder.parents if one.is_relative_to(home.parents[1])]
+    read = {file for one in application.services.values() for file in one.env_files}
+    for file in (folder / ".env" for folder in folders):
+        texts = application.project.texts.values()
+        names = application.pairs_in(file, {}).keys() - application.values.keys()
+        if file not in read and any(line_of(text, name) for name in names for text in texts):
+            remedy = f"To use it, link it as {home}/.env."
+            yield warning(str(file), "it is not read", remedy, "env-unread")
 
 
 def built_in(application: Application) -> Iterator[Finding]:
@@ -93,60 +88,61 @@ def built_in(application: Application) -> Iterator[Finding]:
     remedy = "List it in .dockerignore. If the application reads it, pass it with `env_file`."
     for path in sorted({f for one in application.services.values() for f in one.copied_files}):
         if path.is_file() and is_kept_from_git(path, path.parent):
-            yield warning(str(path), text, remedy)
+            yield warning(str(path), text, remedy, "env-built")
 
 
 def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, str]:
-    """Return the examples' texts with random secrets. Secrets that were equal stay equal."""
-    in_compose = "\n".join(application.project.texts.values())
-    new: dict[str, str] = {}
+    """Return the examples' texts with random secrets. One changes in every place, or in none."""
+    plain = {file: application.text(example) for file, example in examples.items()}
+    new: dict[str, str] = {}  # by the old value, or by the name of an empty secret
+    for line in (line for text in plain.values() for line in _LINE.finditer(text)):
+        _start, name, _quote, old = line.groups()
+        is_needed = old.lower() not in OFF or (not old and _NEEDED.fullmatch(name))
+        if _OWN.search(name) and not ISSUED.search(name) and is_needed:
+            new.setdefault(_key(name, old), _random(name, old))
+    if not new:
+        return plain
+    before, after = (
+        Application(application.paths, None, texts, ["*"])
+        for texts in (plain, _renewed(plain, new))
+    )
+    for key, value in list(new.items()):
+        # An empty secret had the default of ${NAME:-default}.
+        olds = {
+            before.services[name].environment.get(variable, "")
+            for name, service in after.services.items()
+            for variable, text in service.environment.items()
+            if text == value
+        }
+        if any(holders(after, old, in_code=True) for old in {key, *olds} - {""} if old[0] != "="):
+            del new[key]
+    return _renewed(plain, new)
 
-    def renewed(line: re.Match[str]) -> str:
+
+def _key(name: str, old: str) -> str:
+    """Return what equal secrets have in common. An empty password belongs to its database."""
+    return old or f"={re.sub('^(?:DB|DATABASE)_PASS(?:WORD)?$', 'POSTGRES_PASSWORD', name)}"
+
+
+def _random(name: str, old: str) -> str:
+    """Return a secret. Some servers demand the kinds of characters that their example has."""
+    is_mixed = all(re.search(kind, old) for kind in ("[A-Z]", "[a-z]", "[^a-zA-Z]"))
+    if "SECRET" in name:
+        return secrets.token_hex(16 if len(old) == 32 else 32)
+    return f"Aa1-{secrets.token_hex(14)}" if is_mixed else secrets.token_hex(16)
+
+
+def _renewed(texts: Mapping[Path, str], new: Mapping[str, str]) -> dict[Path, str]:
+    def in_line(line: re.Match[str]) -> str:
         start, name, _quote, old = line.groups()
-        is_own = _OWN.search(name) and not _ISSUED.search(name)
-        is_off = old.lower() in ("null", "none", "true", "false", "0", "1")
-        # A password that a Compose file spells out must stay the same everywhere.
-        spelt = rf"(?i)(?:PASS\w*[=:] *[\"']?|://\w*:){re.escape(old)}(?![\w$])"
-        if not (is_own and (old or _NEEDED.fullmatch(name))) or is_off:
-            return line[0]
-        if old and re.search(spelt, in_compose):
-            return line[0]
-        return start + new.setdefault(
-            old or name, secrets.token_hex(32 if "SECRET" in name else 16)
-        )
+        value = new.get(_key(name, old)) if SECRET.fullmatch(name) else None
+        return start + value if value else line[0]
 
-    def in_url(found: re.Match[str]) -> str:
-        return f"{found[1]}{new.get(found[2], found[2])}@"
+    def in_address(found: re.Match[str]) -> str:
+        empty = "=POSTGRES_PASSWORD" if found[1].startswith("postgres") else ""
+        return found[1] + new.get(found[2] or empty, found[2])
 
-    texts = {file: _LINE.sub(renewed, application.text(one)) for file, one in examples.items()}
-    return {file: re.sub(r"(://[\w.-]*:)([^@\s]+)@", in_url, text) for file, text in texts.items()}
-
-
-def known_passwords(application: Application) -> Iterator[Finding]:
-    """Report the secrets that have the value of an example file, or a placeholder."""
-    services = application.services.values()
-    files = dict.fromkeys([application.dotenv, *(f for one in services for f in one.env_files)])
-    used = " ".join(application.project.texts.values())
-    found: dict[str, tuple[str, str]] = {}
-    for service in services:
-        for name, value in service.environment.items():
-            if _SECRET.search(name) and _PLACEHOLDER.fullmatch(value) and "/" not in value:
-                place = application.place_of_variable(service, name)
-                found.setdefault(place, (name, "a placeholder"))
-    for file in files:
-        example = example_of(file)
-        given = application.pairs_in(example, {}) if example else {}
-        is_passed = any(file in service.env_files for service in services)
-        for name, value in application.pairs_in(file, {}).items():
-            is_set = value.lower() not in ("", "null", "none", "true", "false", "0", "1")
-            has_password = _SECRET.search(name) or re.search(r"://[\w.-]*:[^@\s]+@", value)
-            is_read = is_passed or name in used
-            if example and is_set and has_password and is_read and value == given.get(name):
-                found[application.line_in(file, name)] = (name, f"the value of {example.name}")
-    groups: dict[tuple[str, str], list[str]] = {}
-    for place, (name, source) in found.items():
-        path, _colon, line = place.rpartition(":")
-        groups.setdefault((path, source), []).append(f"{name} (line {line})")
-    for (path, source), names in groups.items():
-        text = f"everybody can know these secrets, which have {source}: {', '.join(names)}"
-        yield warning(path, text, "Give them your own values before the first release.")
+    result = {file: _LINE.sub(in_line, text) for file, text in texts.items()}
+    for pattern in _IN_ADDRESS:
+        result = {file: re.sub(pattern, in_address, text) for file, text in result.items()}
+    return result

@@ -11,13 +11,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.findings import Finding, error, warning
+from ..module_utils.model.compose import Port
+from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.routes import full_name, rules_of
 from ..module_utils.model.site_variable import DOMAIN
 from ..module_utils.model.stack_schema import as_list, networks_of, pairs
-from . import application_development, application_django, application_mounts
-from .application_addresses import SITE, addresses_of
-from .application_kinds import is_console, is_database, is_private
+from . import application_development, application_mounts
+from .application_addresses import SITE, addresses_in, url_parts
+from .application_kinds import is_console, is_database, is_private, lacks_login
 from .application_lint import behind
 from .application_model import Application, Service, Target, mount_of, ports_of
 from .application_proxies import COMPANIONS, PROXIES, Proxy, labelled_port
@@ -30,15 +31,6 @@ HEADING = f"""\
 """
 # No stack selects this profile, so its services do not run.
 PROFILE = "not-on-server"
-# Each entry has a wrong NAME=VALUE, the right value, and whether that is certain. The uncertain
-# ones may also make a server listen with TLS.
-_URL_PARTS = (
-    (r"\w*SCHEME=http", "https", True),
-    (r"\w*PROTOCOL_\w*SSL=false", "true", True),
-    (r"\w*URL_\w*PORT=true", "false", True),
-    (r"\w*PROTOCOL=http", "https", False),
-    (r"\w*(?:USE_?SSL|HTTPS)=(?:false|0)", "true", False),
-)
 
 
 @dataclass(frozen=True)
@@ -53,7 +45,7 @@ class Change:
 
 @dataclass
 class Override:
-    """The changes, and the problems that only the user can solve. An error keeps the site down."""
+    """The changes, and the errors that only the user can correct."""
 
     changes: list[Change] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
@@ -100,8 +92,6 @@ def plan(
         if not is_open:
             planner.trust_edge(service)
             planner.trust_edge_in_traefik(service)
-        if service.name in planner.front:
-            planner.result.findings += application_django.check_migrations(application, service)
     planner.own_networks()
     planner.name_networks()
     planner.result.findings += application_mounts.empty_images(application)
@@ -121,6 +111,7 @@ class _Planner:
             for name, proxy in proxies.items()
             if name not in self.front and (only := proxy.only_target) and only.service in self.front
         ]
+        self.addresses = addresses_in(application, [*self.front, *self.replaced], domain)
         self.left_out = self.replaced and self.replaced + [
             name for name, one in application.services.items() if COMPANIONS.fullmatch(one.program)
         ]
@@ -196,6 +187,10 @@ class _Planner:
         targets = (self.target, *(target for proxy in proxies for target in proxy.upstreams))
         return {target.port for target in targets if target.service == service.name}
 
+    def _is_closed(self, service: Service, port: Port) -> bool:
+        is_beside = service.name not in self.front
+        return is_private(service, port) or (is_beside and lacks_login(service, port))
+
     def close_ports(self, service: Service) -> bool:
         """Close what must not be public. Return whether another port stays open."""
         kept, private, taken, is_open = [], [], [], False
@@ -205,7 +200,9 @@ class _Planner:
         for entry in as_list(service.body.get("ports")):
             ports = [port for port in ports_of(entry) if not port.is_loopback]
             others = [port for port in ports if Target(service.name, port.target) != self.target]
-            if others and all(is_private(service, one) or one.target in inner for one in ports):
+            if others and all(
+                self._is_closed(service, one) or one.target in inner for one in ports
+            ):
                 private += [str(port.published or port.target) for port in ports]
             elif others and is_routed and all(443 in (one.published, one.target) for one in ports):
                 taken += [str(port.published or port.target) for port in ports]
@@ -219,11 +216,6 @@ class _Planner:
             )
         if taken:
             reasons.append(f"Port {taken[0]} is closed, because the edge serves HTTPS.")
-            if not self.proxies.get(service.name, Proxy()).tls:
-                text = f"{service.name} has a port for HTTPS, but gets plain HTTP from the edge"
-                remedy = f"Make sure that its port {self.target.port} does not redirect to HTTPS."
-                place = self.application.place(service, "ports")
-                self.result.findings.append(warning(place, text, remedy))
         if reasons:
             self._change(service, ["ports"], kept, " ".join(reasons))
         return is_open
@@ -235,8 +227,7 @@ class _Planner:
             reason = f"{variable} makes Caddy serve plain HTTP, because the edge ends TLS."
             self._change(service, ["environment", variable], ":80", reason)
         prefixes, has_address = [], self.domain in " ".join(service.environment.values())
-        serving = [*self.front, *self.replaced]
-        for address in addresses_of(self.application, service, serving, self.domain):
+        for address in (one for one in self.addresses if one.service.name == service.name):
             has_address = True
             if address.is_certain and address.name != variable:
                 keys = ["build", "args"] if address.is_argument else ["environment"]
@@ -261,31 +252,16 @@ class _Planner:
             if unset.is_certain:
                 reason = f"{name} had no value, and is now {shown}"
                 self._change(service, ["environment", name], self._with_site(unset.value), reason)
-            else:
-                text = f"{name} has no value, and the site's address is https://{self.domain}"
-                remedy = f"If it tells {service.name} that address, set it to {shown}"
-                self.result.findings.append(warning(unset.place, text, remedy))
 
     def _with_site(self, value: str) -> str:
         return value.replace("$", "$$").replace(SITE, f"${{{DOMAIN}:-{self.domain}}}")
 
     def _set_scheme(self, service: Service, prefixes: Sequence[str]) -> None:
         """Correct the variables that complete a host to a URL."""
-        for name, value in service.environment.items():
-            found = [
-                part for part in _URL_PARTS if re.fullmatch(part[0], f"{name}={value.lower()}")
-            ]
-            if not found or re.search("MAIL|SMTP|S3|DB|LDAP", name):
-                continue
-            _pattern, right, is_certain = found[0]
+        for name, right, is_certain in url_parts(service):
             if is_certain and name.startswith(tuple(prefixes)):
                 reason = f"{name} is now {right}, because the address is https://{self.domain}"
                 self._change(service, ["environment", name], right, reason)
-            else:
-                place = self.application.place_of_variable(service, name)
-                text = f"{name} is {value}, and the site's address is https://{self.domain}"
-                remedy = f"If it is a part of that address, write {right}."
-                self.result.findings.append(warning(place, text, remedy))
 
     def trust_edge(self, service: Service) -> None:
         """Let Python's servers believe X-Forwarded-Proto; by default only 127.0.0.1 may send it."""
@@ -344,8 +320,3 @@ class _Planner:
             if is_labelled or re.search("proxy|traefik|caddy|nginx", full_name(key, body)):
                 reason = "The edge replaces the proxy of this network, so the stack creates it."
                 self.result.changes.append(Change(("networks", key), {}, reason, replaces=True))
-            else:
-                text = f"the network {key} is external, so a release fails on a new server"
-                remedy = f"Write `networks: {{{key}: !override {{}}}}` in the override file."
-                place = self.application.place(users[0], "networks")
-                self.result.findings.append(warning(place, text, remedy))

@@ -2,7 +2,6 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import application_project
 from tests.unit.plugins.oracles import needs_compose
 from tests.unit.test_init_for_servers import OVERRIDE, WEB, Site, compose
 
@@ -10,8 +9,8 @@ BUILT = {"build": ".", "ports": ["3000:8000"]}
 
 
 def named(site):
-    """Return the places of init's own findings."""
-    return [found.where.removeprefix(f"{site.folder}/") for found in site.plan.findings]
+    """Return the places of the warnings."""
+    return [place for _rule, place in site.warnings()]
 
 
 IMAGE = "FROM node\nARG NODE_ENV=production\nENV NODE_ENV $NODE_ENV\nCOPY . .\n"
@@ -70,7 +69,8 @@ def django(folder, settings="", files=(), **keys):
     ],
 )
 def test_a_constant_in_the_settings_of_django_is_named(tmp_path, settings, rule):
-    assert django(tmp_path, settings).warnings() == [(rule, "shop/settings.py:1")] * bool(rule)
+    site = django(tmp_path, settings, command="manage.py migrate")
+    assert site.warnings() == [(rule, "shop/settings.py:1")] * bool(rule)
 
 
 def test_the_settings_that_the_environment_names_are_read(tmp_path):
@@ -92,7 +92,7 @@ def test_a_django_project_without_a_database_needs_no_migration(tmp_path):
     assert named(django(tmp_path, command="gunicorn a")) == []
 
 
-# Each row has a line of the env file, the variables on the server, and whether init names the line.
+# Each row has a line of the env file, the variables on the server, and whether the lint names it.
 UNSET = [
     ("# CSRF_TRUSTED_ORIGINS=https://a.b", {"CSRF_TRUSTED_ORIGINS": "https://new.test"}, False),
     ("LD_CSRF_TRUSTED_ORIGINS=", {"LD_CSRF_TRUSTED_ORIGINS": "https://new.test"}, False),
@@ -105,8 +105,8 @@ UNSET = [
     ("#ENABLE_HTTPS=1", {}, True),
     ("#BASE_URL=\nAPP_URL=http://localhost", {"APP_URL": "https://new.test"}, False),
     ("BASE_URL=replace-me", {"BASE_URL": "https://new.test"}, False),
-    ("BASE_URL=https://mysite.org", {"BASE_URL": "https://mysite.org"}, False),
-    ("LLM_BASE_URL=replace-me", {"LLM_BASE_URL": "replace-me"}, False),
+    ("BASE_URL=https://mysite.org", {"BASE_URL": "https://mysite.org"}, True),
+    ("LLM_BASE_URL=replace-me", {"LLM_BASE_URL": "replace-me"}, True),
 ]
 
 
@@ -187,12 +187,12 @@ def test_an_image_gets_the_dotenv_with_a_secret_that_it_needs(
     files = {"Dockerfile": "FROM node\nCOPY . .", ".example.env": example}
     site = Site(tmp_path, {"compose.yml": compose(web=web), **files})
     assert (tmp_path / ".env").exists() == ("/.env" in site.plan.ignored) == is_copied
-    assert named(site) == [".example.env"] * is_named
+    assert (("env-unread", ".example.env") in site.warnings()) == is_named
     if is_copied:
         assert len((tmp_path / ".env").read_text().removeprefix("JWT_SECRET=")) == 64
 
 
 @pytest.mark.parametrize(("pin", "count"), [("1234", 1), ("905172", 0)])
 def test_a_pin_that_everybody_knows_is_reported(tmp_path, pin, count):
-    Site(tmp_path, {"compose.yml": compose(web={**WEB, "environment": {"APP_PIN": pin}})})
-    assert len(application_project.state(tmp_path, "blog")[1]) == count
+    site = Site(tmp_path, {"compose.yml": compose(web={**WEB, "environment": {"APP_PIN": pin}})})
+    assert len(site.of_rule("secret-known")) == count

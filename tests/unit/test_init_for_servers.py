@@ -1,6 +1,7 @@
 """init turns Compose files for a laptop into a project for a server."""
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -68,6 +69,9 @@ class Site:
     def findings(self, **route):
         paths = [self.home / name for name in self.files]
         return application_lint.check(paths, self.definition(**route), {})
+
+    def of_rule(self, rule):
+        return [one for one in self.findings() if one.rule == rule]
 
     def warnings(self, **route):
         found = [one for one in self.findings(**route) if one.level == "warning"]
@@ -156,8 +160,10 @@ ADDRESSES = [
 
 @pytest.mark.parametrize(("name", "value", "expected", "warns"), ADDRESSES)
 def test_only_a_certain_address_follows_the_domain(tmp_path, name, value, expected, warns):
-    web, api = {**WEB, "environment": {name: value}}, {"image": "api", "ports": ["4000:81"]}
-    site = Site(tmp_path, {"compose.yml": compose(web=web, api=api)}, service="web")
+    web, api = {**WEB, "environment": {name: value}}, {"build": ".", "ports": ["4000:81"]}
+    site = Site(
+        tmp_path, {"compose.yml": compose(web=web, api=api), "Dockerfile": "FROM a"}, service="web"
+    )
     assert site.services(host="new.test")["web"]["environment"][name] == (expected or value)
     assert site.warnings() == [("route-address", "compose.yml:9")] * warns
 
@@ -255,7 +261,7 @@ def test_a_console_that_stays_public_gets_a_warning(tmp_path):
     assert site.warnings() == []
     (tmp_path / OVERRIDE).write_text("services: {}")
     assert site.warnings() == [("port-console", "service adminer")]
-    assert "8080 (adminer)" in application_project.state(tmp_path, "blog")[0][0]
+    assert "8080 (adminer)" in application_project.state(tmp_path, "blog")[0]
 
 
 NGINX = """
@@ -335,8 +341,8 @@ def test_an_image_without_the_mounted_project_is_an_error(tmp_path, source, plac
     site = Site(tmp_path, {**files, "Dockerfile": "FROM node\nCOPY package*.json ."})
     (found,) = site.plan.findings
     assert (found.level, found.where) == ("error", f"{tmp_path}/{place}")
-    # A further run repeats the error that the lint cannot find.
-    assert plan(tmp_path, {}, domain="blog.test").findings == [found] * ("build" in source)
+    # The lint repeats this error, and itself rejects a mount of the whole project.
+    assert [one.where for one in site.of_rule("mount-data")] == [found.where] * ("build" in source)
 
 
 @pytest.mark.parametrize(("ports", "trusted"), [([], "*"), (["9:9"], None)])
@@ -364,16 +370,16 @@ def test_missing_env_files_get_new_passwords_that_agree(tmp_path):
     assert list(web.values()) == ["shop", new, f"pg://shop:{new}@db", ""]
     assert (tmp_path / ".env").stat().st_mode & 0o077 == 0
     assert {"/.env", "/db.env"} <= set(site.plan.ignored)
-    assert application_project.state(tmp_path, "blog")[1] == []
+    assert site.of_rule("secret-known") == []
 
 
 def test_the_passwords_of_the_example_are_named_and_not_printed(tmp_path):
     web = {**WEB, "env_file": ".env"}
     example = "DB_PASSWORD=k7Qx\nSECRET_KEY=a1\nNAME=shop\n"
     own = example.replace("a1", "b2")
-    Site(tmp_path, {"compose.yml": compose(web=web), ".env.example": example, ".env": own})
-    (found,) = application_project.state(tmp_path, "blog")[1]
-    assert found.problem.endswith(": DB_PASSWORD (line 1)")
+    site = Site(tmp_path, {"compose.yml": compose(web=web), ".env.example": example, ".env": own})
+    (found,) = site.of_rule("secret-known")
+    assert re.findall(r"(\w+) \(([^,]+)", found.problem) == [("DB_PASSWORD", ".env:1")]
     assert "k7Qx" not in str(found)
     assert (tmp_path / ".env").read_text() == own
 
@@ -384,8 +390,7 @@ def test_the_passwords_of_the_example_are_named_and_not_printed(tmp_path):
 def test_a_dotenv_that_only_this_copy_builds_into_the_image_is_reported(tmp_path, lists, count):
     files = {"Dockerfile": "FROM scratch\nCOPY . /app", ".env": "A=1\n"}
     files["compose.yml"] = compose(web={"build": ".", "ports": ["81:81"]})
-    Site(tmp_path, files | dict.fromkeys(lists, ".env\n"))
-    found = application_project.state(tmp_path, "blog")[1]
+    found = Site(tmp_path, files | dict.fromkeys(lists, ".env\n")).of_rule("env-built")
     assert [one.where for one in found] == [str(tmp_path / ".env")] * count
 
 

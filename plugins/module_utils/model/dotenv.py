@@ -47,8 +47,14 @@ class Entry:
     span: tuple[int, int]
 
 
+def with_line_feeds(text: str) -> str:
+    """Replace the line ends of a text whose first line ends with CR alone. Indexes stay valid."""
+    return re.sub(r"\r(?!\n)", "\n", text) if re.match(r"[^\r\n]*\r(?!\r*\n)", text) else text
+
+
 def entries(text: str) -> Iterator[Entry]:
     """Yield the entries of a `.env` file. Raises ValueError with the line number."""
+    text = with_line_feeds(text)
     place = counted = int(text.startswith("\ufeff"))
     line = 1
     while (between := _BETWEEN.match(text, place)) and (place := between.end()) < len(text):

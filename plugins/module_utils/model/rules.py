@@ -105,7 +105,7 @@ RULES: dict[str, Rule] = {
     "object-missing": _error("an external secret or config that the swarm does not have"),
     "network-missing": _error("an external network that the swarm does not have"),
     "network-external": _warning(
-        "offline with `dialect: compose`, an external network; not raised by `strict`"
+        "an external network in a project from `init`; not raised by `strict`"
     ),
     "network-changed": _error("a network that exists with other options: Swarm never changes one"),
     "network-bridge": _notice("a network with `driver: bridge`, which becomes an overlay network"),

@@ -1,0 +1,254 @@
+"""init changes a value in every place or in none, and the lint repeats each of its warnings."""
+
+import json
+import re
+import shutil
+import subprocess
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import application_lint
+from tests.unit.test_application_project import plan
+from tests.unit.test_compose_cases import INIT, command
+from tests.unit.test_init_for_servers import DB, WEB, Site, compose
+from tests.unit.test_init_keeps_data import CASES, IMAGE
+
+BUILT = {"build": ".", "ports": ["3000:8000"]}
+
+
+def names(site, rule="secret-known"):
+    """Return the settings that a rule's findings name with a place."""
+    text = " ".join(one.problem for one in site.of_rule(rule))
+    return re.findall(r"([\w.]+) \([\w./]+:\d+", text)
+
+
+def test_a_default_in_the_compose_file_keeps_the_password_of_the_example(tmp_path):
+    site = Site(tmp_path, CASES / "random-password-mismatch")
+    web, db = (site.services()[name]["environment"] for name in ("web", "db"))
+    assert web["DB_PASSWORD"] == db["POSTGRES_PASSWORD"]
+    assert names(site) == ["DB_PASSWORD", "POSTGRES_PASSWORD"]
+
+
+# Each row has further lines of the example, keys of a service, files, and whether "walnut" stays.
+REPEATS = {
+    "another name": ("PG_PW=walnut", {}, {}, False),
+    "an issued name": ("S3_SECRET_KEY=walnut", {}, {}, False),
+    "a connection string": ('DSN="Host=db;Password=walnut;"', {}, {}, False),
+    "a user with that name": ("DB_USER=walnut", {"command": "psql -U walnut"}, {}, False),
+    "a variable": ("", {"command": "serve --requirepass ${DB_PASSWORD}"}, {}, False),
+    "an unknown place": ("LOGIN=root/walnut", {}, {}, True),
+    "a command": ("", {"command": ["serve", "--requirepass", "walnut"]}, {}, True),
+    "a health check": ("", {"healthcheck": {"test": "mysqladmin -pwalnut ping"}}, {}, True),
+    "a mounted file": ("", {"volumes": ["./a.sql:/a.sql"]}, {"a.sql": "PASSWORD 'walnut'"}, True),
+    "an existing env file": ("", {"env_file": "b.env"}, {"b.env": "PGPASSWORD=walnut"}, True),
+    "the code": ("", {"build": "."}, {"Dockerfile": IMAGE, "a.py": "pw = 'walnut'"}, True),
+}
+
+
+@pytest.mark.parametrize(("lines", "keys", "files", "stays"), REPEATS.values(), ids=REPEATS)
+def test_a_password_changes_in_every_place_or_in_none(tmp_path, lines, keys, files, stays):
+    services = compose(web={**WEB, "env_file": ".env"}, other={"image": "other", **keys})
+    example = f"DB_PASSWORD=walnut\n{lines}\n"
+    site = Site(tmp_path, {"compose.yml": services, ".env.example": example, **files})
+    new = site.services()["web"]["environment"]["DB_PASSWORD"]
+    assert (new == "walnut") == bool(names(site)) == stays
+    expected = example.replace("walnut", new).replace(f"USER={new}", "USER=walnut")
+    assert (tmp_path / ".env").read_text() == expected
+
+
+@pytest.mark.parametrize(
+    ("password", "url"), [("${POSTGRES_PASSWORD:-oak}", "oak"), ("${POSTGRES_PASSWORD}", "")]
+)
+def test_an_empty_password_agrees_with_its_url(tmp_path, password, url):
+    db = {**DB, "environment": {"POSTGRES_PASSWORD": password}}
+    files = {".env.example": f"POSTGRES_PASSWORD=\nURL=postgres://a:{url}@db"}
+    files["compose.yml"] = compose(["db"], web={**WEB, "env_file": ".env"}, db=db)
+    web, db = (body["environment"] for body in Site(tmp_path, files).services().values())
+    assert web["URL"] == f"postgres://a:{db['POSTGRES_PASSWORD']}@db" != "postgres://a:@db"
+
+
+def test_the_advice_names_the_url_that_repeats_a_password(tmp_path):
+    assert set(names(Site(tmp_path, CASES / "advice-half-pair"))) == {
+        "DATABASE_URL",
+        "POSTGRES_PASSWORD",
+    }
+
+
+def test_the_advice_names_a_command_and_no_place_that_follows_a_variable(tmp_path):
+    web = {**WEB, "environment": {"URL": "redis://:${REDIS_PASSWORD}@a"}, "env_file": ".env"}
+    other = {"image": "a", "command": "serve --requirepass changeme"}
+    files = {"compose.yml": compose(web=web, other=other), ".env": "REDIS_PASSWORD=changeme"}
+    assert names(Site(tmp_path, files)) == ["REDIS_PASSWORD", "other"]
+
+
+def test_published_secrets_are_named_and_not_printed(tmp_path):
+    site = Site(tmp_path, CASES / "known-secret-missed")
+    assert names(site) == ["JWT_SECRET", "SECRET_KEY", "ENCRYPTION_KEY", "SALT"]
+    assert not re.search("teapot|q7Lw|mysalt", str(site.findings()))
+
+
+def test_the_copy_in_the_vault_decides(tmp_path):
+    files = {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": "SECRET_KEY=changeme"}
+    site = Site(tmp_path, files)
+    paths, stored = [site.home / name for name in site.files], {tmp_path / "a": "SECRET_KEY=k7Qx"}
+    assert names(site) == ["SECRET_KEY"]
+    assert application_lint.check(paths, site.definition(), {}, stored) == []
+
+
+def test_an_env_file_is_published_once_git_tracks_it(tmp_path):
+    files = {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": "JWT_SECRET=k7Qx"}
+    site = Site(tmp_path, files)
+    assert names(site) == []
+    subprocess.run("git init -q && git add a", shell=True, cwd=tmp_path, check=True)
+    assert names(site) == ["JWT_SECRET"]
+
+
+@pytest.mark.parametrize(
+    ("line", "given", "is_named"),
+    [
+        ("SECRET_KEY = 'k7Qx'", {}, True),
+        ("KEY = os.environ.get('SECRET_KEY', 'k7Qx')", {}, True),
+        ("key = process.env.SECRET_KEY || 'k7Qx'", {}, True),
+        ("KEY = os.environ.get('SECRET_KEY', 'k7Qx')", {"SECRET_KEY": "${OWN}"}, False),
+        ("SECRET_KEY = os.environ['SECRET_KEY']", {}, False),
+    ],
+)
+def test_a_key_in_the_code_is_named_unless_a_variable_replaces_it(tmp_path, line, given, is_named):
+    files = {"Dockerfile": IMAGE, "settings.py": line, ".env": "OWN=m2Rz"}
+    site = Site(tmp_path, {"compose.yml": compose(web={**BUILT, "environment": given}), **files})
+    assert names(site) == ["SECRET_KEY"] * is_named
+
+
+def test_only_the_empty_secrets_that_an_application_needs_are_named(tmp_path):
+    needed = ["APP_KEY", "JWT_SECRET", "ENCRYPTION_KEY", "ADMIN_PASSWORD"]
+    others = ["SMTP_PASSWORD", "OPENAI_KEY", "GITHUB_ID", "GITHUB_SECRET", "SENTRY_TOKEN"]
+    web = {**WEB, "environment": dict.fromkeys(needed + others, "")}
+    assert names(Site(tmp_path, {"compose.yml": compose(web=web)}), "secret-empty") == needed
+
+
+def test_the_port_changes_with_the_host_and_the_scheme(tmp_path):
+    site = Site(tmp_path, CASES / "address-half-rewritten")
+    assert list(site.services()["web"]["environment"].values()) == ["https", "blog.test", "443"]
+    assert site.warnings() == []
+
+
+def test_an_address_under_an_unknown_name_is_named(tmp_path):
+    found = Site(tmp_path, CASES / "address-missed").of_rule("route-address")
+    assert [one.problem.split()[0] for one in found] == [
+        "SHOP_HOST__NAME",
+        "SHOP_HOST",
+        "SHOP_HTTPS",
+    ]
+
+
+def test_a_rewritten_address_changes_in_every_variable_and_is_named_elsewhere(tmp_path):
+    url = "http://localhost:8000"
+    values = dict.fromkeys(("APP_URL", "JWT_ISSUER", "MAIL_LINK", "INTERNAL_URL"), url)
+    web = {"image": "web", "ports": ["8000:8000"], "environment": values}
+    login = {
+        "image": "a",
+        "environment": {"CLIENTS": f"a={url}/b"},
+        "volumes": ["./a.json:/a.json"],
+    }
+    site = Site(tmp_path, {"compose.yml": compose(web=web, login=login), "a.json": json.dumps(url)})
+    assert list(site.services()["web"]["environment"].values()) == ["https://blog.test"] * 3 + [url]
+    assert [place for _rule, place in site.warnings()] == ["compose.yml:18", "a.json:1"]
+
+
+@pytest.mark.parametrize(
+    ("setting", "code", "advised"),
+    [
+        ("APP_ENV=dev", "APP_ENV: Literal['dev', 'prod']", ["prod"]),
+        ("ENV=dev", "if mode not in ('dev', 'live'): fail()", ["live"]),
+        ("APP_ENV=development", "", []),
+        ("NODE_ENV=dev", "", ["production"]),
+        ("ASPNETCORE_ENVIRONMENT=Development", "", ["Production"]),
+        ("DEBUG=TRUE", "", ["FALSE"]),
+    ],
+)
+def test_the_advice_names_only_a_value_that_the_project_has(tmp_path, setting, code, advised):
+    files = {"compose.yml": compose(web={**BUILT, "environment": [setting]}), "Dockerfile": IMAGE}
+    (found,) = Site(tmp_path, {**files, "a.py": code}).of_rule("route-development")
+    assert re.findall(r"=(\w+)", found.remedy) == advised
+
+
+def test_a_framework_is_named_until_it_trusts_the_edge(tmp_path):
+    site = Site(tmp_path, CASES / "proxy-scheme")
+    assert site.warnings() == [("route-scheme", "bootstrap/app.php")]
+    (tmp_path / "bootstrap/app.php").write_text(site.findings()[0].remedy)
+    assert site.warnings() == []
+
+
+@pytest.mark.parametrize(("server", "count"), [("gunicorn a", 0), ("daphne a", 1)])
+def test_django_needs_the_setting_unless_its_server_trusts_the_edge(tmp_path, server, count):
+    files = {"Dockerfile": IMAGE, "a/settings.py": "MIDDLEWARE = ['csrf.CsrfViewMiddleware']"}
+    site = Site(tmp_path, {"compose.yml": compose(web={**BUILT, "command": server}), **files})
+    assert len(site.of_rule("route-scheme")) == count
+
+
+@pytest.mark.parametrize("case", ["ambiguous-web", "console-public"])
+def test_tools_are_not_the_site_and_their_ports_are_closed(tmp_path, case):
+    site = Site(tmp_path, CASES / case)
+    published = [name for name, body in site.services().items() if body.get("ports")]
+    assert (site.target, published, site.warnings()) == ("web:8000", ["web"], [])
+
+
+@pytest.mark.parametrize(
+    ("keys", "is_open", "warns"),
+    [
+        ({"environment": ["AUTH_ENABLED=false"]}, False, False),
+        ({"environment": ["X_DISABLE_LOGIN=1"]}, False, False),
+        ({"environment": ["SMTP_AUTH=false"]}, True, True),
+        ({}, True, True),
+        ({"ports": ["2222:22"]}, True, False),
+    ],
+)
+def test_an_unknown_console_is_closed_or_named(tmp_path, keys, is_open, warns):
+    other = {"image": "maker/panel", "ports": ["81:81"], **keys}
+    site = Site(tmp_path, {"compose.yml": compose(web=WEB, other=other)})
+    assert (site.target, bool(site.services()["other"].get("ports"))) == ("web:8000", is_open)
+    assert site.warnings() == [("port-console", "service other")] * warns
+
+
+def test_a_message_about_the_chosen_file_names_the_others(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    files = {"compose.yml": compose(web=WEB), "compose.db.yml": compose(["db"], db=DB)}
+    assert "compose.db.yml" in plan(tmp_path, files).lines[1]
+    with pytest.raises(ValueError, match=r"compose\.db\.yml"):
+        plan(tmp_path, {"compose.yml": compose(web=WEB, api=WEB)})
+
+
+@pytest.mark.parametrize("name", [".env", ".env.example"])
+def test_files_with_cr_line_ends_are_read_by_line(tmp_path, name):
+    text = "# shop\rservices:\r  web:\r    image: a\r    ports: ['81:81']\r    env_file: .env\r"
+    site = Site(tmp_path, {"compose.yml": text, name: "# values\rA=1\rSITE_URL=a.example.com\r"})
+    assert site.services()["web"]["environment"] == {"A": "1", "SITE_URL": "a.example.com"}
+    assert site.warnings() == [("route-address", ".env:3")]
+
+
+def test_an_external_network_and_an_unread_dotenv_stay_in_the_lint(tmp_path):
+    document = {"services": {"web": {**WEB, "command": "${A:-b}", "networks": ["n"]}}}
+    document["networks"] = {"n": {"external": True}}
+    site = Site(tmp_path, {"docker/compose.yml": json.dumps(document), ".env": "A=1"})
+    assert [rule for rule, _place in site.warnings()] == ["network-external", "env-unread"]
+    assert site.plan.predicted == site.findings()
+
+
+@pytest.mark.extended
+def test_init_counts_its_warnings_and_the_lint_repeats_them_until_they_are_accepted(tmp_path):
+    folder = shutil.copytree(CASES / "warnings-vanish", tmp_path / "shop")
+
+    def warnings(*words):
+        done = command(folder, *words)
+        assert done.returncode == 0, done.stdout
+        (report,) = folder.glob("artifacts/**/lint*.json")
+        found = json.loads(report.read_text())
+        assert found["counts"]["warning"] == done.stdout.count("[WARNING]")
+        return [one["rule"] for one in found["findings"] if one["severity"] == "warning"]
+
+    assert (
+        warnings(*INIT, "root@server.invalid") == warnings("lint", "--offline") == ["secret-known"]
+    )
+    with (folder / "stacks/shop/definition.yml").open("a") as definition:
+        definition.write("    ignore: {secret-known: a demo}\n")
+    assert warnings("lint", "--offline") == []
