@@ -100,6 +100,7 @@ def _spellings(value: str) -> Iterator[str]:
 
 
 def _assigned(text: str, name: str, written: str, kind: Format) -> str:
+    text = dotenv.with_line_feeds(text) if kind is Format.DOTENV else text
     found = [one for one in entries(text, kind) if one.name == name]
     for entry in reversed(found):
         start, end = entry.span
@@ -115,6 +116,7 @@ def _assigned(text: str, name: str, written: str, kind: Format) -> str:
 
 def without(text: str, name: str, kind: Format) -> str:
     """Return the text without a variable's lines. Raises ValueError."""
+    text = dotenv.with_line_feeds(text) if kind is Format.DOTENV else text
     for entry in reversed([one for one in entries(text, kind) if one.name == name]):
         before, after = text[: entry.start].rstrip(" \t"), text[entry.span[1] :]
         # A quoted value may have another entry on its line.

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import application_lint
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import application_lint, env_text
 from tests.unit.test_application_project import plan
 from tests.unit.test_compose_cases import INIT, command
 from tests.unit.test_init_for_servers import DB, WEB, Site, compose
@@ -224,6 +224,12 @@ def test_files_with_cr_line_ends_are_read_by_line(tmp_path, name):
     site = Site(tmp_path, {"compose.yml": text, name: "# values\rA=1\rSITE_URL=a.example.com\r"})
     assert site.services()["web"]["environment"] == {"A": "1", "SITE_URL": "a.example.com"}
     assert site.warnings() == [("route-address", ".env:3")]
+
+
+def test_an_edit_of_a_file_with_cr_line_ends_keeps_the_other_lines():
+    text, kind = "A=1\r# note\rB=\rC=3\r", env_text.Format.DOTENV
+    assert env_text.without(text, "A", kind) == "# note\nB=\nC=3\n"
+    assert env_text.with_value(text, "B", "2", [kind]) == "A=1\n# note\nB=2\nC=3\n"
 
 
 def test_an_external_network_and_an_unread_dotenv_stay_in_the_lint(tmp_path):
