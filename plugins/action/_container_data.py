@@ -46,7 +46,7 @@ def is_selected(task: Task, args: Mapping[str, Any], facts: Mapping[str, Any]) -
     service = services_of(facts, task.stack).get(task.service, {})
     secrets = {objects.short_name(task.stack, name) for name in service.get("secrets", ())}
     names = {task.writes.service, *([task.service] if args["stack"] else [])}
-    offered = {"services": names, "secrets": secrets, "nodes": {task.node}}
+    offered = {"services": names, "secrets": set(filter(None, secrets)), "nodes": {task.node}}
     return (
         args["stack"] in (None, task.stack)
         and all(args[key] is None or has & set(args[key]) for key, has in offered.items())

@@ -90,7 +90,7 @@ class ContainerData:
         printing.say(display, list(map(str, checks.unfinished(tasks))))
         if not found:
             return {}
-        result = {RESULT: [one.to_json() for one in found]}
+        result: dict[str, Any] = {RESULT: [one.to_json() for one in found]}
         errors = [one.finding for one in found if one.finding.level == Level.ERROR]
         for one in found:
             if one.finding not in errors:

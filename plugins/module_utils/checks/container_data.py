@@ -77,7 +77,7 @@ class Loss:
 
 def services_of(facts: Mapping[str, Api], stack: str) -> Api:
     """Return what the first responding manager knows of a stack's services, by short name."""
-    stacks = next((one["stacks"] for one in facts.values() if one.get("stacks")), {})
+    stacks: Api = next((one["stacks"] for one in facts.values() if one.get("stacks")), {})
     return dict(stacks.get(stack, {}).get("services", {}))
 
 
