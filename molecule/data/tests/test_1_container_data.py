@@ -1,5 +1,6 @@
 """No command loses the SQLite database and the uploads that Django keeps in its container."""
 
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -77,7 +78,8 @@ def test_keep_saves_a_database_among_the_sources_and_leaves_the_task(notes):
 
 
 def test_keep_loses_no_acknowledged_write(notes):
-    notes.edit(SETTINGS, "BASE_DIR / 'db.sqlite3'", "'/data/db.sqlite3'")
+    text = (notes.folder / SETTINGS).read_text()
+    notes.write(SETTINGS, re.sub(r"BASE_DIR / .db\.sqlite3.", '"/data/db.sqlite3"', text))
     words = ("volume", "keep", "--to-folder", "/data")
     assert notes.change_nothing(*words, "--dry-run").changed
     before, deadline = len(notes.acknowledged()), time.monotonic() + 900
