@@ -137,7 +137,6 @@ commands:
     stops: the volume's services stop while its data is replaced
   volume_keep.yml:
     name: volume keep
-    optional: [path]
     explains: {service: the service; by default the only one with such data, tag: the version with the changed path}
   teardown.yml: {optional: [stack], asks: true}
   maintenance.yml:

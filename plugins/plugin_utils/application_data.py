@@ -112,7 +112,7 @@ def _described(mounted: Mounted, used: Used) -> tuple[str, str]:
     if used.use == Use.SHARED:
         names = " and ".join(sorted([name, *(one.name for one in mounted.others)]))
         return f"{names} no longer share it {gone}", f"{remedy} Or build it in the Dockerfile."
-    keep = f"monsterstack volume keep FOLDER --service {shlex.quote(name)}"
+    keep = f"monsterstack volume keep --path FOLDER --service {shlex.quote(name)}"
     remedy += f" If the stack runs already, '{keep}' adds that volume with the data."
     what = "this database" if used.use == Use.DATABASE else "what it writes there"
     verb = "loses" if used.is_certain else "may lose"
@@ -145,6 +145,6 @@ def check_databases(application: Application) -> Iterator[Finding]:
             text = f"the database {name} has no volume, so each new task may start empty"
             remedy = (
                 "Mount a named volume at its data folder. If it runs already, use 'monsterstack "
-                f"volume keep FOLDER --service {shlex.quote(name)}'."
+                f"volume keep --path FOLDER --service {shlex.quote(name)}'."
             )
             yield warning(where, text, remedy, rule)

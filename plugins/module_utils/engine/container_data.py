@@ -100,7 +100,7 @@ def remedy(task: TaskWrites, found: Written, as_playbook: bool = False) -> str:
     """Return how to declare the data disposable, and how to keep it."""
     service = task.service.removeprefix(f"{task.stack}_")
     path = shlex.quote(found.path if found.among_sources else found.folder)
-    command = f"monsterstack volume keep {path} --service {service} --stack {task.stack}"
+    command = f"monsterstack volume keep --path {path} --service {service} --stack {task.stack}"
     if as_playbook:
         command = "ansible-playbook playbooks/volume_keep.yml"
         command += f" -e stack={task.stack} -e service={service}"
