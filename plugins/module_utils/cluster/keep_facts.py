@@ -44,7 +44,7 @@ class _Container:
                 for entry in sorted(entries, key=lambda one: one.name):
                     status, path = entry.stat(follow_symlinks=False), f"{found.folder}/{entry.name}"
                     is_new = entry.is_file(follow_symlinks=False) and status.st_mtime >= created
-                    if is_new and not THROWAWAY.fullmatch(entry.name):
+                    if is_new and status.st_size and not THROWAWAY.fullmatch(entry.name):
                         yield Item(f"/{path.lstrip('/')}", 1, status.st_size, is_loose=True)
 
     def named(self, path: str) -> Iterator[Item]:

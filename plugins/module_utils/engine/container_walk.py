@@ -167,7 +167,8 @@ class Walk:
             is_read = status.st_size and (reads_all or status.st_size % 512 == 0)
             if is_read and self._note_database(path, file, changed, status.st_size):
                 continue
-            if changed and not is_temporary and not THROWAWAY.fullmatch(name):
+            # `docker cp` leaves an empty file below each mounted one, such as /etc/hosts.
+            if changed and status.st_size and not (is_temporary or THROWAWAY.fullmatch(name)):
                 self._count(folder, name, changed, status.st_size)
 
     def _changed(self, folder: str, name: str, status: os.stat_result) -> float:

@@ -123,6 +123,11 @@ def test_a_database_is_recognised_by_its_content(web, file, head, path, kind):
     assert web.found() == {path: kind}
 
 
+def test_the_empty_files_that_docker_cp_leaves_get_no_finding(web):
+    web.write("/etc/hosts", LATER, b"")
+    assert web.found() == {}
+
+
 def test_a_database_folder_counts_all_its_files_once(web):
     web.becomes_healthy(20)
     web.write("/data/level/CURRENT", 5, b"MANIFEST-000004\n")
