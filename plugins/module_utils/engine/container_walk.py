@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import heapq
 import os
 import posixpath
 import re
@@ -80,19 +81,21 @@ class Walk:
         # The databases by path, each with its format and the time of its last change.
         self.databases: dict[str, tuple[database_headers.Format, float, int]] = {}
         self.temporary: set[str] = set()
+        # The folders to read: temporary ones last, and the others by a rank that grows with their
+        # depth and their elder siblings. So a wide tree of uploads does not hide its neighbour.
+        self._folders: list[tuple[bool, int, str]] = []
         self.entries, self.steps, self.complete = 0, 0, True
         self.lower_with = cache(self._lower_with)
         self.image_names = cache(self._image_names)
         self.folder_for = cache(self._folder_for)
 
     def run(self) -> None:
-        folders, temporary = deque[str](), deque[str]()
-        self._queue(self.top, folders, temporary)
-        rest: deque[tuple[str, list[str]]] = deque()
-        while (folders or rest or temporary) and self._has_time():
-            if folders or not rest:
-                folder = (folders or temporary).popleft()
-                names = self._list(folder, folders, temporary)
+        folders, rest = self._folders, deque[tuple[str, list[str]]]()
+        self._queue(self.top, 1)
+        while (folders or rest) and self._has_time():
+            if not rest or (folders and not folders[0][0]):
+                _is_temporary, rank, folder = heapq.heappop(folders)
+                names = self._list(folder, rank)
                 likely = list(filter(database_headers.LIKELY_NAME.search, names))
                 known = set(likely)
                 others = [name for name in names if name not in known]
@@ -104,7 +107,7 @@ class Walk:
                 self._inspect(folder, names[-1000:], False)
                 del names[-1000:]
                 rest += [(folder, names)] if names else []
-        self.complete = self.complete and not (folders or rest)
+        self.complete = self.complete and not rest and all(one[0] for one in folders)
 
     def _has_time(self) -> bool:
         has_room = self.steps < MOST_ENTRIES and len(self.tallies) < MOST_FOLDERS
@@ -113,17 +116,17 @@ class Walk:
     def _on_host(self, path: str) -> str:
         return self.layers.upper + path[len(self.top) :]
 
-    def _queue(self, path: str, folders: deque[str], temporary: deque[str]) -> None:
+    def _queue(self, path: str, rank: int) -> None:
         above, _slash, name = path.rpartition("/")
         if CACHES.fullmatch(name) or is_under(path, self.disposable):
             return
         if above in self.temporary or TEMPORARY.fullmatch(path):
             self.temporary.add(path)
-        (temporary if path in self.temporary else folders).append(path)
+        heapq.heappush(self._folders, (path in self.temporary, rank, path))
 
-    def _list(self, folder: str, folders: deque[str], temporary: deque[str]) -> list[str]:
+    def _list(self, folder: str, rank: int) -> list[str]:
         """Queue a folder's subfolders, and return the names of its regular files."""
-        names = []
+        names: list[str] = []
         self.steps += 1
         try:
             entries = os.scandir(self._on_host(folder))
@@ -145,7 +148,7 @@ class Walk:
                 elif entry.is_dir(follow_symlinks=False):
                     path = f"{folder}/{entry.name}"
                     if path not in self.mounts:
-                        self._queue(path, folders, temporary)
+                        self._queue(path, rank * (number - len(names)) + 1)
         return names
 
     def _inspect(self, folder: str, names: Sequence[str], reads_all: bool) -> None:

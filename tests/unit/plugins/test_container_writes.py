@@ -275,9 +275,10 @@ def test_links_and_pipes_are_not_followed_and_odd_names_are_printable(web, tmp_p
     assert web.found() == {"/app/a??/x": 1}
 
 
-def test_a_scan_without_time_still_finds_a_database_beside_a_large_folder(web):
+@pytest.mark.parametrize("name", ["{}", "{}/a"], ids=["files", "folders"])
+def test_a_scan_without_time_still_finds_a_database_beside_a_large_folder(web, name):
     for number in range(1200):
-        web.write(f"/app/media/{number}", LATER)
+        web.write(f"/app/media/{name.format(number)}", LATER)
     web.write("/app/var/data/shop", LATER, SQLITE)
     task = web.scan(seconds=0)
     assert not task.complete
