@@ -64,7 +64,8 @@ class Node:
                 self.send_response(404 if answer is None else 200)
                 self.send_header("Content-Type", "text/plain" if raw else "application/json")
                 self.end_headers()
-                self.wfile.write(answer if raw else json.dumps(answer).encode())
+                if answer is not None:  # the client closes the connection after a 404
+                    self.wfile.write(answer if raw else json.dumps(answer).encode())
 
             do_POST = do_DELETE = do_GET  # noqa: N815
 

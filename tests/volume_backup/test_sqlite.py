@@ -44,6 +44,7 @@ os._exit(0)
 """
 MODES = {
     "WAL": ("WAL", ""),
+    "WAL with many checkpoints": ("WAL", "PRAGMA wal_autocheckpoint = 8"),
     "WAL with short connections": ("WAL", "-- reconnect"),
     "WAL with an exclusive lock": ("WAL", "PRAGMA locking_mode = EXCLUSIVE"),
     "a rollback journal": ("DELETE", ""),

@@ -115,18 +115,32 @@ def _copy_locked(database: Path, copy: Path) -> None:
                 if "locked" not in str(error) or time.monotonic() > end:
                     raise
                 time.sleep(0.001)  # SQLite's own pauses miss the gaps of a busy writer
-        if not os.path.exists(f"{database}-wal"):
-            _copy_file(str(database), str(copy))  # the quickest way, for the waiting writers
-            return
-        with _connect(copy, "rwc") as target:
-            target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
-            source.backup(target)
+        # SQLite's backup function is slower, which waiting writers would notice.
+        _copy_file(str(database), str(copy))
+        # Meanwhile a checkpoint can write only pages that stay in the WAL. A WAL whose pages were
+        # all in the database can start anew, once.
+        for _try in range(3):
+            Path(f"{copy}-wal").unlink(missing_ok=True)
+            if header := _wal_header(database):
+                _copy_file(f"{database}-wal", f"{copy}-wal")
+            if header == _wal_header(database):
+                return
+        raise sqlite3.OperationalError("its WAL starts anew all the time")
+
+
+def _wal_header(database: Path) -> bytes:
+    """A WAL only grows until it gets a new header."""
+    try:
+        return _header(f"{database}-wal")[:32]
+    except FileNotFoundError:
+        return b""
 
 
 def _base(database: Path) -> tuple[State, bytes]:
-    """Return what must not change during a copy. A WAL only grows until it gets a new header."""
+    """Return what must not change during a copy without a lock."""
     files = state(database)
-    return files, _header(f"{database}-wal")[:32] if files.pop("-wal", None) else b""
+    files.pop("-wal", None)
+    return files, _wal_header(database)
 
 
 def _copy_still(database: Path, copy: Path) -> bool:
@@ -160,6 +174,7 @@ def copy_of(database: Path, copy: Path, is_remote: bool) -> bool:
             is_open = os.path.exists(f"{database}-shm") and not is_remote
             if not _copy(database, copy, is_open or _header(database)[WAL_FLAG] == b"\1"):
                 continue
+            settle(copy)
             os.chown(copy, owner.st_uid, owner.st_gid, follow_symlinks=False)
             shutil.copystat(database, copy, follow_symlinks=False)
             return True
@@ -176,10 +191,8 @@ def _copy(database: Path, copy: Path, can_lock: bool) -> bool:
         with contextlib.suppress(sqlite3.Error):
             _copy_locked(database, copy)
             return True
-        copy.unlink(missing_ok=True)
-    if copied := _copy_still(database, copy):
-        settle(copy)
-    return copied
+        Path(f"{copy}-wal").unlink(missing_ok=True)
+    return _copy_still(database, copy)
 
 
 def settle(database: Path) -> None:
@@ -187,6 +200,8 @@ def settle(database: Path) -> None:
     if state(database).keys() - {""}:
         with _connect(database, "rw") as connection:
             connection.execute("PRAGMA schema_version").fetchall()
+            with contextlib.suppress(sqlite3.Error):  # this needs a schema that it can read
+                connection.execute("PRAGMA synchronous = OFF")
     # SQLite removes a WAL once it has applied it. A journal that remains now is not a hot one.
     if "-wal" in state(database):
         raise sqlite3.OperationalError("its WAL cannot be applied")
