@@ -82,8 +82,9 @@ class Loader:
         login = dialect.load_login(variables)
         self._start(options, variables, pipe)
         self._wait(dialect.READY, login)
-        if dialect is postgres:
-            script, upgrade = postgres.script(dump, manifest.accounts), []
+        upgrade: list[str] = []
+        if server.program == POSTGRES:
+            script = postgres.script(dump, manifest.accounts)
         else:
             version = output_of(LOADER, mysql.VERSION, login)
             script = mysql.script(dump, version, self.passwords)
