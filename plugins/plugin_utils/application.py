@@ -36,7 +36,10 @@ def read(
 
 
 def _own_site(application: Application, targets: set[Target]) -> set[Target]:
-    """Return the targets that are named like a site, if the others run other makers' images."""
+    """Return the targets that are named like a site, unless another may be the site.
+
+    Another maker's image and a further program of the site's own build are not.
+    """
 
     def maker(target: Target) -> str:
         service = application.services[target.service]
@@ -44,9 +47,11 @@ def _own_site(application: Application, targets: set[Target]) -> set[Target]:
 
     sites = {one for one in targets if one.service in ("web", "app", "site", "www")}
     makers = {".", *map(maker, sites)}
+    builds = {application.services[one.service].dockerfile for one in sites} - {None}
     has_rival = any(
         maker(one) in makers or PROXIES.fullmatch(application.services[one.service].program)
         for one in targets - sites
+        if application.services[one.service].dockerfile not in builds
     )
     return set() if has_rival else sites
 

@@ -130,6 +130,7 @@ class Application:
         if self.project.findings:
             raise ValueError("\n".join(map(str, self.project.findings)))
         self._written: dict[str, Any] = {}
+        self._trees: dict[str, stack_yaml.Node | None] = {}
         self._patterns: dict[Path, Sequence[str]] = {}
         self.document = self._merged()
         active = set(profiles or self.values.get("COMPOSE_PROFILES", "").replace(",", " ").split())
@@ -232,7 +233,9 @@ class Application:
     def _nodes(self, *keys: str) -> Iterator[tuple[str, stack_yaml.Node]]:
         """Yield each file's node at a path, the file that wins first. A list has NAME=VALUE."""
         for path in dict.fromkeys([*reversed(self.project.documents), *self.project.texts]):
-            node = stack_yaml.parse(self.project.texts[path])
+            if path not in self._trees:
+                self._trees[path] = stack_yaml.parse(self.project.texts[path])
+            node = self._trees[path]
             for key in keys:
                 inner = node.value if node else {}
                 if isinstance(inner, list):

@@ -102,7 +102,11 @@ def holders(application: Application, secret: str, in_code: bool = False) -> lis
                 found.append(Holder(f"the {key} of {service.name}", place, str(written)))
         texts = dict(mounted_texts(application, service))
         if in_code and service.context and service.dockerfile:
-            texts |= Sources(service.context).texts
+            # A variable that the service gets replaces its default in the code.
+            given = "|".join(map(re.escape, service.environment)) or "(?!)"
+            default = re.compile(rf"(?i:env)\w*(?:\.\w+)?\W{{1,3}}(?:{given})\b.*")
+            code = Sources(service.context).texts.items()
+            texts |= {file: default.sub("", text) for file, text in code if secret in text}
             texts[service.dockerfile] = application.text(service.dockerfile)
         found += [
             Holder(file.name, place_in(file, text, match.end()))
@@ -157,7 +161,9 @@ class _Known:
 def _secrets_of(service: Service) -> Iterator[tuple[str, str]]:
     for name, text in service.environment.items():
         # A placeholder for another party's secret only leaves a feature off.
-        is_unused = re.search("SMTP|MAIL|STRIPE|CAPTCHA", name) and _PLACEHOLDER.fullmatch(text)
+        is_unused = re.search("SMTP|MAIL|STRIPE|CAPTCHA", name) and (
+            _PLACEHOLDER.fullmatch(text) or re.search("(?i)password|secret|key", text)
+        )
         is_secret = SECRET.fullmatch(name) and not text.startswith(("/", "./")) and not is_unused
         for secret in _IN_URL.findall(text) or ([text] if is_secret else []):
             yield from [] if secret.lower() in OFF else [(name, secret)]

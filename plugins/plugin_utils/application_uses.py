@@ -94,6 +94,7 @@ class Mounted:
         self.application, self.service, self.sources = application, service, sources
         self.top, self.target = sources.folder, posixpath.normpath(mount.target)
         self.others = others
+        self._in_image: dict[Path, bool] = {}
         self.working = posixpath.normpath(service.body.get("working_dir") or service.built.folder)
         self.recipe = application.text(service.dockerfile) if service.dockerfile else ""
         self.steps = " ".join(
@@ -292,9 +293,10 @@ class Mounted:
 
     def building(self, service: Service) -> str:
         """Return a service's commands if they build files for others, or else ""."""
+        if service.ports or service.body.get("expose"):
+            return ""
         text = " ".join(line for _place, line in commands_of(self.application, service))
-        is_server = service.ports or service.body.get("expose")
-        return text if _BUILDS.search(text) and not is_server else ""
+        return text if _BUILDS.search(text) else ""
 
     def _is_named(self, path: Path) -> bool:
         words = " ".join([self.service.command, *self.service.environment.values()])
@@ -306,7 +308,11 @@ class Mounted:
         return path.name in self.steps or path.name.startswith(("static", "assets", "public"))
 
     def _is_in_image(self, path: Path) -> bool:
-        name = self._in_context(path)
+        if path not in self._in_image:
+            self._in_image[path] = self._is_copied(self._in_context(path))
+        return self._in_image[path]
+
+    def _is_copied(self, name: str) -> bool:
         is_copied = any(
             one == "." or is_within(name, one) or is_within(one, name) or fnmatch(name, f"{one}*")
             for one in self.service.built.sources

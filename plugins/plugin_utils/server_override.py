@@ -271,7 +271,8 @@ class _Planner:
             for one in ("requirements.txt", "pyproject.toml")
             if service.context
         ]
-        texts = " ".join([service.command, *map(self.application.text, files)])
+        commands = application_development.commands_of(self.application, service)
+        texts = " ".join([*(line for _place, line in commands), *map(self.application.text, files)])
         is_python = re.search(r"gunicorn|uvicorn|fastapi run", texts)
         if is_python and service.name in self.front and name not in service.environment:
             reason = f"{name} lets Gunicorn and Uvicorn trust the edge's X-Forwarded-Proto."

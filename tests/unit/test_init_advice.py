@@ -36,6 +36,12 @@ REPEATS = {
     "a connection string": ('DSN="Host=db;Password=walnut;"', {}, {}, False),
     "a user with that name": ("DB_USER=walnut", {"command": "psql -U walnut"}, {}, False),
     "a variable": ("", {"command": "serve --requirepass ${DB_PASSWORD}"}, {}, False),
+    "a replaced default": (
+        "",
+        {"build": ".", "env_file": ".env"},
+        {"Dockerfile": IMAGE, "a.py": "os.getenv('DB_PASSWORD', 'walnut')"},
+        False,
+    ),
     "an unknown place": ("LOGIN=root/walnut", {}, {}, True),
     "a command": ("", {"command": ["serve", "--requirepass", "walnut"]}, {}, True),
     "a health check": ("", {"healthcheck": {"test": "mysqladmin -pwalnut ping"}}, {}, True),
@@ -179,9 +185,12 @@ def test_a_framework_is_named_until_it_trusts_the_edge(tmp_path):
     assert site.warnings() == []
 
 
-@pytest.mark.parametrize(("server", "count"), [("gunicorn a", 0), ("daphne a", 1)])
+@pytest.mark.parametrize(
+    ("server", "count"), [("gunicorn a", 0), ("./start.sh", 0), ("daphne a", 1)]
+)
 def test_django_needs_the_setting_unless_its_server_trusts_the_edge(tmp_path, server, count):
     files = {"Dockerfile": IMAGE, "a/settings.py": "MIDDLEWARE = ['csrf.CsrfViewMiddleware']"}
+    files["start.sh"] = "#!/bin/sh\nexec gunicorn a"
     site = Site(tmp_path, {"compose.yml": compose(web={**BUILT, "command": server}), **files})
     assert len(site.of_rule("route-scheme")) == count
 
@@ -208,6 +217,11 @@ def test_an_unknown_console_is_closed_or_named(tmp_path, keys, is_open, warns):
     site = Site(tmp_path, {"compose.yml": compose(web=WEB, other=other)})
     assert (site.target, bool(site.services()["other"].get("ports"))) == ("web:8000", is_open)
     assert site.warnings() == [("port-console", "service other")] * warns
+
+
+def test_web_is_the_site_beside_a_further_program_of_its_build(tmp_path):
+    services = compose(web=BUILT, cable={"build": ".", "ports": ["81:81"]})
+    assert Site(tmp_path, {"compose.yml": services, "Dockerfile": IMAGE}).target == "web:8000"
 
 
 def test_a_message_about_the_chosen_file_names_the_others(tmp_path, monkeypatch):
