@@ -88,7 +88,7 @@ def test_keep_loses_no_acknowledged_write(notes):
         while not keeping.done() and time.monotonic() < deadline:
             with suppress(OSError, HTTPException):
                 notes.store()
-            time.sleep(0.5)
+            time.sleep(2)
     keeping.result()
     notes.commit("Keep the data")
     assert len(notes.acknowledged()) > before + 10
