@@ -8,7 +8,7 @@ service gets a constraint that no node meets. The next release replaces the whol
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..model import stopped
@@ -32,6 +32,15 @@ def halted(spec: Api) -> dict[str, Any]:
     at_once = {"Parallelism": 0, "Order": "stop-first", "FailureAction": "continue"}
     rules = [*stopped.constraints(spec), CONSTRAINT]
     return stopped.constrained({**spec, "UpdateConfig": at_once}, rules)
+
+
+def due_before(kept: Api, steps: Sequence[Api]) -> int:
+    """Return the number of the step that the stop and the copy precede, or 0 without a copy.
+
+    The site runs for as long as no step needs the data. The deployment follows the last step.
+    """
+    needing = (one for one in steps if one["job"] or {*one["services"]} & {*kept["services"]})
+    return next((one["number"] for one in needing), len(steps) + 1) if kept else 0
 
 
 def rejections(

@@ -82,6 +82,7 @@ class Prepare:
     restore_point: int  # this release's number if it may change them, else 0
     holds: dict[str, Any]  # each service's Hold while a node is down
     move: Move | None = None
+    keeps_before: int = 0  # see halt.due_before
 
 
 @dataclass(frozen=True)
@@ -227,6 +228,7 @@ class _Phases:
             restore_point=(last.number or 0) + 1 if migrates else 0,
             holds={name: asdict(hold) for name, hold in self.holds.items()},
             move=self.move,
+            keeps_before=halt.due_before(config.kept, steps) if self.deploys else 0,
         )
 
     def step(self, number: int, step: dict[str, Any]) -> dict[str, Any]:

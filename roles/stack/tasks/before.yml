@@ -1,6 +1,10 @@
 ---
 # One step before the services change: a job, services that others wait for, or new services beside a global
 # one that changes. Nobody may start a job again by accident, so it is removed when it has ended.
+- name: Before | Copy the data of containers into volumes
+  ansible.builtin.include_tasks: keep_data.yml
+  when: stack_plan.work.prepare.keeps_before == __stack_step.number
+
 # An interrupted run may have left the job, or it was a service so far, which Swarm cannot turn into a job.
 - name: Before | Remove the previous job once it has ended
   monsterstack.swarm.job_absent:

@@ -51,17 +51,16 @@
     holds: "{{ stack_plan.work.prepare.holds }}"
   when: stack_plan.work.prepare.holds | length > 0
 
-# Before the jobs, because a migration needs the data.
-- name: Prepare | Copy the data of containers into volumes
-  ansible.builtin.include_tasks: keep_data.yml
-  when: stack_plan.work.deploys and stack_plan.request.config.kept is truthy
-
 - name: Prepare | Run the jobs
   ansible.builtin.include_tasks: before.yml
   loop: "{{ stack_plan.work.prepare.steps }}"
   loop_control:
     loop_var: __stack_step
     label: "{{ __stack_step.services | join(', ') }}"
+
+- name: Prepare | Copy the data of containers into volumes
+  ansible.builtin.include_tasks: keep_data.yml
+  when: stack_plan.work.prepare.keeps_before > stack_plan.work.prepare.steps | length
 
 - name: Prepare | Write the stack file
   monsterstack.swarm._release_plan:

@@ -170,6 +170,24 @@ def test_no_release_starts_a_service_without_its_data(kept, running, change, is_
     assert bool(halt.rejections(config, {"web": running}, {"web": change})) == is_rejected
 
 
+@pytest.mark.parametrize(
+    ("kept", "names", "number"),
+    [
+        ({}, ["migrate"], 0),
+        (MOVE, [], 1),
+        (MOVE, ["relay"], 2),
+        (MOVE, ["relay", "migrate"], 2),
+        (MOVE, ["web", "migrate"], 1),
+    ],
+)
+def test_the_site_stops_only_when_a_step_needs_the_data(kept, names, number):
+    steps = [
+        {"number": count, "services": [name], "job": name == "migrate"}
+        for count, name in enumerate(names, 1)
+    ]
+    assert halt.due_before(kept, steps) == number
+
+
 class Engine:
     """One container, whose files are in a folder, and the volumes of its node."""
 
