@@ -30,7 +30,7 @@ from ..module_utils.model.definition import FILE
 from ..module_utils.model.findings import Finding, notice
 from ..module_utils.model.run import flag
 from ..module_utils.model.stack_definition import Definition
-from . import _compat, plain_stacks, postgres, stack_inputs
+from . import _compat, plain_stacks, postgres, recoveries, stack_inputs
 from .backup_setup import FOR_POSTGRES
 from .context import Context
 from .projects import Projects
@@ -113,6 +113,10 @@ class Protections:
         context, values, part = self._context, self._values, protection.part
         operation = values.get("survey_operation")
         releases = flag(values, "survey_release") and selects("stack", (), values)
+        if protection.setting == "volume_backup_read_only":
+            record = recoveries.swarm_of(context).record
+            if record and record.only_reads:
+                return False  # the recovery has set it, and no checkout can change it
         if part in BUNDLED:
             stack = context.stacks.get(part)
             if not (releases and stack) or stack["unread"]:
