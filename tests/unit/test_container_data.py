@@ -21,7 +21,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.compari
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import container_data, printing
-from tests.unit.playing import ansible_playbook
+from tests.unit.playing import PROJECT, ansible_playbook
 
 DATABASE = Written("/app/db", "/app", 1, 4096, "SQLite", among_sources=True)
 UPLOADS = Written("/app/media", "/app/media", 30, 1_200_000)
@@ -224,28 +224,68 @@ def test_the_options_select_the_tasks(run, options, selected):
     assert is_selected(data.tasks[0], args, data.facts) == selected
 
 
-def test_a_drain_is_rejected_by_the_definition_of_a_stack_that_the_run_is_not_about(tmp_path):
+ACTION = "monsterstack.swarm._container_data"
+SHOP = {"__stack": "shop", "stack_name": "shop"}
+DRAINED = {"specs": [{"hostname": "w1", "availability": "drain"}]}
+PLAN = {"survey_plan": {"exists": True}, "__managers": ["m1"]}
+# A file with the task, the variables that it reads, and the level of the database's finding.
+COMMANDS = [
+    ("playbooks/restart.yml", SHOP, "error"),
+    ("playbooks/restart.yml", {**SHOP, "service": "cache"}, None),
+    ("playbooks/stop.yml", {**SHOP, "__run": {"services": []}}, "error"),
+    ("playbooks/teardown.yml", {"__stack": "blog"}, None),
+    ("playbooks/teardown.yml", {"__stack": "blog", "swarm": "true"}, "error"),
+    ("playbooks/node_remove.yml", {"__run": {"named_nodes": ["w1"]}}, "error"),
+    ("playbooks/rotate_secrets.yml", {**SHOP, "__inputs": {"renewable": ["key"]}}, "error"),
+    ("playbooks/in_turn.yml", {}, "error"),
+    ("playbooks/site.yml", {**PLAN, "__cluster": DRAINED}, "error"),
+    ("playbooks/site.yml", {**PLAN, "__cluster": {"specs": []}}, None),
+    ("playbooks/tasks/volumes_replace.yml", {"__plan": {"stop": ["shop_web"]}}, "error"),
+    ("roles/archive/tasks/make.yml", {"archive_plan": {"copied_from": "w1"}}, "error"),
+    ("roles/archive/tasks/make.yml", {"archive_plan": {"copied_from": ""}}, None),
+    (
+        "roles/stack/tasks/move.yml",
+        {**SHOP, "__stack_move": {"services": ["web"], "needed": True}},
+        "error",
+    ),
+    ("roles/stack/tasks/spread.yml", {**SHOP, "__stack_uneven": {"spread": ["web"]}}, "error"),
+    ("roles/stack/tasks/spread.yml", {**SHOP, "__stack_uneven": {"skipped": True}}, None),
+    # This one is last, because a run reports an accepted loss only once.
+    ("playbooks/teardown.yml", {**SHOP, "volumes": "true"}, "warning"),
+]
+
+
+def task_in(file):
+    entries = yaml.safe_load((PROJECT / file).read_text())
+    inner = [task for one in entries for key in ("pre_tasks", "tasks") for task in one.get(key, ())]
+    return next(task for task in [*entries, *inner] if ACTION in task)
+
+
+def test_each_command_applies_the_definition_of_the_stack_whose_task_it_ends(tmp_path):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "compose.yml").write_text("services: {web: {image: web}}")
-    (folder / "definition.yml").write_text(
-        yaml.safe_dump({"stack_definition": {"lint": NEW_PROJECT}})
-    )
+    definition = {"stack_definition": {"lint": NEW_PROJECT}}
+    (folder / "definition.yml").write_text(yaml.safe_dump(definition))
     known = json.loads(json.dumps(facts()))
     inventory = {
         group: {"hosts": {name: {"survey_host": known[name]}}}
-        for group, name in (("managers", "m1"), ("workers", "w1"))
+        for group, name in (("managers", "m1"), ("workers", "w1"), ("wants_turn", "w1"))
     }
     inventory["all"] = {"vars": {"stacks_dir": str(folder.parent), "stack": "monsterstack"}}
-    tasks = [{"monsterstack.swarm._container_data": {"nodes": ["w1"]}}]
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
-    (tmp_path / "play.yml").write_text(
-        yaml.safe_dump([{"hosts": "m1", "gather_facts": False, "tasks": tasks}])
-    )
+    tasks = [
+        {**task_in(file), "vars": variables, "register": f"run{number}", "ignore_errors": True}
+        for number, (file, variables, _level) in enumerate(COMMANDS)
+    ]
+    levels = [f"run{n}.container_data[0].level | default(none)" for n in range(len(tasks))]
+    tasks.append({"debug": {"msg": f"LEVELS {{{{ [{', '.join(levels)}] | join(',') }}}} END"}})
+    play = {"hosts": "m1", "gather_facts": False, "tasks": tasks}
+    (tmp_path / "hosts.yml").write_text(json.dumps(inventory))
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
     done = ansible_playbook("-i", "hosts.yml", "play.yml", cwd=tmp_path, timeout=300)
-    assert done.returncode == 2, done.stdout
-    assert "[container-database]" in done.stdout
-    assert "volume_keep" in done.stdout
+    expected = [str(level) for _file, _variables, level in COMMANDS]
+    assert done.stdout.split("LEVELS")[1].split()[0].split(",") == expected, done.stdout
+    assert f"ignored={expected.count('error')}" in done.stdout
 
 
 def test_result_json_has_the_findings(run):
