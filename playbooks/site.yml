@@ -278,7 +278,7 @@
     - name: Find what the backups leave out
       monsterstack.swarm._volume_backup:
         command: survey
-        take_over: "{{ data | default('') == 'lost' and node is not defined }}"  # not for node_replace.yml
+        take_over: "{{ data | default('') == 'lost' and not survey_replace | default(false) }}"  # not for node_replace.yml
         include: "{{ volume_backup_include | default([], true) }}"
         exclude: "{{ volume_backup_exclude | default([], true) }}"
       register: __surveyed

@@ -69,7 +69,7 @@ from ..module_utils.engine.client import (
 )
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
-from ..module_utils.model import mounts
+from ..module_utils.model import mounts, stopped
 from ..module_utils.model.api import Api
 from ..module_utils.model.task_presence import still_there
 from ..module_utils.release import halt
@@ -92,7 +92,7 @@ def find(engine: Engine, params: Api) -> dict[str, Any]:
         return found
     specs = {name: one["Spec"] for name, one in services_of(engine, stack).items()}
     mounted = {name: [one.name for one in mounts.of_spec(spec)] for name, spec in specs.items()}
-    halted = [name for name, spec in specs.items() if halt.is_halted(spec)]
+    halted = [name for name, spec in specs.items() if stopped.is_halted(spec)]
     history = swarm["Spec"]["Orchestration"].get("TaskHistoryRetentionLimit", 0)
     return {**found, "mounted": mounted, "halted": halted, "history": history}
 
@@ -111,7 +111,7 @@ def stop(engine: Engine, params: Api) -> bool:
     renewal = Renewal(engine, params["lock_owner"])
     if left := wait(running, time.monotonic() + STOP_SECONDS, renewal.keep):
         raise RejectedError(f"the tasks {left} still run after {STOP_SECONDS} s.")
-    return not all(halt.is_halted(one["Spec"]) for one in named)
+    return not all(stopped.is_halted(one["Spec"]) for one in named)
 
 
 def run(engine: Engine, params: Api, dry: bool) -> dict[str, Any]:

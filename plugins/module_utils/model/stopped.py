@@ -17,11 +17,17 @@ Spec = Mapping[str, Any]
 
 LABEL = "monsterstack.swarm.stopped"
 NOWHERE = "node.id == stopped"
+HALTED = "node.id == volume-keep"  # see release/halt.py
 
 
 def is_stopped(spec: Spec) -> bool:
     """Whether the service was stopped."""
     return LABEL in (spec.get("Labels") or {})
+
+
+def is_halted(spec: Spec) -> bool:
+    """Whether the service waits for a copy of its containers' data."""
+    return HALTED in constraints(spec)
 
 
 def can_stop(spec: Spec) -> bool:

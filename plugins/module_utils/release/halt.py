@@ -15,22 +15,17 @@ from ..model import stopped
 from ..model.api import Api
 from .config import StackConfig
 
-CONSTRAINT = "node.id == volume-keep"
 COMMAND = "ansible-playbook playbooks/volume_keep.yml"
 # These changes cannot tell an application where a file is.
 _OF_THE_VOLUME = ("volumes", "deploy")
 
 
-def is_halted(spec: Api) -> bool:
-    return CONSTRAINT in stopped.constraints(spec)
-
-
 def halted(spec: Api) -> dict[str, Any]:
     """Return a service's spec with which all its tasks end, and no new one starts."""
-    if is_halted(spec):
+    if stopped.is_halted(spec):
         return dict(spec)
     at_once = {"Parallelism": 0, "Order": "stop-first", "FailureAction": "continue"}
-    rules = [*stopped.constraints(spec), CONSTRAINT]
+    rules = [*stopped.constraints(spec), stopped.HALTED]
     return stopped.constrained({**spec, "UpdateConfig": at_once}, rules)
 
 

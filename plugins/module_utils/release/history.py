@@ -19,7 +19,6 @@ from ..model.ignored import IGNORED, MOVES
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..model.schedule import is_cronjob
-from . import halt
 from .stored import IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
@@ -106,7 +105,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
             ],
             **_data_of(spec),
         }
-        if halt.is_halted(spec):
+        if stopped.is_halted(spec):
             state[short_name(stack, spec["Name"])]["halted"] = True
         if services_replaced := replaced.replaced_in(spec.get("Labels") or {}):
             state[short_name(stack, spec["Name"])]["replaced"] = services_replaced

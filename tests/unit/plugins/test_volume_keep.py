@@ -147,7 +147,7 @@ def test_a_halted_service_ends_its_tasks_without_being_scaled():
     spec = {"TaskTemplate": {}, "Mode": {"Replicated": {"Replicas": 2}}}
     halted = halt.halted({**spec, "UpdateConfig": {"Order": "start-first"}})
     assert (halted["Mode"], halted["UpdateConfig"]["Order"]) == (spec["Mode"], "stop-first")
-    assert halt.is_halted(halted)
+    assert halted["TaskTemplate"]["Placement"]["Constraints"] == ["node.id == volume-keep"]
     assert halt.halted(halted) == halted
 
 
