@@ -137,6 +137,12 @@ class ActionModule(ControllerAction):
             f"git does not ignore {stored.key(path)}, so a commit shows its values."
             for path in committed
         ]
+        warnings += [
+            f"this clone had no {key}, so the new one has no other values. If another clone has "
+            "that file, undo this change, and run `monsterstack export-credentials` there first."
+            for key in change.texts
+            if not stored.is_file(values.files[key].path)
+        ]
         if vaulted:
             text = env_vault.with_texts(self._vault, stack, stored, vaulted)
             files, committed = {self._vault: text, **files}, [self._vault, *committed]

@@ -73,6 +73,14 @@ def test_the_disk_is_changed_until_the_vault_has_a_copy_and_then_follows_it(tmp_
 
 
 @pytest.mark.extended
+def test_a_clone_without_the_file_is_told_to_export_it_first(tmp_path):
+    project(tmp_path)
+    (tmp_path / ".env").unlink()
+    assert "Warning: this clone had no .env" in run(tmp_path, "env", "set", "API_KEY=a")
+    assert (tmp_path / ".env").stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.extended
 def test_an_invalid_edit_changes_nothing_and_is_kept(tmp_path):
     project(tmp_path)
     (runtime := tmp_path / "run").mkdir()

@@ -38,18 +38,22 @@ def succeed(folder, *words):
     return run
 
 
+def export(site):
+    site.write(".gitignore", f"{(site.folder / '.gitignore').read_text()}/.env\n")
+    site.succeed("export-credentials")
+
+
 def running_key(site, stack):
     container = f"$(docker ps -qlf name={stack}_web -f health=healthy -f health=none)"
     return site.node.run(f"docker exec {container} printenv SECRET_KEY").removesuffix("\n")
 
 
 def test_a_colleagues_clone_rotates_a_secret_in_production_and_in_staging(site, undo, tmp_path):
-    site.succeed("export-credentials")
+    export(site)
     site.succeed("add-staging", "staging.shop.test")
     undo(site.succeed, "teardown", STAGING, "--volumes", "--yes")
     site.succeed("deploy", "--stack", STAGING)
     assert running_key(site, STACK) == SECRET_KEY != running_key(site, STAGING)
-    site.write(".git/info/exclude", "/.env\n")
     git(site.folder, "init")
     git(site.folder, "add", "--all")
     git(site.folder, "commit", "--message", "Deploy the shop")
@@ -78,7 +82,7 @@ def test_a_colleagues_clone_rotates_a_secret_in_production_and_in_staging(site, 
 
 def test_a_release_in_a_terminal_takes_the_edited_file_when_its_user_says_so(site, monkeypatch):
     monkeypatch.setattr(terminals, "PATIENCE", 900)
-    site.succeed("export-credentials")
+    export(site)
     site.edit(".env", SECRET_KEY, "new-key-from-the-disk")
     with terminals.in_terminal(["deploy"], cwd=site.folder, env=VARIABLES) as terminal:
         terminal.expect(r"(?s)SECRET_KEY.*/disk:")
