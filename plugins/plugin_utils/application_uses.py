@@ -218,8 +218,8 @@ class Mounted:
             for chain in (one for one in chains if re.search(rf"{_DATABASE}[\"']", one)):
                 path, is_known = self._in_code(file, chain)
                 # A module such as "django.db" has the same form as a file.
-                is_file = re.search(r"(?i)sqlite|duckdb|database|db_?(?:path|file|name)|/", line)
-                is_file = is_file and not re.search(r"\b(?:import|require|from)\b", line)
+                is_named = re.search(r"(?i)sqlite|duckdb|database|db_?(?:path|file|name)|/", line)
+                is_file = is_named and not re.search(r"\b(?:import|require|from)\b", line)
                 if path and is_file and not (has_server or re.search("test|develop", path.name)):
                     paths[_same(path, existing)] = is_known or not is_moved
                 elif is_file and not path:
@@ -252,9 +252,9 @@ class Mounted:
         for path in self.sources.folders:
             is_data = bool(_UPLOADS.fullmatch(path.name))
             # Git keeps a folder without files only so that the application can write there.
-            is_used = is_data or _DATA.fullmatch(path.name)
+            is_used = is_data or bool(_DATA.fullmatch(path.name))
             if _is_placeholder(path) and (self.others or not self._is_built(path)):
-                is_used = is_used or self.sources.naming(path.name)
+                is_used = is_used or bool(self.sources.naming(path.name))
             if is_used and (folder := self._as_volume(path, is_data)):
                 yield self._used(Use.FOLDER, path, False, folder)
 

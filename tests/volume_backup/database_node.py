@@ -123,7 +123,7 @@ def frame(number, data):
 class DatabaseNode(Node):
     """It runs the service shop_db on the volume shop_db. `damage` changes a dump's output."""
 
-    def __init__(self, image, *options, **variables):
+    def __init__(self, image: str, *options: str, **variables: str) -> None:
         super().__init__(hook_timeout=600)
         program, self.image, self.options, self.loaders = image.split(":")[0], image, options, []
         self.program, self.variables, self.target = program, variables, TARGETS[program]

@@ -16,7 +16,7 @@ import tempfile
 import threading
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 PROGRAM = Path(__file__).resolve().parents[2] / "roles/volume_backup/files/launcher.py"
 STACK = "com.docker.stack.namespace"
@@ -74,7 +74,7 @@ class Node:
         self.server.daemon_threads = True
         threading.Thread(target=self.server.serve_forever, args=(0.01,), daemon=True).start()
 
-    def __enter__(self) -> Node:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_error: object) -> None:
