@@ -8,7 +8,9 @@
 
 - name: Read the placeholders
   monsterstack.swarm._recovery_state:
+    describe: true
   register: __deployed
+  no_log: true  # a command or a volume's options may have a password
   delegate_to: "{{ __manager }}"
   run_once: true
 

@@ -226,7 +226,7 @@ def main() -> None:
         argument_spec={
             "state": {"type": "str", "choices": states, "required": True},
             "volumes": {"type": "list", "elements": "dict", "default": []},
-            "placeholders": {"type": "dict", "default": {}},
+            "placeholders": {"type": "dict", "default": {}, "no_log": True},
             "logins": {"type": "list", "elements": "dict", "default": [], "options": login},
             "since": {"type": "float"},
             **ENGINE_OPTIONS,

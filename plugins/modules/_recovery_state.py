@@ -9,7 +9,7 @@ module: _recovery_state
 short_description: "[PRIVATE] Record the progress of a recovery, and remove its services"
 description:
   - Runs on a manager. It removes services first, and then writes the record.
-  - The result has the C(record), and under C(placeholders) each one's C(ContainerSpec).
+  - The result has the C(record).
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
@@ -31,6 +31,10 @@ options:
     type: list
     elements: str
     default: []
+  describe:
+    description: Return each C(ContainerSpec) under C(placeholders). It may have a password.
+    type: bool
+    default: false
   discard:
     description: Remove all stacks but the registry. The swarm must be a rehearsal.
     type: bool
@@ -79,7 +83,7 @@ def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
         if labels_of(service)[STACK_LABEL] in params["clear"]:
             engine.delete(f"/services/{service['ID']}")
             changed = True
-        else:
+        elif params["describe"]:
             placeholders[spec["Name"]] = spec["TaskTemplate"]["ContainerSpec"]
     if params["anew"]:
         # A volume's time has whole seconds.
@@ -98,6 +102,7 @@ def main() -> None:
             "changes": {"type": "dict", "default": {}},
             "anew": {"type": "bool", "default": False},
             "clear": {"type": "list", "elements": "str", "default": []},
+            "describe": {"type": "bool", "default": False},
             "discard": {"type": "bool", "default": False},
             **ENGINE_OPTIONS,
         },

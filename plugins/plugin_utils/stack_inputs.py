@@ -467,6 +467,6 @@ def of_inventory(
         own = next((one.env for one in listed_stacks(variables, templar) if one.name == name), {})
         if own and isinstance(given.get("env", {}), Mapping):
             given["env"] = {**own, **given.get("env", {})}
-        if name == EDGE and "env" in given:
-            given["env"] = rehearsal.applied(templar, name, given["env"])
+        if name == EDGE and (env := rehearsal.applied(templar, name, given.get("env", {}))):
+            given["env"] = env
     return given, findings
