@@ -47,7 +47,7 @@ def test_a_deploy_from_an_older_clone_warns_before_it_builds(notes, older):
     assert commit not in notes.succeed("deploy").output
     older.write("page.txt", "from the older clone\n")
     run = older.succeed("deploy")
-    assert run.text.index(commit) < run.text.index("building")
+    assert run.output.index(commit) < run.output.index("building web")
     assert protections(notes) == [True, True]
     notes.assert_intact()
 

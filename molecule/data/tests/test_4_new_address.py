@@ -47,14 +47,18 @@ def test_the_only_server_gets_a_new_address_and_keeps_its_data(notes, undo):
     move(notes, new)
     notes.assert_intact(seconds=400)
 
+    # The registry's name still leads to the old address.
+    (stale,) = (one for one in notes.doctor() if one["level"] == "error")
+    assert stale["where"].startswith("registry")
+    assert old in stale["problem"]
+    notes.succeed("apply")
     findings = notes.doctor()
     assert [one for one in findings if one["level"] == "error"] == []
-    (moved,) = (one for one in findings if old in one["problem"] and new in one["problem"])
+    (moved,) = (one for one in findings if old in one["problem"])
     assert "recover" in moved["remedy"]
     assert not [one for one in findings if "remove" in one["remedy"] and "node" in one["remedy"]]
 
     notes.succeed("recover-quorum", notes.node.name)
-    notes.succeed("apply")
     after = swarm(notes)
     assert (after["NodeAddr"], after["RemoteManagers"][0]["Addr"]) == (new, f"{new}:2377")
     assert (after["NodeID"], after["Cluster"]["ID"]) == (before["NodeID"], before["Cluster"]["ID"])

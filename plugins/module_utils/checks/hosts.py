@@ -236,7 +236,7 @@ def _moved_manager(host: InventoryHost, joined: str, address: str) -> Finding:
     """Report the only manager's new address. It must not leave, because it has the only state."""
     is_alone = len((host.info or {})["swarm"]["nodes"]) == 1
     text = f"it joined the swarm as {joined}, and its address is now {address}. "
-    text += "Its stacks are not affected, but " if is_alone else "Swarm keeps the old one, and "
+    text += "Its stacks keep running, but " if is_alone else "Swarm keeps the old one, and "
     text += f"other nodes cannot {'join' if is_alone else 'reach it'} at the new address"
     remedy = (
         "This changes it, restarts the engine, and keeps all data: ansible-playbook "

@@ -8,8 +8,10 @@ from collections.abc import Iterator
 
 from ..cluster import expired_nodes
 from ..engine.client import epoch
+from ..model.addresses import own_addresses
 from ..model.api import Api
 from ..model.findings import Finding, error, warning
+from ..model.hosts import InventoryHost
 from . import edge
 from .diagnosis_case import Case, Explained
 
@@ -42,6 +44,9 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         if outside or explained.covers_node(host.name):
             continue  # The registry is reached through the routing mesh.
         for name, found in case.checkups[host.name]["registries"].items():
+            if found["error"] and (stale := _stale_entry(host, name)):
+                findings.append(stale)
+                continue
             key = (name, found["not_after"] or "", found["error"] or "")
             registries.setdefault(key, []).append(host.name)
     for root in roots:
@@ -80,6 +85,17 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         else:
             findings += _expiring(where, case.checkups[nodes[0]]["registries"][name], case.now)
     return findings
+
+
+def _stale_entry(host: InventoryHost, registry: str) -> Finding | None:
+    """Report a registry whose name leads to an address that the node has lost."""
+    info = host.info or {}
+    address = info.get("hosts", {}).get(registry.rpartition(":")[0])
+    if not address or address != info["swarm"].get("node_addr") or address in own_addresses(info):
+        return None
+    text = f"/etc/hosts on {host.name} has the node's former address {address} for it, so the "
+    text += "node can neither push nor pull there"
+    return error(f"registry {registry}", text, "Run site.yml, which corrects the entry.", CHECK)
 
 
 def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:

@@ -36,6 +36,18 @@ def proxies(status: Mapping[str, Any]) -> dict[str, str]:
     return {node["hostname"]: node["addr"] for node in nodes if node["id"] in on}
 
 
+def own_address(listed: str) -> str:
+    """Return this host's address, for the only live node. Swarm may list a former one."""
+    try:
+        with socket.socket(
+            socket.AF_INET6 if ":" in listed else socket.AF_INET, socket.SOCK_DGRAM
+        ) as one:
+            one.connect((listed, PORT))  # this only chooses a source address, and sends nothing
+            return str(one.getsockname()[0])
+    except OSError:
+        return listed
+
+
 def shown(address: str, host: str, port: int = PORT) -> dict[str, str | None]:
     """Return {not_before, not_after, error} of the certificate for `host` at an address.
 
@@ -73,7 +85,10 @@ def _certificate(context: ssl.SSLContext, address: str, host: str, port: int) ->
 def look(status: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Read every proxy's certificate for every routed name: [{host, node, …}], as in `shown`."""
     hosts = sorted({host for service in status["services"] for host in service["hosts"]})
-    pairs = [(host, node, at) for node, at in proxies(status).items() for host in hosts]
+    addresses = proxies(status)
+    if sum(node.get("status") != "down" for node in status["nodes"]) == 1:
+        addresses = {node: own_address(at) for node, at in addresses.items()}
+    pairs = [(host, node, at) for node, at in addresses.items() for host in hosts]
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
         answers = pool.map(lambda pair: shown(pair[2], pair[0]), pairs)
         return [

@@ -25,6 +25,7 @@ def wait(engine: Engine, names: Sequence[str], seconds: float, port: int = 443) 
         with suppress(EngineError):  # the managers may be electing a leader
             nodes = {node["ID"]: _address(node) for node in engine.get("/nodes")}
             proxies = [nodes[task["NodeID"]] for task in _running(engine, edge.PROXY)]
+            proxies = list(map(edge.own_address, proxies)) if len(nodes) == 1 else proxies
             served = [
                 name
                 for name in pending

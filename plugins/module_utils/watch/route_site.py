@@ -8,12 +8,12 @@ import re
 import threading
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..model.api import Api
 from ..model.route_targets import RELAYED, Route, routes_of
-from .edge import ACME, PROXY
+from .edge import ACME, PROXY, own_address
 from .inside import process_of
 from .secure import PORT
 
@@ -44,7 +44,10 @@ class Site:
         if not any(service["Spec"]["Name"] == PROXY for service in services):
             return cls.of(services, [], [])
         tasks = engine.get("/tasks", filters={**stack_filter(EDGE), "desired-state": ["running"]})
-        return cls.of(services, tasks, engine.get("/nodes"))
+        site = cls.of(services, tasks, nodes := engine.get("/nodes"))
+        if sum(node["Status"]["State"] != "down" for node in nodes) > 1:
+            return site
+        return replace(site, proxies=[(own_address(at), port) for at, port in site.proxies])
 
     @classmethod
     def of(cls, services: Sequence[Api], tasks: Sequence[Api], nodes: Sequence[Api]) -> Site:
