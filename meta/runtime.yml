@@ -5,6 +5,7 @@ requires_ansible: ">=2.19.0"
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
     - _certificate_wait
+    - _database_moved
     - _engine_unit
     - _images_supply
     - _node_certificate
