@@ -80,7 +80,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("postgres-status", case.postgres),
         *named("backup-status", backups.check_nodes(facts)),
         *named("backup-status", backups.check_unprotected(facts, specs)),
-        *case.container_data,
+        *named("container-data", case.container_data),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),
         *named("image-support", support.check_images(case.status.get("services") or [], case.now)),

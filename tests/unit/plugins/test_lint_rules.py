@@ -592,6 +592,9 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"volume-hides", "volume-renewed"}
     elsewhere |= {"container-database", "container-data"}  # test_container_data.py
     elsewhere |= {"route-access"}  # test_lint_labels.py
+    # test_init_keeps_data.py, test_init_advice.py, test_init_for_*.py
+    elsewhere |= {"mount-data", "mount-dropped", "database-volume", "database-tables"}
+    elsewhere |= {"secret-known", "secret-empty", "env-unread", "env-built", "network-external"}
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
     elsewhere |= {"staging-equal"}  # test_cli_env.py
