@@ -6,8 +6,6 @@ minor_changes:
     ask in a terminal. The command also asks before ``maintenance-page on``, ``volume import`` and
     ``postgres --before-release``. Runs without a terminal go on as before. A script in a terminal needs ``--yes``, or
     ``</dev/null`` with ``ansible-playbook``.
-  - >-
-    ``recover_quorum.yml`` gives the only manager its new address, and keeps all data.
 bugfixes:
   - >-
     A run from an older clone or branch no longer ends or weakens the backups, PostgreSQL's repository, the alert receivers, the

@@ -55,7 +55,7 @@ playbooks:
   backup.yml: writes the cluster's state, volumes and credentials to encrypted files
   recover.yml: brings a project back on empty servers from git and the nightly backups
   restore.yml: restores a cluster from a backup onto empty machines
-  recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost, or the only manager's address changed
+  recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost
   rotate_ca.yml: replaces the swarm's own CA
   export_credentials.yml: writes the cluster's credentials and the ignored env files to ansible-vault files in the inventory
   init.yml: creates a project around your Compose file, or with an example application

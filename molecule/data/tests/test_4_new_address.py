@@ -40,7 +40,7 @@ def swarm(notes):
 
 
 def test_the_only_server_gets_a_new_address_and_keeps_its_data(notes, undo):
-    old, before = notes.node.address, swarm(notes)
+    old = notes.node.address
     new = str(ipaddress.ip_address(old) + 100)
     notes.write(f"{VARIABLES}/key.yml", f"ansible_ssh_extra_args: -o HostKeyAlias={old}\n")
     undo(move, notes, old)
@@ -55,16 +55,17 @@ def test_the_only_server_gets_a_new_address_and_keeps_its_data(notes, undo):
     findings = notes.doctor()
     assert [one for one in findings if one["level"] == "error"] == []
     (moved,) = (one for one in findings if old in one["problem"])
-    assert "recover" in moved["remedy"]
+    assert moved["level"] == "warning"
     assert not [one for one in findings if "remove" in one["remedy"] and "node" in one["remedy"]]
 
-    notes.succeed("recover-quorum", notes.node.name)
-    after = swarm(notes)
-    assert (after["NodeAddr"], after["RemoteManagers"][0]["Addr"]) == (new, f"{new}:2377")
-    assert (after["NodeID"], after["Cluster"]["ID"]) == (before["NodeID"], before["Cluster"]["ID"])
-    notes.assert_intact(seconds=400)
     notes.write("page.txt", "at the new address\n")
     notes.succeed("deploy")
     notes.store()
-    notes.assert_intact()
+
+    # Only a new swarm has the new address, which other nodes need.
+    notes.succeed("teardown", "notes", "--yes")
+    notes.succeed("teardown", "edge", "--swarm", "--yes")
+    notes.succeed("apply")
+    assert [one["Addr"] for one in swarm(notes)["RemoteManagers"]] == [f"{new}:2377"]
+    notes.assert_intact(seconds=60)
     assert [one for one in notes.doctor() if one["level"] == "error" or old in str(one)] == []

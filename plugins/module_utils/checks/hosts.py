@@ -233,15 +233,16 @@ def _check_swarm_address(host: InventoryHost, alone: bool) -> list[Finding]:
 
 
 def _moved_manager(host: InventoryHost, joined: str, address: str) -> Finding:
-    """Report the only manager's new address. It must not leave, because it has the only state."""
-    is_alone = len((host.info or {})["swarm"]["nodes"]) == 1
-    text = f"it joined the swarm as {joined}, and its address is now {address}. "
-    text += "Its stacks keep running, but " if is_alone else "Swarm keeps the old one, and "
-    text += f"other nodes cannot {'join' if is_alone else 'reach it'} at the new address"
-    remedy = (
-        "This changes it, restarts the engine, and keeps all data: ansible-playbook "
-        f"playbooks/recover_quorum.yml -e survivor={host.name}"
-    )
+    """Report the only manager's new address. It must not leave, because it has the only state.
+
+    Not even `docker swarm init --force-new-cluster` changes a manager's address (moby/moby#34306).
+    """
+    text = f"it joined the swarm as {joined}, and its address is now {address}"
+    section = "see 'A new address for the only manager' in docs/nodes.md"
+    if len((host.info or {})["swarm"]["nodes"]) == 1:
+        remedy = f"A single server keeps working, but no node can join it. To add one, {section}."
+        return warning(host.name, text, remedy)
+    remedy = f"The workers cannot reach it. Give it the former address again, or {section}."
     return warning(host.name, text, remedy)
 
 

@@ -143,8 +143,8 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
             _plan_host(plan, host, cluster_id, nodes)
     if wishes.joins and primary and primary.has_moved and plan.join_managers + plan.join_workers:
         plan.errors.append(
-            f"no node can join while Swarm has {primary.name}'s former address. First run: "
-            f"ansible-playbook playbooks/recover_quorum.yml -e survivor={primary.name}"
+            f"no node can join, because Swarm keeps {primary.name}'s former address. Give it that "
+            "address again, or see 'A new address for the only manager' in docs/nodes.md."
         )
     if not wishes.joins:
         plan.outside = plan.join_managers + plan.join_workers

@@ -52,8 +52,6 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         for host in hosts
         if host.member and host.cluster_id == chosen.cluster_id and host.name != survivor
     ]
-    if chosen.has_moved:
-        return _plan_new_address(plan, chosen, mine)
     if _leader(chosen) is None:
         # A manager whose engine is only stopped or hung still has a Raft log, perhaps a newer one.
         plan.errors += [
@@ -170,23 +168,6 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
             "that comes back still believes in the old quorum: run this playbook again at once, "
             "and keep it off the network until then."
         )
-    return plan
-
-
-def _plan_new_address(plan: Recovery, manager: Host, workers: Sequence[Host]) -> Recovery:
-    """Plan to give the only manager its new address, which only a forced new cluster does."""
-    if manager.swarm.get("autolock"):
-        plan.errors.append(
-            "Docker cannot change the address of a locked manager (moby/moby#36852). Run "
-            "ansible-playbook site.yml -e swarm_autolock=false, then this again, then site.yml."
-        )
-        return plan
-    plan.force, plan.rejoin = True, [host.name for host in workers]
-    plan.steps = [
-        f"{manager.name} changes its address from {manager.swarm['node_addr']} to "
-        f"{manager.address}. Its engine and tasks restart; stacks, secrets and volumes stay",
-        *(f"{name} leaves and joins again" for name in plan.rejoin),
-    ]
     return plan
 
 
