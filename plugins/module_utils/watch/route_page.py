@@ -22,6 +22,8 @@ ELEMENTS = {
     "a": ("href", "a link"),
     "img": ("src", "an image"),
     "iframe": ("src", "a frame"),
+    # A page with relative links, such as Gitea's, still names its own URL for link previews.
+    "meta": ("content", "a link preview"),
 }
 # A response's headers and cookies hint at the setting that makes its server trust the edge.
 SETTINGS = (
@@ -46,7 +48,9 @@ class _Addresses(HTMLParser):
         self.found: dict[str, list[str]] = {tag: [] for tag in ELEMENTS}
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        if tag in ELEMENTS and (address := dict(attrs).get(ELEMENTS[tag][0])):
+        given = dict(attrs)
+        has_address = tag != "meta" or given.get("property") in ("og:url", "og:image")
+        if tag in ELEMENTS and has_address and (address := given.get(ELEMENTS[tag][0])):
             self.found[tag].append(address.strip())
 
 

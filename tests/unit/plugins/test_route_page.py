@@ -20,6 +20,8 @@ URL = "https://shop.test/"
         ("<SCRIPT SRC=//127.0.0.1/a.js></SCRIPT>", "https://127.0.0.1"),
         ('<link href="http://[::1]:80/a.css">', "http://[::1]:80"),
         ('<form action="https://shop.test:8000/">', "https://shop.test:8000"),
+        ('<meta property="og:url" content="http://localhost:3000/">', "http://localhost:3000"),
+        ('<meta name="description" content="http://localhost">', ""),
         ('<img src="http://web:8000/a.png">', "http://web:8000"),
         ('<a href="http://SHOP.test/a">', "http://shop.test"),
         ('<a href="/a"><a href="https://shop.test:443/"><a href="mailto:a@localhost">', ""),
