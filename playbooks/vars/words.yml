@@ -137,6 +137,7 @@ commands:
     stops: the volume's services stop while its data is replaced
   volume_keep.yml:
     name: volume keep
+    asks_later: true
     explains: {service: the service; by default the only one with such data, tag: the version with the changed path}
   teardown.yml: {optional: [stack], asks: true}
   maintenance.yml:
@@ -186,6 +187,7 @@ commands:
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
   recover.yml:
+    asks_later: true
     explains:
       data: deletes the stacks and volumes of a rehearsal on these servers first
       snapshot: a time; volumes get their last snapshots before it, and the bundled PostgreSQL its newest data

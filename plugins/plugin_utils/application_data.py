@@ -112,7 +112,8 @@ def _described(mounted: Mounted, used: Used) -> tuple[str, str]:
     if used.use == Use.SHARED:
         names = " and ".join(sorted([name, *(one.name for one in mounted.others)]))
         return f"{names} no longer share it {gone}", f"{remedy} Or build it in the Dockerfile."
-    keep = f"monsterstack volume keep --path FOLDER --service {shlex.quote(name)}"
+    path = f" --path {shlex.quote(mounted.target_of(used.folder))}" if used.folder else ""
+    keep = f"monsterstack volume keep{path} --service {shlex.quote(name)}"
     remedy += f" If the stack runs already, '{keep}' adds that volume with the data."
     what = "this database" if used.use == Use.DATABASE else "what it writes there"
     verb = "loses" if used.is_certain else "may lose"

@@ -13,7 +13,11 @@ from ..model.findings import Finding, warning
 from ..model.run import names_in
 
 UNUSED, ACCESS = "label-unused", "route-access"
-PROTECT = "Give its route `users` or `allow` in definition.yml."
+PROTECT = (
+    "Give its route in definition.yml `users: ['NAME:HASH']`, with $ for each $$, or `allow`: "
+    '"Routes" in docs/edge.md.'
+)
+REPLACED = "Its route replaces them. Take them out, or list this rule under `lint.ignore`."
 MOST_NAMED = 3
 
 _MIDDLEWARE = re.compile(r"traefik\.http\.middlewares\.([^.]+)\.([^.]+).*")
@@ -75,15 +79,14 @@ def check(compose: Compose, service: Service, is_reported: bool) -> Iterator[Fin
         is_read = _reads_containers(services)
         guards = _guards(inside, kinds)
         if guards and is_open and (is_routed or not is_read):
-            text = (
-                f"Traefik does not read the labels of its containers, so {guards} protects nothing"
-            )
+            text = "Traefik does not read the labels of its containers, "
+            f"so the middleware {guards} protects nothing"
             yield warning(where, text, PROTECT, ACCESS)
         elif not (is_read or is_reported):
             more = " and others" if len(inside) > MOST_NAMED else ""
             names = ", ".join(sorted(inside)[:MOST_NAMED]) + more
             text = f"Traefik does not read the labels of its containers: {names}"
-            remedy = "Use a route in definition.yml, or `deploy.labels`, and take these out."
+            remedy = REPLACED if is_routed else "Use a route in definition.yml, or `deploy.labels`."
             yield warning(where, text, remedy, UNUSED)
     if is_routed and not routes.are_read(one.image for one in services):
         used = {name for one in services for name in _used(_served(traefik_labels(one.labels)))}

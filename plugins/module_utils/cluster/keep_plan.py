@@ -340,8 +340,11 @@ def plan(
     _reject_lack_of_space(result.copies, nodes)
     result.lines = [
         f"service {service.name}: keeping the data of the task {task.describe()}",
-        *(f"{', '.join(c.entries) or c.folder} goes into the volume {c.volume}." for c in copies),
+        *(
+            f"{', '.join(c.entries) or c.folder} will go into the volume {c.volume}."
+            for c in copies
+        ),
         *(f"The task {c.task[:12]} has data too, which is set aside in {c.volume}." for c in aside),
-        f"Stopped during the copy: {', '.join(result.services)}.",
+        f"These services will stop for the copy: {', '.join(result.services)}.",
     ]
     return result
