@@ -80,7 +80,7 @@ def check(compose: Compose, service: Service, is_reported: bool) -> Iterator[Fin
         guards = _guards(inside, kinds)
         if guards and is_open and (is_routed or not is_read):
             text = "Traefik does not read the labels of its containers, "
-            f"so the middleware {guards} protects nothing"
+            text += f"so the middleware {guards} protects nothing"
             yield warning(where, text, PROTECT, ACCESS)
         elif not (is_read or is_reported):
             more = " and others" if len(inside) > MOST_NAMED else ""
