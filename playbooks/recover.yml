@@ -129,9 +129,8 @@
 
         - name: Let this swarm write to the repository
           monsterstack.swarm._volume_backup:
-            command: take_over
-          delegate_to: "{{ __manager }}"
-          run_once: true
+            command: survey
+            take_over: true
 
     - name: Release the stacks
       monsterstack.swarm._recovery:
