@@ -22,6 +22,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import IO, cast
 
 from ..model.api import Api
 from ..model.mounts import is_within
@@ -151,8 +152,7 @@ def _fetch(engine: Engine, container: Api, path: str, into: Path) -> bool:
     with tempfile.TemporaryFile() as errors:
         tar = subprocess.Popen(words, cwd=into, stdin=subprocess.PIPE, stderr=errors)
         with contextlib.suppress(BrokenPipeError), tar:
-            assert tar.stdin
-            shutil.copyfileobj(archive, tar.stdin)
+            shutil.copyfileobj(archive, cast("IO[bytes]", tar.stdin))
         if tar.wait():
             errors.seek(0)
             raise BackupError(f"{path} was not copied: {errors.read(500).decode(errors='replace')}")
