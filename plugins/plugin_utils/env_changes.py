@@ -14,7 +14,8 @@ from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.dotenv import Entry
 from ..module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
 from . import env_files, env_text
-from .env_files import EnvFile, Format, Stored
+from .env_files import EnvFile, Stored
+from .env_text import Format
 from .plain_stacks import PlainStack
 
 Texts = Mapping[str, str]  # by the files' paths from the project's root

@@ -23,7 +23,7 @@ from ..module_utils.model.findings import Finding, error, warning
 from ..module_utils.model.includes import Project
 from ..module_utils.model.stack_schema import as_list, as_mapping
 from . import env_text
-from .env_text import Format as Format
+from .env_text import Format
 from .stack_files import bytes_of
 
 PART = "env_files"

@@ -34,7 +34,8 @@ from ..module_utils.model.stack_definition import Definition
 from ..module_utils.model.stack_schema import as_list, as_mapping
 from ..module_utils.release import build_options
 from . import carried, env_files
-from .env_files import NONE_STORED, EnvFile, Format, Stored
+from .env_files import NONE_STORED, EnvFile, Stored
+from .env_text import Format
 from .stack_files import bytes_of, has_definition, text_of
 
 VALUES = ".env"

@@ -20,7 +20,8 @@ from . import encrypted_files, env_files, project, staging_lint
 from .addition import DEPLOY, Home
 from .application_model import Application
 from .application_project import Plan, listed_files, validated_host
-from .env_files import EnvFile, Format, Stored
+from .env_files import EnvFile, Stored
+from .env_text import Format
 from .plain_stacks import PlainStack
 from .project import File
 from .staging_values import UNSET, Deriver, Origin, as_dotenv

@@ -17,7 +17,8 @@ from ..module_utils.model.passwords import PLACEHOLDER
 from ..module_utils.model.postgres_proxy import MEMBERS_NETWORK, PROXY
 from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, pairs, source_of
 from . import env_files, value_marks
-from .env_files import Format, Stored
+from .env_files import Stored
+from .env_text import Format
 from .plain_stacks import PlainStack
 from .staging_values import UNSET
 from .value_marks import Marks

@@ -150,7 +150,10 @@ def _fetch(engine: Engine, container: Api, path: str, into: Path) -> bool:
     left_out = [f"--exclude={name}" for name in _mounts_in(container, path)]
     words = [*import_source.TAR, "--anchored", "--no-wildcards", *left_out, "-xpf", "-"]
     with tempfile.TemporaryFile() as errors:
-        tar = subprocess.Popen(words, cwd=into, stdin=subprocess.PIPE, stderr=errors)
+        # run_command would hold the whole archive in memory.
+        tar = subprocess.Popen(  # pylint: disable=ansible-bad-function
+            words, cwd=into, stdin=subprocess.PIPE, stderr=errors
+        )
         with contextlib.suppress(BrokenPipeError), tar:
             shutil.copyfileobj(archive, cast("IO[bytes]", tar.stdin))
         if tar.wait():

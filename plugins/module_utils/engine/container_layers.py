@@ -67,7 +67,10 @@ def layers_of(container: Mapping[str, Any]) -> Layers | None:
     for address in filter(os.path.exists, CONTAINERD_SOCKETS):
         command = ["ctr", "-a", address, "-n", "moby", "snapshots", "mounts", "/", container["Id"]]
         with suppress(OSError, subprocess.SubprocessError):
-            done = subprocess.run(command, capture_output=True, text=True, timeout=10, check=True)
+            # The backup program has no run_command.
+            done = subprocess.run(  # pylint: disable=ansible-bad-function
+                command, capture_output=True, text=True, timeout=10, check=True
+            )
             return parse_overlay(done.stdout)
     return None
 

@@ -26,7 +26,7 @@
       vars:
         stack_locked: true
         stack_lint_rules: "{{ stack_resolved_config.lint_rules
-          | combine({'ignore': {'bind-missing': 'the restore creates host folders'}}, recursive=true) }}"
+          | combine({'ignore': {'bind-missing': 'the restore creates host folders', 'ignore-unused': 'the stack may have none'}}, recursive=true) }}"
   always:
     - name: Unlock the stack
       monsterstack.swarm.stack_lock:
