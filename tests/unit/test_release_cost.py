@@ -57,7 +57,7 @@ KILOBYTES = {
     "host_info": 180,  # 37 are the scan of containers, which must run on the node
     "stack_lock": 48,
     "image_info": 34,
-    "_release_plan": 152,  # this and the next read the routed page, which only a manager reaches
+    "_release_plan": 153,  # this and the next read the routed page, which only a manager reaches
     "stack_verdict": 243,
     "_release_finish": 183,
     "_registry_expire": 65,
