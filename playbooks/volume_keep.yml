@@ -29,6 +29,7 @@
     - name: Plan the volumes
       monsterstack.swarm._project_keep:
         state: planned
+        task: "{{ task | default('') }}"
         found: "{{ dict(__present | zip(__before.results)) }}"
       register: __planned
 

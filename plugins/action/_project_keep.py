@@ -32,6 +32,7 @@ WORDS = ("path", "service", "task", "to_folder")
 SPEC: dict[str, Any] = {
     "state": {"type": "str", "choices": ["planned", "released", "verified"], "required": True},
     "found": {"type": "dict", "default": {}},
+    "task": {"type": "str", "default": ""},
     "plan": {"type": "dict", "default": {}},
 }
 
@@ -63,7 +64,10 @@ class ActionModule(ControllerAction):
         self._override = Path(os.path.abspath(self._context.stack.folder), OVERRIDE)
         try:
             if args["state"] == "planned":
-                return {"changed": False, "plan": asdict(self._planned(args["found"]))}
+                return {
+                    "changed": False,
+                    "plan": asdict(self._planned(args["found"], args["task"])),
+                }
             if args["state"] == "released":
                 return self._released(_plan(args["plan"]))
             return self._verified(_plan(args["plan"]), _tasks(args["found"]))
@@ -91,10 +95,10 @@ class ActionModule(ControllerAction):
             if name in manager["mounted"]
         }
 
-    def _planned(self, found: Mapping[str, Api]) -> Plan:
+    def _planned(self, found: Mapping[str, Api], task_id: str) -> Plan:
         services = self._services(found[str(self._context.hosts.primary)])
         tasks, nodes = _tasks(found), {name: _node(one["node"]) for name, one in found.items()}
-        request = Request(self._stack, self._word("task"), mounts.normal(self._word("to_folder")))
+        request = Request(self._stack, task_id, mounts.normal(self._word("to_folder")))
         named = [
             task.service for task in tasks if request.task and task.id.startswith(request.task)
         ]

@@ -22,6 +22,10 @@ options:
     description: The results of P(monsterstack.swarm._volume_keep#module), by node.
     type: dict
     default: {}
+  task:
+    description: The start of the ID of the task whose data to keep.
+    type: str
+    default: ""
   plan:
     description: The result of V(planned).
     type: dict
