@@ -101,7 +101,7 @@ def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server)
     for site in (shop, blog):
         if (site.folder / "known_hosts").exists():
             subprocess.run(forget, cwd=site.folder, check=True)
-    shop.succeed("apply")
+    shop.succeed("apply", "--data", "lost")
     blog.succeed("deploy")
     assert shop.stored() == set()
     run_nightly_backup(server)  # the empty server's snapshots are now the newest
@@ -114,12 +114,14 @@ def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server)
     until(lambda: shop.orders()[order], 60, "the worker's receipt")
 
 
-def test_the_blogs_own_backup_command_reaches_the_server(blog, server, tmp_path, undo):
+def test_the_blogs_own_backup_command_reaches_the_server(blog, server, tmp_path):
     clone = blog.clone(tmp_path / "blog")
     entry = "  backup: [{name: db, service: db, after: [touch, /tmp/saved]}]\n"
     clone.edit("stacks/blog/definition.yml", "  routes:", f"{entry}  routes:")
-    undo(blog.succeed, "deploy")
+    clone.commit("Add a backup command")
     assert clone.succeed("deploy").changed
+    assert "[older-checkout]" in blog.change_nothing("deploy", code=2).errors
+    blog.git("pull", "--ff-only", str(clone.folder))
     assert clone.change_nothing("deploy").changed == 0
     run_nightly_backup(server)
     server.run("docker exec $(docker ps -q --filter name=blog_db) rm /tmp/saved")
