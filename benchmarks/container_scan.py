@@ -16,7 +16,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.container_writes import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_writes import (
     Scanner,
 )
 

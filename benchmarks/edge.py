@@ -20,7 +20,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import labels_of
 from benchmarks.services.harness import Connection, Load, Process, load, wait_until
 from tests.edge.loopback import HOST, SECURE, written
 

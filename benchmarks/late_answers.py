@@ -20,10 +20,13 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe, probe_samples
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_samples import Sample
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
+    samples as probe_samples,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.samples import Sample
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import labels_of
 from benchmarks.services.harness import Process, wait_until
 from tests.edge.loopback import HOST, SECURE, written
 

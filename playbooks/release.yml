@@ -4,7 +4,7 @@
   # Where site.yml releases several, a host stands for each.
   hosts: "{{ ['several_stacks', 'swarm_primary'] | select('in', groups) | first | default('all:!all') }}"
   serial: "{{ [1, '100%'] if 'first_stack_alone' in groups else ['100%'] }}"  # the other stacks depend on it
-  # With `free`, no stack waits for another's jobs. plugin_utils/independence.py decides.
+  # With `free`, no stack waits for another's jobs. plugin_utils/release/independence.py decides.
   strategy: "{{ 'ansible.builtin.free' if 'several_stacks' in groups and hostvars[groups['several_stacks'][0]].survey_together.independent | default(false)
     else lookup('ansible.builtin.config', 'DEFAULT_STRATEGY') }}"
   become: true

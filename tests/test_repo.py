@@ -414,45 +414,60 @@ def test_a_process_that_outlives_its_task_has_one_owner() -> None:
     assert forks == ["plugins/module_utils/engine/daemon.py"]
 
 
-# The packages of module_utils, lowest first.
-PACKAGES = ("model", "engine", "release", "cluster", "checks", "watch")
+def library_packages() -> list[str]:
+    """The library's packages in the order of architecture.md, lowest first: "module_utils.lint"."""
+    page = text_of(Path("docs/contributing/architecture.md"))
+    rows = re.findall(r"^\d\. `(\w+_utils)`: (.+)$", page, re.MULTILINE)
+    return [f"{top}.{name}" for top, names in rows for name in re.findall(r"`(\w+)`", names)]
 
 
-def needs_of_modules() -> dict[str, set[str]]:
-    """What each module of module_utils imports of the others: {"engine.lock": {"model.text"}}."""
-    base = "ansible_collections.monsterstack.swarm.plugins.module_utils."
+def library_imports() -> dict[str, set[str]]:
+    """What each library file imports of the others, by names such as "module_utils.engine.lock"."""
+    files = {
+        ".".join(path.with_suffix("").parts[1:]): path
+        for path in FILES
+        if path.match("plugins/*_utils/*/*.py")
+    }
     needs: dict[str, set[str]] = {}
-    for path in sorted(Path(ROOT, "plugins/module_utils").rglob("*.py")):
+    for name, path in files.items():
         found: set[str] = set()
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-            if not isinstance(node, ast.ImportFrom):
-                continue
-            if node.level or (node.module or "").startswith(base):
-                own = [path.parent.name] if node.level == 1 else []
-                module = ".".join(filter(None, [*own, (node.module or "").removeprefix(base)]))
-                found |= {module} if "." in module else {f"{module}.{a.name}" for a in node.names}
-        needs[f"{path.parent.name}.{path.stem}"] = found
+        for node in ast.walk(ast.parse(text_of(path))):
+            if isinstance(node, ast.ImportFrom):
+                parents = name.split(".")[: -node.level] if node.level else []
+                module = ".".join(filter(None, [*parents, node.module]))
+                module = module.removeprefix("ansible_collections.monsterstack.swarm.plugins.")
+                found |= {module, *(f"{module}.{one.name}" for one in node.names)}
+        needs[name] = found & files.keys()
     return needs
 
 
 def package(module: str) -> str:
-    """The package of a module: "engine" of "engine.lock"."""
-    return module.partition(".")[0]
+    """The package of a file: "module_utils.engine" of "module_utils.engine.lock"."""
+    return module.rpartition(".")[0]
 
 
 def test_no_import_runs_up_and_none_in_a_circle() -> None:
     """architecture.md: what a package needs stands in it or in one below it."""
-    needs = needs_of_modules()
-    assert {package(name) for name in needs} == set(PACKAGES)
+    needs, packages = library_imports(), library_packages()
+    assert {package(name) for name in needs} == set(packages)
+    assert "module_utils.engine.client" in needs["plugin_utils.release.planner"]
     up = [
         f"{name} -> {other}"
         for name, others in needs.items()
         for other in others
-        if PACKAGES.index(package(other)) > PACKAGES.index(package(name))
+        if packages.index(package(other)) > packages.index(package(name))
     ]
     assert not up
     # Raises CycleError, which names the circle.
     assert set(graphlib.TopologicalSorter(needs).static_order()) == set(needs)
+
+
+def test_each_library_package_is_small_described_and_tested() -> None:
+    for name in library_packages():
+        folder = Path("plugins", *name.split("."))
+        assert sum(path.parent == folder for path in FILES) <= 45, name
+        assert ast.get_docstring(ast.parse(text_of(folder / "__init__.py"))), name
+        assert any(path.parent == Path("tests/unit", folder.name) for path in FILES), name
 
 
 def test_no_plugin_imports_from_a_filter() -> None:
@@ -649,16 +664,16 @@ def variables(value: Any, bare: bool = False) -> set[str]:
 
 
 def judged_for(playbook: str) -> set[str]:
-    """The words that the playbook's own rule in checks/refusals.py speaks of."""
-    source = text_of(Path("plugins/module_utils/checks/refusals.py"))
+    """The words that the playbook's own rule in preflight/refusals.py speaks of."""
+    source = text_of(Path("plugins/module_utils/preflight/refusals.py"))
     rule = re.search(rf"^def _{Path(playbook).stem}\(.*?^(?=def )", source, re.M | re.S)
     return set(re.findall(r'"(\w+)"', rule[0])) if rule else set()
 
 
 def read_by_context() -> set[str]:
     """The variables that Python reads for the values of common.yml, and for preflight."""
-    files = ("action/_survey_steps", "plugin_utils/context", "module_utils/model/run")
-    files += ("module_utils/cluster/context", "plugin_utils/projects")
+    files = ("action/_survey_steps", "plugin_utils/preflight/context", "module_utils/model/run")
+    files += ("module_utils/preflight/context", "plugin_utils/preflight/projects")
     source = "".join(text_of(Path(f"plugins/{name}.py")) for name in files)
     return set(re.findall(r'(?:values\.get\(|flag\((?:context\.)?values, |path\()"(\w+)"', source))
 

@@ -36,18 +36,22 @@ import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     Level,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    conversion,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 
 LIST = Path(__file__).with_name("files.csv")
 # Why a file that Docker's client accepts could not have run, by the name of the lint's rule.
@@ -152,7 +156,7 @@ def client(arguments: list[str], folder: Path, values: Mapping[str, str], text: 
     return yaml.load(done.stdout, yaml.CSafeLoader)
 
 
-def comparable(document: Mapping[str, Any], carried: stack_file.StackFile) -> dict[str, Any]:
+def comparable(document: Mapping[str, Any], carried: conversion.StackFile) -> dict[str, Any]:
     """Without what a release replaces: built images, names and contents of secrets and configs.
 
     `version` and `x-…` are for people.
@@ -215,7 +219,7 @@ def replay(root: Path, path: str) -> Outcome:
         named.append((file.parent / Path(name).expanduser()).resolve())
         return fill(name)
 
-    stack_file.read({file.name: file.read_text("utf-8")}, shell, note)
+    conversion.read({file.name: file.read_text("utf-8")}, shell, note)
     try:
         theirs = client([file.name], file.parent, shell)
     except subprocess.CalledProcessError as refusal:
@@ -231,7 +235,7 @@ def replay(root: Path, path: str) -> Outcome:
     secrets, configs = (
         {name: f"shop_{name}" for name in each} for each in (stack.secrets, stack.configs)
     )
-    document = stack_file.completed(stack.document, images, {}, secrets, configs)
+    document = conversion.completed(stack.document, images, {}, secrets, configs)
     try:
         ours = client(["-"], root, {}, compose.dump(compose.escaped(document)))
     except subprocess.CalledProcessError as refusal:

@@ -24,7 +24,10 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    conversion,
+)
 from benchmarks.stack_files.__main__ import LIST, reader, replay, variables
 from tests.machines.cluster import cluster, play
 
@@ -98,7 +101,7 @@ def run(root: Path, path: str, stacks: Path, name: str) -> str:
         return content
 
     text = compose.dump(replaced(file.read_text("utf-8"), STAND_IN))
-    prepare(stack_file.read({"docker-stack.yml": text}, values, read).document)
+    prepare(conversion.read({"docker-stack.yml": text}, values, read).document)
     (folder / "docker-stack.yml").write_text(text)
     (folder / ".env").write_text("".join(f"{key}='{one}'\n" for key, one in values.items()))
     done = play(folder, "site.yml")

@@ -8,19 +8,21 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
-    check_typed_words,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
-    NAME_PATTERN,
-    Word,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
     closest,
     table_lines,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommand_advice import reworded
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.command_line import (
+    check_typed_words,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words import (
+    NAME_PATTERN,
+    Word,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommand_advice import (
+    reworded,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
     PROGRAM,
     STACK_VARIABLES,
     TABLE,
@@ -53,7 +55,7 @@ __all__ = [
 # The collection's folder, relative to an entry of Ansible's collections path.
 COLLECTION = Path("ansible_collections/monsterstack/swarm")
 # The entry that has the command's own copy. In a clone, resolving the link would lose it.
-BUNDLED = Path(inspect.getfile(Subcommand)).absolute().parents[5]
+BUNDLED = Path(inspect.getfile(Subcommand)).absolute().parents[6]
 MANUAL = BUNDLED / COLLECTION / "docs"
 
 

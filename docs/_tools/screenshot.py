@@ -5,8 +5,8 @@ from __future__ import annotations
 import tempfile
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import status_page
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import status_sample
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import status_page
+from ansible_collections.monsterstack.swarm.tests.unit import status_sample
 from app.tests.test_browser import become, browser
 
 ROOT = Path(__file__).resolve().parents[2]

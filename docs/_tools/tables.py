@@ -15,9 +15,14 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_nam
     CHECKS,
     SKIPPABLE,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import SCHEMA, Key
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import vocabulary
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition import (
+    SCHEMA,
+    Key,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
+    vocabulary,
+)
 
 DOCS = Path(__file__).resolve().parents[1]
 MARKED = re.compile(r"(<!-- generated: ([\w-]+) -->\n).*?(<!-- end -->)", re.DOTALL)

@@ -4,6 +4,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge_wait import CallbackModule
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge.wait import CallbackModule
 
 __all__ = ["CallbackModule"]

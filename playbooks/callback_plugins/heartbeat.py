@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.heartbeat import CallbackModule
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.heartbeat import (
+    CallbackModule,
+)
 
 __all__ = ["CallbackModule"]

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.result_file import CallbackModule
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.result_file import (
+    CallbackModule,
+)
 
 __all__ = ["CallbackModule"]

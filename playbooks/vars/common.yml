@@ -2,7 +2,7 @@
 # What every play can read. Python computes the values; the lookup `_context` only fetches them.
 
 # The inventory and the extra variables (RunContext in module_utils/model/run.py), and what the hosts' facts add
-# (ClusterContext in module_utils/cluster/context.py). Preflight replaces both with their values.
+# (ClusterContext in module_utils/preflight/context.py). Preflight replaces both with their values.
 __run: "{{ lookup('monsterstack.swarm._context', 'run') }}"
 __cluster: "{{ lookup('monsterstack.swarm._context', 'cluster') }}"
 __force: "{{ __run.force }}"
@@ -28,7 +28,7 @@ __stack_cluster: "{{ lookup('monsterstack.swarm._context', 'for_template') }}"
 # A plain stack file with the secrets and configs beside it, and any stack file before it has digests.
 __plain_stack: "{{ lookup('monsterstack.swarm._context', 'plain') }}"
 __compose_draft: "{{ lookup('monsterstack.swarm._context', 'draft') }}"
-# How clients reach the stack (Endpoint in module_utils/cluster/context.py). It is not stored: a drain moves ports in
+# How clients reach the stack (Endpoint in module_utils/preflight/context.py). It is not stored: a drain moves ports in
 # mode host, and the run may still create the edge's CA.
 __endpoint: "{{ lookup('monsterstack.swarm._context', 'endpoint') }}"
 __probe: "{{ __endpoint.probe }}"

@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..module_utils.checks.container_data import Task, services_of
-from ..module_utils.model import nodes, objects
+from ..module_utils.lint.container_data import Task, services_of
+from ..module_utils.model import nodes
 from ..module_utils.release.replaced_tasks import by_node_change
-from ..plugin_utils.container_data import ContainerData
-from ..plugin_utils.controller_action import ControllerAction
+from ..module_utils.stackfile import objects
+from ..plugin_utils.preflight.container_data import ContainerData
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 NAMES: dict[str, Any] = {"type": "list", "elements": "str"}
 SPEC: dict[str, Any] = {

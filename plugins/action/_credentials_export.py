@@ -9,22 +9,18 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.cluster import export
-from ..module_utils.cluster.credentials import KEY, file_of
+from ..module_utils.credential import export
+from ..module_utils.credential.plan import KEY, file_of
 from ..module_utils.engine.private_files import write
-from ..module_utils.model.definition import inventory_variable
-from ..plugin_utils import (
-    clone_needs,
-    encrypted_files,
-    env_files,
-    env_vault,
-    plain_stacks,
-    printing,
-)
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.stack_inputs import stored_files
-from ..plugin_utils.stack_reader import read_stack
-from ..plugin_utils.vocabulary import COLLECTION
+from ..module_utils.stackfile.definition import inventory_variable
+from ..plugin_utils.env import encrypted_files, stack_vault
+from ..plugin_utils.output import printing
+from ..plugin_utils.release.stack_inputs import stored_files
+from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.vocabulary import COLLECTION
+from ..plugin_utils.scaffold import clone_needs
+from ..plugin_utils.stackfile import env_files, plain_stacks
 
 SPEC: dict[str, Any] = {
     "folder": {"type": "path", "required": True},
@@ -76,7 +72,7 @@ class ActionModule(ControllerAction):
                     continue
                 if new := env_files.exported(plain.value_files, stored, args["replace_env"]):
                     file = env_files.vault_path(Path(args["inventory"]), name)
-                    changes[file] = (env_vault.with_texts(file, name, stored, new), list(new))
+                    changes[file] = (stack_vault.with_texts(file, name, stored, new), list(new))
                 notes += clone_needs.report(
                     name, plain, replace(stored, texts={**stored.texts, **new})
                 )

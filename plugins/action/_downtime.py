@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.cluster.single_points import Interruption, SinglePoint, stopped_by
 from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.release.codec import decode
-from ..plugin_utils import printing
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.questions import is_declined
+from ..module_utils.model.codec import decode
+from ..module_utils.nodes.single_points import Interruption, SinglePoint, stopped_by
+from ..plugin_utils.output import printing
+from ..plugin_utils.output.questions import is_declined
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "interruption": {

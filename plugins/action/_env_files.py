@@ -15,18 +15,19 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.checks.stacks import without_edge
-from ..module_utils.model.definition import inventory_variable
-from ..plugin_utils import encrypted_files, env_files, env_vault, plain_stacks
-from ..plugin_utils.advice import as_typed
-from ..plugin_utils.context import Context
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.env_changes import Change, Texts, Values
-from ..plugin_utils.env_request import SOCKET_VARIABLE, Operation, Request, Response
-from ..plugin_utils.stack_files import bytes_of
-from ..plugin_utils.stack_inputs import of_inventory, stored_files
-from ..plugin_utils.stack_reader import read_stack
-from ..plugin_utils.vocabulary import COLLECTION
+from ..module_utils.preflight.stacks import without_edge
+from ..module_utils.stackfile.definition import inventory_variable
+from ..plugin_utils.env import encrypted_files, stack_vault
+from ..plugin_utils.env.changes import Change, Texts, Values
+from ..plugin_utils.env.request import SOCKET_VARIABLE, Operation, Request, Response
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.release.stack_inputs import of_inventory, stored_files
+from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.vocabulary import COLLECTION
+from ..plugin_utils.stackfile import env_files, plain_stacks
+from ..plugin_utils.stackfile.selection import bytes_of
 
 SPEC: dict[str, Any] = {}
 
@@ -42,7 +43,7 @@ class ActionModule(ControllerAction):
             request = Request(**json.loads(stream.readline()))
             try:
                 self._open({**variables, "playbook_dir": str(COLLECTION / "playbooks")})
-                with env_vault.locked(self._values.stored.root):
+                with stack_vault.locked(self._values.stored.root):
                     response = self._respond(request)
             except (AnsibleError, OSError, ValueError) as problem:
                 response = Response(error=as_typed(str(getattr(problem, "message", problem))))
@@ -144,10 +145,10 @@ class ActionModule(ControllerAction):
             if not stored.is_file(values.files[key].path)
         ]
         if vaulted:
-            text = env_vault.with_texts(self._vault, stack, stored, vaulted)
+            text = stack_vault.with_texts(self._vault, stack, stored, vaulted)
             files, committed = {self._vault: text, **files}, [self._vault, *committed]
         for path, text in () if is_dry else files.items():
-            env_vault.write(path, text)
+            stack_vault.write(path, text)
         if not files:
             return Response(lines=[f"Nothing changes for {stack}."], warnings=warnings)
         verb = "Would change" if is_dry else "Changed"

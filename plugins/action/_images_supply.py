@@ -14,12 +14,12 @@ from urllib.parse import quote
 from ansible.errors import AnsibleConnectionFailure
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.release.supply_order import Outcome
-from ..plugin_utils import printing
-from ..plugin_utils.build_sources import Sources
-from ..plugin_utils.image_request import ImageInputs, ImageRequest
-from ..plugin_utils.other_builder import CONTROLLER, Handover, on_controller
-from ..plugin_utils.supply_calls import SupplyAction, SupplyError
+from ..module_utils.images.supply_order import Outcome
+from ..plugin_utils.images.build_sources import Sources
+from ..plugin_utils.images.other_builder import CONTROLLER, Handover, on_controller
+from ..plugin_utils.images.request import ImageInputs, ImageRequest
+from ..plugin_utils.images.supply_calls import SupplyAction, SupplyError
+from ..plugin_utils.output import printing
 
 
 class ActionModule(SupplyAction):

@@ -10,10 +10,10 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ..module_utils.cluster.postgres import LONG_COMMANDS
-from ..module_utils.model import databases
-from ..plugin_utils import printing, progress
-from ..plugin_utils.release_inputs import RoleInputs
+from ..module_utils.postgres.creation import LONG_COMMANDS
+from ..module_utils.stackfile import databases
+from ..plugin_utils.output import printing, progress
+from ..plugin_utils.release.inputs import RoleInputs
 
 
 class ActionModule(printing.Speaking):

@@ -11,23 +11,26 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.checks import build_contexts
-from ..module_utils.checks.lint_ports import exposed_ports
-from ..module_utils.cluster.plan import make_plan
-from ..module_utils.cluster.plan_types import Wishes, inventory_hosts
-from ..module_utils.model import bundled, loopback
+from ..module_utils.diagnostics import newer_images
+from ..module_utils.diagnostics.from_preflight import PLAN
+from ..module_utils.images import build_contexts
+from ..module_utils.images.resolution import changed_sources
+from ..module_utils.lint import waiting
+from ..module_utils.lint.ports import exposed_ports
+from ..module_utils.model import bundled
 from ..module_utils.model.check_names import named
 from ..module_utils.model.findings import Finding, Level, error, warning
 from ..module_utils.model.registries import check_own_registry
-from ..module_utils.release import waiting
-from ..module_utils.release.images import changed_sources
-from ..module_utils.watch import newer_images, notifications
-from ..module_utils.watch.from_preflight import PLAN
-from ..plugin_utils import _compat, controller_secrets
-from ..plugin_utils.context import Context
-from ..plugin_utils.protections import Protections
-from ..plugin_utils.stack_files import content_of, read_all, stack_pins
-from ..plugin_utils.vocabulary import COLLECTION
+from ..module_utils.nodes.plan import make_plan
+from ..module_utils.nodes.plan_types import Wishes, inventory_hosts
+from ..module_utils.results import notifications
+from ..module_utils.stackfile import loopback
+from ..plugin_utils import _compat
+from ..plugin_utils.images import controller_secrets
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.preflight.protections import Protections
+from ..plugin_utils.runtime.vocabulary import COLLECTION
+from ..plugin_utils.stackfile.selection import content_of, read_all, stack_pins
 from . import _survey_steps, cluster_plan, preflight, work_plan
 from .command_line import REGISTRY_VARIABLES
 

@@ -11,11 +11,11 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..module_utils.model.run import path_of
-from ..plugin_utils import addition, cluster_access, project
-from ..plugin_utils.addition import Home
-from ..plugin_utils.application_project import Options, Plan
-from ..plugin_utils.context import Context
-from ..plugin_utils.vocabulary import role_variables
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.runtime.vocabulary import role_variables
+from ..plugin_utils.scaffold import addition, cluster_access, project
+from ..plugin_utils.scaffold.addition import Home
+from ..plugin_utils.scaffold.compose_project import Options, Plan
 from . import _project_files
 
 SPEC: dict[str, Any] = {

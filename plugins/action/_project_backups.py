@@ -15,13 +15,17 @@ from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 
 from ..module_utils.engine.owners import CLUSTER
 from ..module_utils.engine.private_files import ensure
-from ..module_utils.model.postgres_proxy import POSTGRES
-from ..plugin_utils import backup_setup, encrypted_files, postgres, postgres_repository, printing
-from ..plugin_utils.backup_setup import FOR_POSTGRES, PREFIX, Settings
-from ..plugin_utils.context import Context
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.postgres_repository import Variable
-from ..plugin_utils.protections import Protections
+from ..module_utils.stackfile.postgres_proxy import POSTGRES
+from ..plugin_utils.backup import postgres_repository
+from ..plugin_utils.backup import setup as backup_setup
+from ..plugin_utils.backup.postgres_repository import Variable
+from ..plugin_utils.backup.setup import FOR_POSTGRES, PREFIX, Settings
+from ..plugin_utils.databases import postgres
+from ..plugin_utils.env import encrypted_files
+from ..plugin_utils.output import printing
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.preflight.protections import Protections
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "repository": {"type": "str", "required": True},

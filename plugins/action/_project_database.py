@@ -13,31 +13,27 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.cluster.database_copy import BY_HAND, NO_MEMBER, CopyError, Database, Target
-from ..module_utils.model.databases import full_name
-from ..module_utils.model.definition import FILE
 from ..module_utils.model.hosts import inventory_labels
-from ..module_utils.model.postgres_proxy import POSTGRES
-from ..module_utils.model.stack_definition import Definition
-from ..plugin_utils import (
-    database_drafts,
-    database_files,
-    database_target,
-    further_run,
-    printing,
-    project,
-    stack_list,
-)
-from ..plugin_utils.application_model import Application
-from ..plugin_utils.application_project import listed_files
-from ..plugin_utils.backup_setup import FOR_POSTGRES, with_default_repository
-from ..plugin_utils.container_data import ContainerData
-from ..plugin_utils.context import Context
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.database_files import Replacement
-from ..plugin_utils.projects import Projects
-from ..plugin_utils.stack_files import defined
-from ..plugin_utils.stack_reader import read_stack
+from ..module_utils.postgres.database_copy import BY_HAND, NO_MEMBER, CopyError, Database, Target
+from ..module_utils.stackfile.databases import full_name
+from ..module_utils.stackfile.definition import FILE
+from ..module_utils.stackfile.definition_data import Definition
+from ..module_utils.stackfile.postgres_proxy import POSTGRES
+from ..plugin_utils.applications.model import Application
+from ..plugin_utils.backup.setup import FOR_POSTGRES, with_default_repository
+from ..plugin_utils.databases import drafts as database_drafts
+from ..plugin_utils.databases import files as database_files
+from ..plugin_utils.databases import target as database_target
+from ..plugin_utils.databases.files import Replacement
+from ..plugin_utils.output import printing
+from ..plugin_utils.preflight.container_data import ContainerData
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.preflight.projects import Projects
+from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.scaffold import further_run, project, stack_list
+from ..plugin_utils.scaffold.compose_project import listed_files
+from ..plugin_utils.stackfile.selection import defined
 
 EXPORTED = "group_vars/all/00-credentials.yml"
 NO_BACKUPS = (

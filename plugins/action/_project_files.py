@@ -13,12 +13,13 @@ from typing import Any
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 
 from ..module_utils.model.findings import Finding, Level
-from ..plugin_utils import application_project, printing, project
-from ..plugin_utils.advice import as_typed
-from ..plugin_utils.application_project import Options, Plan
-from ..plugin_utils.application_report import offline_lint
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.subcommands import Invocation
+from ..plugin_utils.output import printing
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.output.subcommands import Invocation
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.scaffold import compose_project, project
+from ..plugin_utils.scaffold.application_report import offline_lint
+from ..plugin_utils.scaffold.compose_project import Options, Plan
 
 SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
@@ -108,7 +109,7 @@ class ActionModule(ControllerAction):
         printing.say(self._display, output, quoted=True)
         # A lint that cannot read the stack stops before its own rules.
         self._warn([one for one in plan.findings if one.problem not in " ".join(output)])
-        printing.say(self._display, application_project.state(folder, plan.linted))
+        printing.say(self._display, compose_project.state(folder, plan.linted))
         if not passed or any(found.level == Level.ERROR for found in plan.findings):
             return NOT_READY.format(folder, plan.linted)
         has_warnings = plan.findings or any("[WARNING]" in line for line in output)
@@ -126,18 +127,18 @@ class ActionModule(ControllerAction):
 
     def _plan(self, folder: Path, args: Mapping[str, Any]) -> Plan:
         given = {one.name: args[one.name] for one in fields(Options) if args[one.name]}
-        existing, url = application_project.existing_stack(folder), args["collection_url"]
+        existing, url = compose_project.existing_stack(folder), args["collection_url"]
         stack = project.stack_name(folder, args["stack"] or existing)
         if given:
-            plan = application_project.new(folder, stack, Options(**given), self._ask)
+            plan = compose_project.new(folder, stack, Options(**given), self._ask)
         elif existing:
-            plan = application_project.existing(folder, existing)
+            plan = compose_project.existing(folder, existing)
         else:
             lines = [f"The project {folder} has the stack {stack}.", *NEXT]
             lines += [] if Invocation.current() else [SHORT_FORM]
             return Plan(project.files(folder, stack, url), lines=lines)
         if args["pipeline"] or (folder / "ci/playbook").is_file():
-            return application_project.with_pipeline(plan, folder, stack, url)
+            return compose_project.with_pipeline(plan, folder, stack, url)
         if url:
             raise ValueError("collection_url: only a pipeline uses it. Add -e pipeline=true.")
         return plan

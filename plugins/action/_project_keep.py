@@ -13,20 +13,21 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.cluster import keep_plan
-from ..module_utils.cluster.keep_plan import Item, Node, Plan, RejectedError, Request, Service, Task
-from ..module_utils.engine.container_copy import Copy, Filling
-from ..module_utils.engine.container_data import DATABASE_RULE
-from ..module_utils.model import compose, compose_mounts, mounts
 from ..module_utils.model.api import Api
-from ..module_utils.model.definition import FILE
 from ..module_utils.model.text import did_you_mean
 from ..module_utils.release import volumes
-from ..plugin_utils import further_run, override_volumes, printing, project, questions
-from ..plugin_utils.application_lint import OVERRIDE
-from ..plugin_utils.application_project import listed_files
-from ..plugin_utils.context import Context
-from ..plugin_utils.controller_action import ControllerAction
+from ..module_utils.stackfile import compose, compose_mounts, mounts
+from ..module_utils.stackfile.definition import FILE
+from ..module_utils.volumes import keep_plan
+from ..module_utils.volumes.container_copy import Copy, Filling
+from ..module_utils.volumes.container_data import DATABASE_RULE
+from ..module_utils.volumes.keep_plan import Item, Node, Plan, RejectedError, Request, Service, Task
+from ..plugin_utils.applications.lint import OVERRIDE
+from ..plugin_utils.output import printing, questions
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.scaffold import further_run, override_volumes, project
+from ..plugin_utils.scaffold.compose_project import listed_files
 
 WORDS = ("path", "service", "task", "to_folder")
 SPEC: dict[str, Any] = {

@@ -8,14 +8,15 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.definition import inventory_variable
-from ..plugin_utils import plain_stacks, staging
-from ..plugin_utils.addition import Home
-from ..plugin_utils.application_project import Plan
-from ..plugin_utils.context import Context
-from ..plugin_utils.stack_files import listed_stacks
-from ..plugin_utils.stack_inputs import of_inventory, stored_files
-from ..plugin_utils.stack_reader import read_stack
+from ..module_utils.stackfile.definition import inventory_variable
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.release.stack_inputs import of_inventory, stored_files
+from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.scaffold.addition import Home
+from ..plugin_utils.scaffold.compose_project import Plan
+from ..plugin_utils.stackfile import plain_stacks
+from ..plugin_utils.stackfile.selection import listed_stacks
+from ..plugin_utils.staging_env import plan as staging
 from . import _project_add
 
 SPEC: dict[str, Any] = {name: {"type": "str", "default": ""} for name in ("name", "domain")}

@@ -13,22 +13,27 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.cluster import recovery_data, recovery_plan
-from ..module_utils.cluster.credentials import CLUSTER_FILE, REGISTRY
-from ..module_utils.cluster.recovery_data import Existing, Seen, Volume
-from ..module_utils.cluster.recovery_plan import PLACEHOLDERS, Plan, RecoveryError, Request, Swarm
+from ..module_utils.credential.plan import CLUSTER_FILE, REGISTRY
 from ..module_utils.engine.recovery_record import Record
 from ..module_utils.model.api import Api
-from ..module_utils.model.postgres_proxy import POSTGRES
-from ..module_utils.model.routes import EDGE
+from ..module_utils.model.codec import decode
 from ..module_utils.model.run import flag, names_in
-from ..module_utils.release.codec import decode
-from ..module_utils.watch import recovery_report
-from ..module_utils.watch.recovery_report import NOT_RESTORED, RESTORED, Item
-from ..plugin_utils import further_run, postgres, printing, questions, recoveries, stack_inputs
-from ..plugin_utils.context import Context
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.projects import Projects
+from ..module_utils.recovery import data as recovery_data
+from ..module_utils.recovery import plan as recovery_plan
+from ..module_utils.recovery import report as recovery_report
+from ..module_utils.recovery.data import Existing, Seen, Volume
+from ..module_utils.recovery.plan import PLACEHOLDERS, Plan, RecoveryError, Request, Swarm
+from ..module_utils.recovery.report import NOT_RESTORED, RESTORED, Item
+from ..module_utils.stackfile.postgres_proxy import POSTGRES
+from ..module_utils.stackfile.routes import EDGE
+from ..plugin_utils.databases import postgres
+from ..plugin_utils.output import printing, questions
+from ..plugin_utils.preflight import recoveries
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.preflight.projects import Projects
+from ..plugin_utils.release import stack_inputs
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.scaffold import further_run
 
 STEPS = (
     *("plan", "cluster", "repository", "postgres", "check_postgres", "placeholders"),

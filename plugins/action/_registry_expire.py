@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils.printing import Speaking
+from ..plugin_utils.output.printing import Speaking
 
 
 class ActionModule(Speaking):

@@ -9,18 +9,19 @@ from dataclasses import replace
 from typing import Any
 
 from ..module_utils.engine import lock
-from ..module_utils.release import ended
-from ..module_utils.release.codec import decode, encode
+from ..module_utils.model.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
-from ..module_utils.release.convergence import Verdict
 from ..module_utils.release.finishing import FinishCall
 from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults, hook_failure
 from ..module_utils.release.plan import ReleasePlan, file_head
-from ..plugin_utils import git, printing, progress
+from ..module_utils.rollout import ended
+from ..module_utils.rollout.convergence import Verdict
 from ..plugin_utils._compat import controller_pid
-from ..plugin_utils.run_locks import RunLocks
-from ..plugin_utils.stack_role import StackAction
+from ..plugin_utils.output import printing, progress
+from ..plugin_utils.release.run_locks import RunLocks
+from ..plugin_utils.release.stack_role import StackAction
+from ..plugin_utils.runtime import git
 
 
 class ActionModule(StackAction):

@@ -10,18 +10,17 @@ from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any
 
-from ..module_utils.checks.definition_keys import check_lint
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import EngineError
-from ..module_utils.model import objects
+from ..module_utils.lint import waiting
 from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.compose_values import ComposeError
+from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.passwords import as_variables
-from ..module_utils.release import database_move, waiting
-from ..module_utils.release.codec import decode, encode
+from ..module_utils.preflight.definition_keys import check_lint
+from ..module_utils.records.history import given_sha256
+from ..module_utils.release import database_move
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
-from ..module_utils.release.history import given_sha256
 from ..module_utils.release.manager_calls import Observation, ObserveCall, StageCall
 from ..module_utils.release.plan import (
     FILES,
@@ -31,17 +30,20 @@ from ..module_utils.release.plan import (
     file_head,
     lint_options,
 )
-from ..plugin_utils import lint_report, node_cache, printing
-from ..plugin_utils.advice import as_typed
-from ..plugin_utils.container_data import ContainerData
-from ..plugin_utils.documents import complete_stack
-from ..plugin_utils.edge_secrets import with_host_names
-from ..plugin_utils.release_inputs import RoleInputs
-from ..plugin_utils.release_planner import Planner, RejectedError
-from ..plugin_utils.remote_manager import RemoteManager
-from ..plugin_utils.secret_values import secret_names
-from ..plugin_utils.skip_checks import skip_checks
-from ..plugin_utils.stack_role import StackAction
+from ..module_utils.stackfile import objects
+from ..module_utils.stackfile.compose_values import ComposeError
+from ..plugin_utils.edge.secrets import with_host_names
+from ..plugin_utils.output import lint_report, printing
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.preflight.container_data import ContainerData
+from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.release.inputs import RoleInputs
+from ..plugin_utils.release.planner import Planner, RejectedError
+from ..plugin_utils.release.remote_manager import RemoteManager
+from ..plugin_utils.release.stack_role import StackAction
+from ..plugin_utils.runtime import node_cache
+from ..plugin_utils.stackfile.documents import complete_stack
+from ..plugin_utils.stackfile.secret_values import secret_names
 
 TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_variables)"
 SSH_PORTS = "stack_host_info.ssh.ports | default([], true)"

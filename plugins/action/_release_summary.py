@@ -7,12 +7,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.images import standby
+from ..module_utils.images.resolution import changed_sources
+from ..module_utils.lint import waiting
 from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.release import standby, waiting
-from ..module_utils.release.images import changed_sources
-from ..plugin_utils import env_files, left_out, printing
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.release_summary import summary
+from ..plugin_utils.output import printing
+from ..plugin_utils.release.summary import summary
+from ..plugin_utils.runtime import left_out
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile import env_files
 
 RECOUNTED = "__survey_replicas"  # registered in roles/survey/tasks/changed_nodes.yml
 _COUNTED = ("desired", "running", "nodes", "eligible_nodes", "message")

@@ -8,8 +8,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.watch import outage
-from ..plugin_utils import left_out
+from ..module_utils.probe import outage
+from ..plugin_utils.runtime import left_out
 
 SPEC: dict[str, Any] = {
     name: {"type": "dict", "required": True} for name in ("result", "smoke", "hosts")

@@ -8,15 +8,16 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.checks import lint
+from ..module_utils.dialect.supplied import Supplied
 from ..module_utils.engine import private_files
-from ..module_utils.model.definition import FILE
+from ..module_utils.lint import runner as lint
 from ..module_utils.model.registries import image_in
-from ..module_utils.model.stack_file import TEMPLATE
-from ..module_utils.model.supplied import Supplied
 from ..module_utils.release import jobs, rendering, restarts
-from ..plugin_utils import encrypted_values, plain_stacks, printing
-from ..plugin_utils.controller_action import ControllerAction
+from ..module_utils.stackfile.conversion import TEMPLATE
+from ..module_utils.stackfile.definition import FILE
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile import encrypted_values, plain_stacks
 
 SPEC: dict[str, Any] = {
     "path": {"type": "str", "required": True},

@@ -7,9 +7,9 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ..module_utils.watch import stats
-from ..plugin_utils import printing, reports
-from ..plugin_utils.controller_action import ControllerAction
+from ..module_utils.diagnostics import stats
+from ..plugin_utils.output import printing, reports
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},

@@ -15,28 +15,35 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.checks import conditions
-from ..module_utils.checks.postgres import IN_USE, check_drop, check_removal
-from ..module_utils.cluster import certificates, credentials, pins
-from ..module_utils.cluster.archive import lacking
-from ..module_utils.cluster.context import first_groups, primary_groups, to_wake, work_groups
+from ..module_utils.backup.archive import lacking
+from ..module_utils.credential import plan as credentials
+from ..module_utils.edge import certificates
 from ..module_utils.model import bundled, registries
 from ..module_utils.model.check_names import rejections
-from ..module_utils.model.definition import FILE, inventory_variable
 from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.references import login_key
-from ..module_utils.model.routes import EDGE
 from ..module_utils.model.run import flag
-from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils import _compat, env_choice, git, postgres, printing, recoveries, stack_inputs
-from ..plugin_utils.advice import as_typed
-from ..plugin_utils.context import OURS, Context, as_variable
-from ..plugin_utils.edge_names import EdgeNames
-from ..plugin_utils.independence import Traits, are_independent
-from ..plugin_utils.projects import Projects
-from ..plugin_utils.protections import Protections
-from ..plugin_utils.stack_files import DefinitionError, definition_text
-from ..plugin_utils.tags import selects
+from ..module_utils.postgres.checks import IN_USE, check_drop, check_removal
+from ..module_utils.preflight import conditions
+from ..module_utils.preflight.context import first_groups, primary_groups, to_wake, work_groups
+from ..module_utils.records.rollback import MissingReleaseError
+from ..module_utils.release import pins
+from ..module_utils.stackfile.definition import FILE, inventory_variable
+from ..module_utils.stackfile.routes import EDGE
+from ..plugin_utils import _compat
+from ..plugin_utils.databases import postgres
+from ..plugin_utils.edge.names import EdgeNames
+from ..plugin_utils.output import printing
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.preflight import env_choice, recoveries
+from ..plugin_utils.preflight.context import OURS, Context, as_variable
+from ..plugin_utils.preflight.projects import Projects
+from ..plugin_utils.preflight.protections import Protections
+from ..plugin_utils.release import stack_inputs
+from ..plugin_utils.release.independence import Traits, are_independent
+from ..plugin_utils.runtime import git
+from ..plugin_utils.runtime.tags import selects
+from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
 from . import cluster_plan, credentials_plan, preflight, work_plan
 
 STEPS = (

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ..plugin_utils import printing
+from ..plugin_utils.output import printing
 
 
 class ActionModule(printing.Speaking):

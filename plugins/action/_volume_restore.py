@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils import printing, progress
+from ..plugin_utils.output import printing, progress
 
 
 class ActionModule(printing.Speaking):

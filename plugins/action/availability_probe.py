@@ -13,9 +13,12 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.engine.daemon import detach
+from ..module_utils.engine.secure import Ways
 from ..module_utils.engine.waiting import attempts
-from ..module_utils.watch import filtered, probe, probe_samples
-from ..module_utils.watch.probe_files import (
+from ..module_utils.probe import filtered
+from ..module_utils.probe import samples as probe_samples
+from ..module_utils.probe import sender as probe
+from ..module_utils.probe.files import (
     CONTROLLER,
     HOST,
     REQUIRED_IF,
@@ -27,12 +30,14 @@ from ..module_utils.watch.probe_files import (
     identity,
     new_run,
 )
-from ..module_utils.watch.probe_samples import Sample
-from ..module_utils.watch.secure import Ways
-from ..module_utils.watch.smoke import FROM_A_MANAGER
-from ..plugin_utils import _compat, deprecated, filtered_ports, printing, progress
-from ..plugin_utils.outliving import run_module
-from ..plugin_utils.probe_relay import Relay
+from ..module_utils.probe.samples import Sample
+from ..module_utils.probe.smoke import FROM_A_MANAGER
+from ..plugin_utils import _compat
+from ..plugin_utils.output import printing, progress
+from ..plugin_utils.probe import filtered_ports
+from ..plugin_utils.probe.relay import Relay
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.runtime.outliving import run_module
 
 # The error for a probe that should run on a host, when the task has only the controller.
 NO_MANAGER = (

@@ -9,12 +9,13 @@ import time
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ..module_utils.cluster.archive import KEYS, ArchiveError, Keys
-from ..module_utils.cluster.backup import BackupPlan, plan_backup
-from ..module_utils.cluster.plan_types import Host, inventory_hosts
-from ..module_utils.cluster.restore_plan import Archive, RestorePlan, plan_restore
-from ..plugin_utils import deprecated, printing
-from ..plugin_utils.controller_action import ControllerAction
+from ..module_utils.backup.archive import KEYS, ArchiveError, Keys
+from ..module_utils.backup.archive_plan import BackupPlan, plan_backup
+from ..module_utils.backup.restore_plan import Archive, RestorePlan, plan_restore
+from ..module_utils.nodes.plan_types import Host, inventory_hosts
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},

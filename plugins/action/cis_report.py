@@ -8,9 +8,9 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
-from ..module_utils.watch import audit
-from ..plugin_utils import printing, reports
-from ..plugin_utils.controller_action import ControllerAction
+from ..module_utils.diagnostics import audit
+from ..plugin_utils.output import printing, reports
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 # The variable in which the nodes' tasks have registered cis_checks.
 REGISTERED = "__cis_checks"

@@ -9,13 +9,14 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.cluster.plan import make_plan
-from ..module_utils.cluster.plan_types import Plan, Wishes, inventory_hosts
-from ..module_utils.cluster.recovery import Recovery, plan_recovery
 from ..module_utils.model.check_names import rejections
-from ..plugin_utils import deprecated, printing
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.stack_files import read_all, stack_pins
+from ..module_utils.nodes.plan import make_plan
+from ..module_utils.nodes.plan_types import Plan, Wishes, inventory_hosts
+from ..module_utils.nodes.quorum_recovery import Recovery, plan_recovery
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile.selection import read_all, stack_pins
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str"},

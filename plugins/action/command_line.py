@@ -12,28 +12,35 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.loader import lookup_loader
 
-from ..module_utils.checks import backups, command_line
-from ..module_utils.checks.inventory import check_nobody
-from ..module_utils.checks.refusals import READING_THE_STACK, Asked, Stack, refusals, tags_services
-from ..module_utils.checks.stacks import check_asked
-from ..module_utils.checks.variables import check_inputs, check_own, check_typed, stack_names
-from ..module_utils.checks.words import Word, check_words
+from ..module_utils.backup import checks as backups
+from ..module_utils.lint.inventory import check_nobody
 from ..module_utils.model.check_names import VARIABLE as SKIP_CHECKS
 from ..module_utils.model.check_names import check_skipped, named, rejections
-from ..module_utils.model.definition import inventory_variable
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.registries import check_own_registry
-from ..module_utils.model.stack_definition import Definition
+from ..module_utils.preflight import command_line
+from ..module_utils.preflight.refusals import (
+    READING_THE_STACK,
+    Asked,
+    Stack,
+    refusals,
+    tags_services,
+)
+from ..module_utils.preflight.stacks import check_asked
+from ..module_utils.preflight.variables import check_inputs, check_own, check_typed, stack_names
+from ..module_utils.preflight.words import Word, check_words
 from ..module_utils.release import inputs
-from ..module_utils.watch import notifications
-from ..plugin_utils import _compat, notifier, printing, reports
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.phrases import dropped, whole_phrases
-from ..plugin_utils.skip_checks import skip_checks
-from ..plugin_utils.stack_files import asked_stack, listed_stacks
-from ..plugin_utils.stack_inputs import describe
-from ..plugin_utils.subcommands import Invocation
-from ..plugin_utils.vocabulary import (
+from ..module_utils.results import notifications
+from ..module_utils.stackfile.definition import inventory_variable
+from ..module_utils.stackfile.definition_data import Definition
+from ..plugin_utils import _compat
+from ..plugin_utils.output import notifier, printing, reports
+from ..plugin_utils.output.subcommands import Invocation
+from ..plugin_utils.preflight.phrases import dropped, whole_phrases
+from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.release.stack_inputs import describe
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.vocabulary import (
     COLLECTION,
     TARGETS,
     inputs_of,
@@ -42,6 +49,7 @@ from ..plugin_utils.vocabulary import (
     role_variables,
     vocabulary,
 )
+from ..plugin_utils.stackfile.selection import asked_stack, listed_stacks
 
 NAME = "monsterstack.swarm."
 # The names that vars/words.yml has for these playbooks.

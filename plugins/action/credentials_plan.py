@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.cluster import credentials
-from ..module_utils.cluster.credentials import (
+from ..module_utils.credential import plan as credentials
+from ..module_utils.credential.plan import (
     ABSENT,
     CLUSTER_FILE,
     HOSTS_FILE,
@@ -27,10 +27,10 @@ from ..module_utils.cluster.credentials import (
 from ..module_utils.engine.private_files import write
 from ..module_utils.model.addresses import HOST_INFO, reached_at
 from ..module_utils.model.check_names import rejections
-from ..plugin_utils import printing
-from ..plugin_utils.context import Context
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.secret_values import htpasswd, secret_names
+from ..plugin_utils.output import printing
+from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile.secret_values import htpasswd, secret_names
 
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
 

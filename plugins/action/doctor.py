@@ -9,18 +9,21 @@ import time
 from dataclasses import asdict, replace
 from typing import Any
 
-from ..module_utils.engine.patches import Pending
+from ..module_utils.diagnostics import doctor, newer_images, status
+from ..module_utils.diagnostics.doctor_case import Case, Joined
+from ..module_utils.hosts import updates
+from ..module_utils.hosts.patches import Pending
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.findings import Finding
 from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
 from ..module_utils.model.ports import DATA_PORT
-from ..module_utils.watch import diagnosis, newer_images, postgres, status, updates
-from ..module_utils.watch.diagnosis_case import Case, Joined
-from ..plugin_utils import deprecated, node_loss, printing, reports
-from ..plugin_utils.container_data import ContainerData
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.skip_checks import skip_checks
-from ..plugin_utils.stack_files import listed_names
+from ..module_utils.postgres import report as postgres
+from ..plugin_utils.output import node_loss, printing, reports
+from ..plugin_utils.preflight.container_data import ContainerData
+from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile.selection import listed_names
 
 # The results that the nodes register: kind, variable, and a key that a failed result lacks.
 # The variables ending in _late hold the results of background checkups.
@@ -111,9 +114,9 @@ class ActionModule(ControllerAction):
         if paths:
             mtu = swarm_mtu(hostvars, [host.name for host in hosts])
             case = replace(case, joined=Joined(paths["encrypted"], mtu))
-        findings = diagnosis.diagnose(case, skip_checks(self._templar, task_vars))
-        report = diagnosis.report(case, findings)
-        lines = diagnosis.lines(case, findings)
+        findings = doctor.diagnose(case, skip_checks(self._templar, task_vars))
+        report = doctor.report(case, findings)
+        lines = doctor.lines(case, findings)
         topology = case.status.get("topology")
         losses = node_loss.estimate(topology, case.name_of) if topology else []
         report["node_loss"] = [asdict(loss) for loss in losses]

@@ -13,8 +13,8 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.engine.firewall import REVERT_SECONDS
-from ..plugin_utils.printing import told
+from ..module_utils.hosts.firewall import REVERT_SECONDS
+from ..plugin_utils.output.printing import told
 
 # Extra seconds to wait after the host should have reverted: for its timer, SSH and load.
 GRACE = 45.0

@@ -9,15 +9,15 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ..module_utils.cluster import stack_facts
-from ..module_utils.cluster.stack_requests import Recording
 from ..module_utils.engine import envelope
 from ..module_utils.engine.observation import RecordedEngine
-from ..plugin_utils import node_cache
-from ..plugin_utils.distributions import is_supported
-from ..plugin_utils.left_out import Skipping
-from ..plugin_utils.printing import refuse, say, told
-from ..plugin_utils.tags import selects
+from ..module_utils.preflight import stack_facts
+from ..module_utils.preflight.stack_requests import Recording
+from ..plugin_utils.output.printing import refuse, say, told
+from ..plugin_utils.preflight.distributions import is_supported
+from ..plugin_utils.runtime import node_cache
+from ..plugin_utils.runtime.left_out import Skipping
+from ..plugin_utils.runtime.tags import selects
 
 
 class ActionModule(Skipping):

@@ -10,10 +10,13 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.watch import filtered, smoke
-from ..plugin_utils import _compat, deprecated, edge_wait, filtered_ports
-from ..plugin_utils.advice import as_typed
-from ..plugin_utils.printing import UNPRINTED, machine, told
+from ..module_utils.probe import filtered, smoke
+from ..plugin_utils import _compat
+from ..plugin_utils.edge import wait as edge_wait
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.output.printing import UNPRINTED, machine, told
+from ..plugin_utils.probe import filtered_ports
+from ..plugin_utils.runtime import deprecated
 
 PAUSE = 2.0  # seconds between two scans while a port is closed from inside too
 LEAST_SECONDS = 5  # for the requests, however long the ports took to open

@@ -7,9 +7,9 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ..module_utils.release.supply_order import Order
-from ..plugin_utils.build_sources import Sources
-from ..plugin_utils.supply_calls import SupplyAction, SupplyError
+from ..module_utils.images.supply_order import Order
+from ..plugin_utils.images.build_sources import Sources
+from ..plugin_utils.images.supply_calls import SupplyAction, SupplyError
 
 SPEC: dict[str, Any] = {
     "builds": {"type": "list", "elements": "dict", "default": []},

@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils import progress
-from ..plugin_utils.printing import told
+from ..plugin_utils.output import progress
+from ..plugin_utils.output.printing import told
 
 # The folder on the node for files in transit.
 FOLDER = Path("/var/lib/monsterstack-swarm-archive")

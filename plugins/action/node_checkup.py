@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils import printing
+from ..plugin_utils.output import printing
 
 
 class ActionModule(printing.Speaking):

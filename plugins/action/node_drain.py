@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..module_utils.model.addresses import HOST_INFO
-from ..plugin_utils import progress
-from ..plugin_utils.run_locks import OwnedAction
+from ..plugin_utils.output import progress
+from ..plugin_utils.release.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):

@@ -13,9 +13,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 
-from ..module_utils.checks import proxies, servers
-from ..module_utils.checks.edge import check_edge_nodes, check_led, check_shared_address
-from ..module_utils.checks.inventory import (
+from ..module_utils.credential.plan import VARIABLES
+from ..module_utils.lint.inventory import (
     check_addresses,
     check_firewall,
     check_group_names,
@@ -27,10 +26,18 @@ from ..module_utils.checks.inventory import (
     check_ports,
     check_service_names,
 )
-from ..module_utils.checks.nodes import MEMORY_MIN, Wanted, check_nodes
-from ..module_utils.checks.postgres import check_members, check_relabelling
-from ..module_utils.checks.stacks import check_together
-from ..module_utils.checks.variables import (
+from ..module_utils.model import bundled
+from ..module_utils.model.check_names import named, rejections, skipped
+from ..module_utils.model.findings import Finding, Level, error
+from ..module_utils.model.hosts import InventoryHost, inventory_host
+from ..module_utils.model.lint_rules import excused
+from ..module_utils.model.ports import DATA_PORT
+from ..module_utils.postgres.checks import check_members, check_relabelling
+from ..module_utils.preflight import servers
+from ..module_utils.preflight.edge import check_edge_nodes, check_led, check_shared_address
+from ..module_utils.preflight.nodes import MEMORY_MIN, Wanted, check_nodes
+from ..module_utils.preflight.stacks import check_together
+from ..module_utils.preflight.variables import (
     check_services,
     check_stack_names,
     check_texts,
@@ -38,22 +45,24 @@ from ..module_utils.checks.variables import (
     check_variables,
     stack_names,
 )
-from ..module_utils.cluster.credentials import VARIABLES
-from ..module_utils.model import bundled, compose
-from ..module_utils.model.check_names import named, rejections, skipped
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.model.definition import inventory_variable
-from ..module_utils.model.findings import Finding, Level, error
-from ..module_utils.model.hosts import InventoryHost, inventory_host
-from ..module_utils.model.ports import DATA_PORT
-from ..module_utils.model.routes import EDGE
-from ..module_utils.model.rules import excused
-from ..module_utils.model.stack_file import mistakes
-from ..plugin_utils import deprecated, preflight_options, printing
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.skip_checks import skip_checks
-from ..plugin_utils.stack_files import lines_with_undefined, listed_stacks
-from ..plugin_utils.vocabulary import known_variables, role_variables, typed_inputs, vocabulary
+from ..module_utils.registry import proxies
+from ..module_utils.stackfile import compose
+from ..module_utils.stackfile.compose_values import ComposeError
+from ..module_utils.stackfile.conversion import mistakes
+from ..module_utils.stackfile.definition import inventory_variable
+from ..module_utils.stackfile.routes import EDGE
+from ..plugin_utils.output import printing
+from ..plugin_utils.preflight import options as preflight_options
+from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.vocabulary import (
+    known_variables,
+    role_variables,
+    typed_inputs,
+    vocabulary,
+)
+from ..plugin_utils.stackfile.selection import lines_with_undefined, listed_stacks
 
 ERRORS: dict[str, Any] = {
     "type": "list",

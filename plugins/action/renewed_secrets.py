@@ -9,10 +9,10 @@ import string
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.cluster.credentials import PREVIOUS, file_of
+from ..module_utils.credential.plan import PREVIOUS, file_of
 from ..module_utils.engine.private_files import write
-from ..plugin_utils import printing
-from ..plugin_utils.controller_action import ControllerAction
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 LETTERS = string.ascii_letters + string.digits
 LENGTH = 32

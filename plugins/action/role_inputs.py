@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.checks.variables import check_inputs
-from ..plugin_utils import _compat, printing
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.vocabulary import inputs_of
+from ..module_utils.preflight.variables import check_inputs
+from ..plugin_utils import _compat
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.vocabulary import inputs_of
 
 SPEC: dict[str, Any] = {"role": {"type": "str", "required": True}}
 

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils import printing
-from ..plugin_utils.controller_action import ControllerAction
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
     "lines": {"type": "raw", "required": True},

@@ -12,9 +12,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.cluster.archive import SPEC, ArchiveError, Keys, keep_pair, there, unseal
-from ..module_utils.cluster.backup import ALL_STACKS
-from ..plugin_utils import printing
+from ..module_utils.backup.archive import SPEC, ArchiveError, Keys, keep_pair, there, unseal
+from ..module_utils.backup.archive_plan import ALL_STACKS
+from ..plugin_utils.output import printing
 
 
 class ActionModule(ActionBase):

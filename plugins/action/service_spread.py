@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..plugin_utils import progress
-from ..plugin_utils.run_locks import OwnedAction
+from ..plugin_utils.output import progress
+from ..plugin_utils.release.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):

@@ -8,8 +8,8 @@ from typing import Any
 
 from ..module_utils.engine import lock
 from ..plugin_utils._compat import controller_pid
-from ..plugin_utils.printing import Speaking
-from ..plugin_utils.run_locks import RunLocks
+from ..plugin_utils.output.printing import Speaking
+from ..plugin_utils.release.run_locks import RunLocks
 
 
 class ActionModule(Speaking):

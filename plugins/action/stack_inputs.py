@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils import printing, stack_inputs
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.stack_files import DefinitionError
+from ..module_utils.records.rollback import MissingReleaseError
+from ..plugin_utils.output import printing
+from ..plugin_utils.release import stack_inputs
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile.selection import DefinitionError
 
 SPEC: dict[str, Any] = {
     "stacks": {

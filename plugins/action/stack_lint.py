@@ -12,15 +12,17 @@ from typing import Any
 from ansible.errors import AnsibleOptionsError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.checks import lint, swarmkit
-from ..module_utils.checks.definition_keys import check_lint
-from ..module_utils.model import compose
+from ..module_utils.lint import runner as lint
+from ..module_utils.lint import swarmkit
 from ..module_utils.model.check_names import rejections
-from ..module_utils.model.compose_values import ComposeError
+from ..module_utils.preflight.definition_keys import check_lint
 from ..module_utils.release import jobs
-from ..plugin_utils import deprecated, lint_report, printing
-from ..plugin_utils.skip_checks import skip_checks
-from ..plugin_utils.stack_files import listed_stacks
+from ..module_utils.stackfile import compose
+from ..module_utils.stackfile.compose_values import ComposeError
+from ..plugin_utils.output import lint_report, printing
+from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.stackfile.selection import listed_stacks
 
 
 class ActionModule(printing.Speaking):

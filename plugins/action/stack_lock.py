@@ -17,12 +17,14 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 
 from ..module_utils.engine import envelope, lock
-from ..module_utils.release import history
-from ..module_utils.release.stored import read_records
-from ..plugin_utils import _compat, deprecated, node_cache, printing
+from ..module_utils.records import history
+from ..module_utils.records.stored import read_records
+from ..plugin_utils import _compat
 from ..plugin_utils._compat import controller_pid
-from ..plugin_utils.outliving import run_module
-from ..plugin_utils.run_locks import OwnedAction, RunLocks
+from ..plugin_utils.output import printing
+from ..plugin_utils.release.run_locks import OwnedAction, RunLocks
+from ..plugin_utils.runtime import deprecated, node_cache
+from ..plugin_utils.runtime.outliving import run_module
 
 # The range of seconds between attempts. It is random so that two waiting runs stop colliding.
 PAUSE = (3.0, 6.0)

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.release.history import given_sha256
-from ..plugin_utils.printing import Speaking
+from ..module_utils.records.history import given_sha256
+from ..plugin_utils.output.printing import Speaking
 
 
 class ActionModule(Speaking):

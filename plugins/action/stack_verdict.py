@@ -9,11 +9,12 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.model.objects import content_bytes
 from ..module_utils.model.redaction import HIDDEN
-from ..module_utils.release.task_logs import log_prefix, masked
-from ..plugin_utils import edge_wait, progress
-from ..plugin_utils.run_locks import OwnedAction
+from ..module_utils.rollout.task_logs import log_prefix, masked
+from ..module_utils.stackfile.objects import content_bytes
+from ..plugin_utils.edge import wait as edge_wait
+from ..plugin_utils.output import progress
+from ..plugin_utils.release.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):

@@ -8,10 +8,14 @@ import time
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ..module_utils.watch import backups, postgres, status, status_page, updates
-from ..plugin_utils import deprecated, printing, reports
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.stack_files import listed_names
+from ..module_utils.backup import report as backups
+from ..module_utils.diagnostics import status, status_page
+from ..module_utils.hosts import updates
+from ..module_utils.postgres import report as postgres
+from ..plugin_utils.output import printing, reports
+from ..plugin_utils.runtime import deprecated
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.stackfile.selection import listed_names
 
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},

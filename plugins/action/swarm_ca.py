@@ -7,7 +7,7 @@ The module waits on the manager, and renews the locks of this run meanwhile.
 
 from __future__ import annotations
 
-from ..plugin_utils.run_locks import OwnedAction
+from ..plugin_utils.release.run_locks import OwnedAction
 
 
 class ActionModule(OwnedAction):

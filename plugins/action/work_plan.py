@@ -7,11 +7,12 @@ from __future__ import annotations
 from typing import Any
 
 from ..module_utils.model.check_names import rejections
-from ..plugin_utils import _compat, printing
-from ..plugin_utils.controller_action import ControllerAction
-from ..plugin_utils.stack_files import content_of
-from ..plugin_utils.tags import selects
-from ..plugin_utils.vocabulary import COLLECTION
+from ..plugin_utils import _compat
+from ..plugin_utils.output import printing
+from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.tags import selects
+from ..plugin_utils.runtime.vocabulary import COLLECTION
+from ..plugin_utils.stackfile.selection import content_of
 
 SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required": True}}
 

@@ -33,11 +33,13 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 
 from ..module_utils.model.text import as_lines
-from ..plugin_utils import _compat, failures, heartbeat, left_out, phases, printing, progress
-from ..plugin_utils.advice import as_typed
-from ..plugin_utils.closed_pipe import discard_output_once_closed
-from ..plugin_utils.subcommand_advice import reworded
-from ..plugin_utils.subcommands import Invocation
+from ..plugin_utils import _compat
+from ..plugin_utils.output import failures, heartbeat, phases, printing, progress
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.output.closed_pipe import discard_output_once_closed
+from ..plugin_utils.output.subcommand_advice import reworded
+from ..plugin_utils.output.subcommands import Invocation
+from ..plugin_utils.runtime import left_out
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
 # These actions run as a manager for its variables, but write only the project's files.

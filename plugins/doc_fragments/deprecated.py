@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Deprecated options that several modules share: plugin_utils/deprecated.py."""
+"""Deprecated options that several modules share: plugin_utils/runtime/deprecated.py."""
 
 from __future__ import annotations
 

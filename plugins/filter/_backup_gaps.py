@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter _backup_gaps; module_utils/watch/backups.py implements it."""
+"""The filter _backup_gaps; module_utils/backup/report.py implements it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ description:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..module_utils.watch.backups import check_gaps
+from ..module_utils.backup.report import check_gaps
 
 
 def backup_gaps(results: Mapping[str, Mapping[str, Any]]) -> list[str]:

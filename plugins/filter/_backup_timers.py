@@ -16,7 +16,7 @@ description:
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ..module_utils.cluster import backup_timers
+from ..module_utils.backup import timers as backup_timers
 
 
 def plan(

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter _engine_release; module_utils/engine/packages.py implements it."""
+"""The filter _engine_release; module_utils/hosts/packages.py implements it."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ description:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.engine import packages
+from ..module_utils.hosts import packages
 
 
 class FilterModule:

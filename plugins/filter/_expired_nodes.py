@@ -14,9 +14,9 @@ description:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..module_utils.cluster.expired_nodes import plan_extension
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.api import Api
+from ..module_utils.nodes.expired import plan_extension
 
 
 def expired_nodes(

@@ -18,10 +18,10 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.cluster.endpoint_state import SWITCH
+from ..module_utils.jobs.endpoint_state import SWITCH
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.api import Api
-from ..module_utils.model.schedule import LABEL
+from ..module_utils.stackfile.schedule import LABEL
 
 
 def job_hosts(hostvars: Mapping[str, Api], groups: Mapping[str, Sequence[str]]) -> list[str]:

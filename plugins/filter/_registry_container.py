@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter _registry_container; module_utils/cluster/registry.py implements it."""
+"""The filter _registry_container; module_utils/registry/plan.py implements it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ description:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.cluster.registry import container
+from ..module_utils.registry.plan import container
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter _restore_plan; module_utils/cluster/restores.py implements it."""
+"""The filter _restore_plan; module_utils/backup/restores.py implements it."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ description:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.cluster import restores
+from ..module_utils.backup import restores
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter _snapshot_lines; module_utils/watch/backups.py implements it."""
+"""The filter _snapshot_lines; module_utils/backup/report.py implements it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ description:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.watch.backups import snapshot_lines
+from ..module_utils.backup.report import snapshot_lines
 
 
 class FilterModule:

@@ -14,7 +14,7 @@ description:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..module_utils.cluster import storage
+from ..module_utils.volumes import storage
 
 
 def storage_plan(seen: Mapping[str, Any], host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:

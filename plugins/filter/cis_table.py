@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter cis_table; module_utils/watch/audit.py implements it."""
+"""The filter cis_table; module_utils/diagnostics/audit.py implements it."""
 
 from __future__ import annotations
 
@@ -49,8 +49,8 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.watch import audit
-from ..plugin_utils import deprecated
+from ..module_utils.diagnostics import audit
+from ..plugin_utils.runtime import deprecated
 
 
 def cis_table(

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter complete_stack; plugin_utils/documents.py implements it."""
+"""The filter complete_stack; plugin_utils/stackfile/documents.py implements it."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils.documents import complete_stack
+from ..plugin_utils.stackfile.documents import complete_stack
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter compose_document; plugin_utils/documents.py implements it."""
+"""The filter compose_document; plugin_utils/stackfile/documents.py implements it."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils.documents import compose_document
+from ..plugin_utils.stackfile.documents import compose_document
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter ended_containers; module_utils/release/ended.py implements it."""
+"""The filter ended_containers; module_utils/rollout/ended.py implements it."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _value:
 
 from collections.abc import Callable
 
-from ..module_utils.release.ended import explain
+from ..module_utils.rollout.ended import explain
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter engine_plan; module_utils/engine/engine_plan.py implements it."""
+"""The filter engine_plan; module_utils/hosts/engine_plan.py implements it."""
 
 from __future__ import annotations
 
@@ -96,8 +96,8 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..module_utils.engine.engine_plan import Wanted, make_plan
-from ..plugin_utils.distributions import distribution
+from ..module_utils.hosts.engine_plan import Wanted, make_plan
+from ..plugin_utils.preflight.distributions import distribution
 
 
 def engine_plan(seen: Mapping[str, Any], host: str, **wanted: Any) -> dict[str, Any]:

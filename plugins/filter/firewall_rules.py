@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter firewall_rules; module_utils/engine/firewall.py implements it."""
+"""The filter firewall_rules; module_utils/hosts/firewall.py implements it."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.engine import firewall
+from ..module_utils.hosts import firewall
 
 
 def firewall_rules(nodes: list[str], **more: Any) -> str:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter htpasswd; plugin_utils/secret_values.py implements it."""
+"""The filter htpasswd; plugin_utils/stackfile/secret_values.py implements it."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ _value:
 
 from collections.abc import Callable
 
-from ..plugin_utils.secret_values import htpasswd
+from ..plugin_utils.stackfile.secret_values import htpasswd
 
 
 class FilterModule:

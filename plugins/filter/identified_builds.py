@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter identified_builds; module_utils/release/images.py implements it."""
+"""The filter identified_builds; module_utils/images/resolution.py implements it."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.release.images import identified_builds
+from ..module_utils.images.resolution import identified_builds
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter image_references; module_utils/release/images.py implements it."""
+"""The filter image_references; module_utils/images/resolution.py implements it."""
 
 from __future__ import annotations
 
@@ -43,8 +43,8 @@ _value:
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ..module_utils.release import images
-from ..plugin_utils import deprecated
+from ..module_utils.images import resolution as images
+from ..plugin_utils.runtime import deprecated
 
 
 def image_references(

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter image_refusals; module_utils/release/images.py implements it."""
+"""The filter image_refusals; module_utils/images/resolution.py implements it."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.release.images import refusals
+from ..module_utils.images.resolution import refusals
 
 
 class FilterModule:

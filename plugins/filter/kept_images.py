@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter kept_images; module_utils/release/images.py implements it."""
+"""The filter kept_images; module_utils/images/resolution.py implements it."""
 
 from __future__ import annotations
 
@@ -58,8 +58,8 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.release.images import kept_images
-from ..plugin_utils import deprecated
+from ..module_utils.images.resolution import kept_images
+from ..plugin_utils.runtime import deprecated
 
 
 class FilterModule:

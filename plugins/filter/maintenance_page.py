@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter maintenance_page; module_utils/model/routes.py implements it."""
+"""The filter maintenance_page; module_utils/stackfile/routes.py implements it."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.model.routes import closed
+from ..module_utils.stackfile.routes import closed
 
 
 def maintenance_page(

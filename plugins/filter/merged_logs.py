@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter merged_logs; module_utils/watch/logs.py implements it."""
+"""The filter merged_logs; module_utils/diagnostics/logs.py implements it."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ _value:
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ..module_utils.watch import logs
-from ..plugin_utils.advice import as_typed
+from ..module_utils.diagnostics import logs
+from ..plugin_utils.output.advice import as_typed
 
 
 def merged_logs(

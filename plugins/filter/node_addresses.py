@@ -48,7 +48,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..module_utils.model import hosts
-from ..plugin_utils import deprecated
+from ..plugin_utils.runtime import deprecated
 
 
 def node_addresses(

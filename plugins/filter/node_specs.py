@@ -49,7 +49,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..module_utils.model import hosts
-from ..plugin_utils import deprecated
+from ..plugin_utils.runtime import deprecated
 
 
 def node_specs(hostvars: Any, *given: Any, info_variable: str | None = None, **named: Any) -> Any:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter planned_builds; module_utils/release/images.py implements it."""
+"""The filter planned_builds; module_utils/images/resolution.py implements it."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.release.images import planned_builds
+from ..module_utils.images.resolution import planned_builds
 
 
 def _planned_builds(

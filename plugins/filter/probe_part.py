@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter probe_part; module_utils/watch/probe.py implements it."""
+"""The filter probe_part; module_utils/probe/sender.py implements it."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.watch.probe import part_of
+from ..module_utils.probe.sender import part_of
 
 
 class FilterModule:

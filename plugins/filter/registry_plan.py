@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter registry_plan; module_utils/cluster/registry.py implements it."""
+"""The filter registry_plan; module_utils/registry/plan.py implements it."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.cluster import registry
+from ..module_utils.registry import plan as registry
 
 
 def registry_plan(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -96,7 +96,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils.release_summary import summary
+from ..plugin_utils.release.summary import summary
 
 
 class FilterModule:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter secret_names; plugin_utils/secret_values.py implements it."""
+"""The filter secret_names; plugin_utils/stackfile/secret_values.py implements it."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ _value:
 
 from collections.abc import Callable
 
-from ..plugin_utils.secret_values import secret_names
+from ..plugin_utils.stackfile.secret_values import secret_names
 
 
 class FilterModule:

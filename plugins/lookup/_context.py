@@ -22,7 +22,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils.context import Context, as_variable
+from ..plugin_utils.preflight.context import Context, as_variable
 
 
 class LookupModule(LookupBase):

@@ -10,7 +10,7 @@ description:
   - Returns one value for each property. Some have secret values.
 options:
   _terms:
-    description: Names of properties of C(EdgeNames) in C(plugin_utils/edge_names.py).
+    description: Names of properties of C(EdgeNames) in C(plugin_utils/edge/names.py).
     type: list
     elements: str
     required: true
@@ -22,9 +22,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.cluster.certificates import CertificateError
-from ..plugin_utils.context import Context
-from ..plugin_utils.edge_names import EdgeNames
+from ..module_utils.edge.certificates import CertificateError
+from ..plugin_utils.edge.names import EdgeNames
+from ..plugin_utils.preflight.context import Context
 
 
 class LookupModule(LookupBase):

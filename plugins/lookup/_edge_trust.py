@@ -18,7 +18,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils.context import Context
+from ..plugin_utils.preflight.context import Context
 
 
 class LookupModule(LookupBase):

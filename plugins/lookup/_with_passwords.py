@@ -31,8 +31,9 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.model import databases, passwords
-from ..plugin_utils.release_inputs import RoleInputs
+from ..module_utils.model import passwords
+from ..module_utils.stackfile import databases
+from ..plugin_utils.release.inputs import RoleInputs
 
 
 class LookupModule(LookupBase):

@@ -91,11 +91,11 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.cluster import certificates
-from ..module_utils.cluster.archive import lacking
-from ..module_utils.cluster.certificates import CertificateError, Pair
+from ..module_utils.backup.archive import lacking
+from ..module_utils.edge import certificates
+from ..module_utils.edge.certificates import CertificateError, Pair
 from ..module_utils.engine.private_files import private, write
-from ..module_utils.model.routes import typed
+from ..module_utils.stackfile.routes import typed
 
 CA = "edge_ca"
 SERVER = "edge"

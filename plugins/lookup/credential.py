@@ -66,7 +66,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.cluster.credentials import ABSENT, PREVIOUS, file_of
+from ..module_utils.credential.plan import ABSENT, PREVIOUS, file_of
 
 
 class LookupModule(LookupBase):

@@ -38,8 +38,8 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.model.objects import short_name
-from ..plugin_utils.context import Context
+from ..module_utils.stackfile.objects import short_name
+from ..plugin_utils.preflight.context import Context
 
 
 class LookupModule(LookupBase):

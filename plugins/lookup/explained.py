@@ -29,8 +29,8 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.checks.words import explain
-from ..plugin_utils.vocabulary import vocabulary
+from ..module_utils.preflight.words import explain
+from ..plugin_utils.runtime.vocabulary import vocabulary
 
 
 class LookupModule(LookupBase):

@@ -33,7 +33,7 @@ from ansible.errors import AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils import _compat
-from ..plugin_utils.forks import load_once
+from ..plugin_utils.runtime.forks import load_once
 
 
 class LookupModule(LookupBase):

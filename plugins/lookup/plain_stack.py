@@ -51,8 +51,8 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.model import bundled
-from ..plugin_utils import plain_stacks
-from ..plugin_utils.stack_reader import read_stack
+from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.stackfile import plain_stacks
 
 
 class LookupModule(LookupBase):

@@ -45,9 +45,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.cluster.certificates import CertificateError
-from ..plugin_utils.context import Context
-from ..plugin_utils.edge_names import EdgeNames
+from ..module_utils.edge.certificates import CertificateError
+from ..plugin_utils.edge.names import EdgeNames
+from ..plugin_utils.preflight.context import Context
 
 KINDS = ("all", "ordered", "signed")
 

@@ -35,7 +35,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils.stack_files import defined
+from ..plugin_utils.stackfile.selection import defined
 
 
 class LookupModule(LookupBase):

@@ -52,14 +52,16 @@ from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 
-from ..module_utils.checks.command_line import check_typed_words
-from ..module_utils.checks.definition_keys import check_definition
-from ..module_utils.checks.stack_folders import has_services
-from ..module_utils.checks.variables import stack_names
-from ..module_utils.checks.words import Word, check_words
-from ..module_utils.model.definition import FILE, FORMER_FILE, is_stack_file
-from ..plugin_utils import _compat, as_typed
-from ..plugin_utils.stack_files import (
+from ..module_utils.preflight.command_line import check_typed_words
+from ..module_utils.preflight.definition_keys import check_definition
+from ..module_utils.preflight.stack_folders import has_services
+from ..module_utils.preflight.variables import stack_names
+from ..module_utils.preflight.words import Word, check_words
+from ..module_utils.stackfile.definition import FILE, FORMER_FILE, is_stack_file
+from ..plugin_utils import _compat
+from ..plugin_utils.runtime.vocabulary import COLLECTION
+from ..plugin_utils.stackfile import as_typed
+from ..plugin_utils.stackfile.selection import (
     NO_DEFINITION,
     asked_stack,
     content_of,
@@ -67,7 +69,6 @@ from ..plugin_utils.stack_files import (
     listed_stacks,
     nodes_of,
 )
-from ..plugin_utils.vocabulary import COLLECTION
 
 WORD = {"stacks_dir": Word("path", inventory=True)}
 # A cache of valid files, {path: stat values}, because the lookup runs for every task and host.

@@ -42,7 +42,7 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 from ansible.template import trust_as_template
 
-from ..module_utils.checks.variables import is_result
+from ..module_utils.preflight.variables import is_result
 from ..plugin_utils import _compat
 
 # Ansible's magic variables, which the new host gets by itself.

@@ -40,8 +40,8 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.release.rollback import MissingReleaseError
-from ..plugin_utils.stack_inputs import take
+from ..module_utils.records.rollback import MissingReleaseError
+from ..plugin_utils.release.stack_inputs import take
 
 
 class LookupModule(LookupBase):

@@ -31,7 +31,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils.stack_files import asked_stack
+from ..plugin_utils.stackfile.selection import asked_stack
 
 
 class LookupModule(LookupBase):

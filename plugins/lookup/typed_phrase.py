@@ -31,7 +31,7 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils import _compat
-from ..plugin_utils.phrases import whole_phrases
+from ..plugin_utils.preflight.phrases import whole_phrases
 
 
 class LookupModule(LookupBase):

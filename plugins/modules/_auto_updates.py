@@ -25,7 +25,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import auto_updates, system
+from ..module_utils.hosts import auto_updates, system
 
 
 def main() -> None:

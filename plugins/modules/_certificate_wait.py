@@ -36,8 +36,8 @@ pending:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.edge import first_certificates
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
-from ..module_utils.watch import first_certificates
 
 
 def main() -> None:

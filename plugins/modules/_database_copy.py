@@ -32,11 +32,11 @@ from dataclasses import asdict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import database_copy
-from ..module_utils.cluster.database_copy import CopyError, Server, Target
 from ..module_utils.engine import progress
 from ..module_utils.engine.commands import container_of
-from ..module_utils.model.postgres_proxy import MEMBER
+from ..module_utils.postgres import database_copy
+from ..module_utils.postgres.database_copy import CopyError, Server, Target
+from ..module_utils.stackfile.postgres_proxy import MEMBER
 
 
 def server_of(service: str) -> Server | None:

@@ -30,8 +30,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import commands, unit
+from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.hosts import unit
 
 
 def run_outside_swarm(engine: Engine, command: list[str]) -> None:

@@ -32,7 +32,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.guest_commands import Commands, newest, path_of
+from ..module_utils.backup.guest_commands import Commands, newest, path_of
 from ..module_utils.engine.private_files import ensure
 
 

@@ -67,10 +67,10 @@ from ansible.module_utils.common.validation import check_type_path
 
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.docker_config import other_login
-from ..module_utils.engine.image_lookup import Registries
-from ..module_utils.release.supply import Supply
-from ..module_utils.release.supply_order import Order
+from ..module_utils.images.docker_config import other_login
+from ..module_utils.images.lookup import Registries
+from ..module_utils.images.supply import Supply
+from ..module_utils.images.supply_order import Order
 
 
 def main() -> None:

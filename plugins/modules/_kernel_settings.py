@@ -42,9 +42,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import sysctl
 from ..module_utils.engine.host import SYSCTL_FILE
-from ..module_utils.engine.system import read
+from ..module_utils.hosts import sysctl
+from ..module_utils.hosts.system import read
 
 
 def unavailable(name: str, value: object, dry: bool) -> str | None:

@@ -51,12 +51,12 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import certificate_extension as extension
+from ..module_utils.backup.downtime import engine_stopped
+from ..module_utils.backup.tar_files import ArchiveError
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.downtime import engine_stopped
-from ..module_utils.engine.node_certificate import parse_certificate
-from ..module_utils.engine.tar_files import ArchiveError
 from ..module_utils.engine.waiting import wait_until
+from ..module_utils.hosts.node_certificate import parse_certificate
+from ..module_utils.nodes import certificate_extension as extension
 
 
 def sign(module: AnsibleModule, swarm: Path, name: str, pem: str) -> str:

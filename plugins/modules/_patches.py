@@ -31,9 +31,8 @@ from dataclasses import asdict, replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import patches, system
 from ..module_utils.engine.waiting import wait_until
-from ..module_utils.watch import updates
+from ..module_utils.hosts import patches, system, updates
 
 
 def apply_state(module: AnsibleModule) -> tuple[bool, patches.Pending]:

@@ -19,8 +19,7 @@ from dataclasses import asdict, replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import patches
-from ..module_utils.watch import updates
+from ..module_utils.hosts import patches, updates
 
 
 def main() -> None:

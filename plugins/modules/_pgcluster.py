@@ -44,11 +44,11 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.postgres import LONG_COMMANDS
 from ..module_utils.engine import progress
 from ..module_utils.engine.commands import container_of, run
-from ..module_utils.model.postgres_proxy import MEMBER
 from ..module_utils.model.times import first_moment
+from ..module_utils.postgres.creation import LONG_COMMANDS
+from ..module_utils.stackfile.postgres_proxy import MEMBER
 
 # The exit codes of pgcluster for a command that needs another member, and of timeout.
 OTHER_MEMBER = 3

@@ -49,12 +49,12 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import postgres
-from ..module_utils.cluster.postgres import VOLUME, Disk
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.host import STACK_LABEL
-from ..module_utils.model.databases import has_member
-from ..module_utils.model.postgres_proxy import POSTGRES
+from ..module_utils.postgres import creation as postgres
+from ..module_utils.postgres.creation import VOLUME, Disk
+from ..module_utils.stackfile.databases import has_member
+from ..module_utils.stackfile.postgres_proxy import POSTGRES
 
 
 def own_disk(engine: Engine) -> Disk:

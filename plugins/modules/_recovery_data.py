@@ -24,7 +24,7 @@ options:
     choices: [found, described, cleaned, discarded]
     required: true
   volumes:
-    description: The volumes, as C(module_utils/cluster/recovery_data.py) has them.
+    description: The volumes, as C(module_utils/recovery/data.py) has them.
     type: list
     elements: dict
     default: []
@@ -59,19 +59,21 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import postgres
-from ..module_utils.cluster.credentials import REGISTRY
-from ..module_utils.cluster.recovery_data import Seen, Volume
-from ..module_utils.cluster.restores import is_path
-from ..module_utils.engine import backups, folders
-from ..module_utils.engine.backups import BackupError
+from ..module_utils.backup import node_program
+from ..module_utils.backup.node_program import BackupError
+from ..module_utils.backup.restores import is_path
+from ..module_utils.credential.plan import REGISTRY
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 from ..module_utils.engine.host import STACK_LABEL
 from ..module_utils.engine.recovery_record import PLACEHOLDER
-from ..module_utils.engine.volume_folders import MARK, bound_folder, is_plain, opened
 from ..module_utils.engine.waiting import wait_until
-from ..module_utils.model import mounts, references
+from ..module_utils.model import references
 from ..module_utils.model.api import Api
+from ..module_utils.postgres import creation as postgres
+from ..module_utils.recovery.data import Seen, Volume
+from ..module_utils.stackfile import mounts
+from ..module_utils.volumes import folders
+from ..module_utils.volumes.data_folders import MARK, bound_folder, is_plain, opened
 
 SERVICE = "com.docker.swarm.service.name"
 ASIDE = re.compile(r".+[.]before[.]\d{8}T\d{6}Z")
@@ -99,13 +101,13 @@ def inspect(engine: Engine, volume: Volume) -> Seen:
         filled = True  # only its driver, or its password, could open it
     else:
         filled = bool(found) and has_data(Path((found or {})["Mountpoint"]))
-    file = backups.state_file("restored", volume.name)
+    file = node_program.state_file("restored", volume.name)
     file = Path(found["Mountpoint"]).parent / MARK if found else file
     mark = json.loads(file.read_text("utf-8")) if file.is_file() else {}
     return Seen(
         has_data=filled,
         is_remote=volume.is_remote or bool(path and folders.is_remote(path)),
-        is_unfinished=backups.state_file("restoring", volume.name).exists(),
+        is_unfinished=node_program.state_file("restoring", volume.name).exists(),
         source=mark.get("source", ""),
         restored=mark.get("time", 0),
     )

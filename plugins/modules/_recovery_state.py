@@ -49,7 +49,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.credentials import REGISTRY
+from ..module_utils.credential.plan import REGISTRY
 from ..module_utils.engine import recovery_record
 from ..module_utils.engine.client import ENGINE_OPTIONS, LOCK_LABEL, Engine, EngineError
 from ..module_utils.engine.host import STACK_LABEL

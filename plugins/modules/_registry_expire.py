@@ -44,11 +44,11 @@ from dataclasses import asdict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.registry_gc import LocalRegistry, RegistryError
-from ..module_utils.cluster.registry_retention import KEEP_DAYS
-from ..module_utils.cluster.registry_storage import is_receiving
 from ..module_utils.engine import lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.registry.garbage import LocalRegistry, RegistryError
+from ..module_utils.registry.retention import KEEP_DAYS
+from ..module_utils.registry.storage import is_receiving
 
 ABANDONED = 3600  # seconds after which an unfinished push or an expired lock has no owner
 

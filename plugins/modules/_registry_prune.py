@@ -36,10 +36,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.registry_gc import LocalRegistry, RegistryError
-from ..module_utils.cluster.registry_retention import KEEP_DAYS
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.registry.garbage import LocalRegistry, RegistryError
+from ..module_utils.registry.retention import KEEP_DAYS
 
 
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:

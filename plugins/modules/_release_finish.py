@@ -46,7 +46,7 @@ next:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.release.codec import decode
+from ..module_utils.model.codec import decode
 from ..module_utils.release.finishing import FinishCall, finish
 
 AFTER = [

@@ -50,14 +50,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.edge.route_requests import request_before
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.manager_tools import Tools
 from ..module_utils.engine.transient import retried
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.release.codec import encode
+from ..module_utils.model.codec import encode
 from ..module_utils.release.manager_calls import ObserveCall, StageCall
-from ..module_utils.watch.route_requests import request_before
+from ..module_utils.stackfile.compose_values import ComposeError
 
 STEPS = ["release", "lint", "evaluate", "render", "inspected", "objects", "files", "ended"]
 

@@ -47,12 +47,13 @@ from dataclasses import asdict, dataclass, field
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import job_runner, job_runs
-from ..module_utils.cluster.job_state import ConflictError, Job, Result, Run, read_jobs
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, short_name
 from ..module_utils.engine.waiting import attempts
+from ..module_utils.jobs import report as scheduled_jobs
+from ..module_utils.jobs import runner as job_runner
+from ..module_utils.jobs import runs as job_runs
+from ..module_utils.jobs.state import ConflictError, Job, Result, Run, read_jobs
 from ..module_utils.model.text import did_you_mean
-from ..module_utils.watch import scheduled_jobs
 
 
 class JobError(Exception):

@@ -36,7 +36,6 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain
 from ..module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
@@ -47,8 +46,9 @@ from ..module_utils.engine.client import (
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
 from ..module_utils.model.task_presence import still_there
-from ..module_utils.release.ports import ports_of
+from ..module_utils.nodes import drain
 from ..module_utils.release.services import ServiceError, wait
+from ..module_utils.rollout.ports import ports_of
 
 # Seconds that Swarm gets for each part, beyond the stop_grace_period.
 SPARE_SECONDS = 120

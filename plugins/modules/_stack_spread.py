@@ -45,7 +45,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.release.respread import Moved, Mover
-from ..module_utils.release.spread import Spread
+from ..module_utils.rollout.spread import Spread
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

@@ -34,7 +34,7 @@ import json
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import private_files
-from ..module_utils.engine.docker_config import config_path, read_config, with_login
+from ..module_utils.images.docker_config import config_path, read_config, with_login
 
 
 def main() -> None:

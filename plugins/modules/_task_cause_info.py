@@ -35,9 +35,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import commands, task_ends
+from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.release.ended import JOURNAL
+from ..module_utils.rollout import task_ends
+from ..module_utils.rollout.ended import JOURNAL
 
 
 def main() -> None:

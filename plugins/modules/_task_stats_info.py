@@ -47,9 +47,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.diagnostics import stats
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.known_names import is_deployed
-from ..module_utils.watch import stats
 
 SAMPLE_SECONDS = 2.0
 

@@ -73,8 +73,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import backups, commands, progress
-from ..module_utils.engine.backups import BackupError
+from ..module_utils.backup import node_program
+from ..module_utils.backup.node_program import BackupError
+from ..module_utils.engine import commands, progress
 from ..module_utils.engine.private_files import private
 
 
@@ -86,47 +87,50 @@ def systemctl(*words: str) -> None:
 
 def install(config: str, create: bool, dry: bool) -> bool:
     """Install the configuration, and return whether it changed."""
-    changed = not backups.CONFIG.exists() or backups.CONFIG.read_text("utf-8") != config
+    changed = not node_program.CONFIG.exists() or node_program.CONFIG.read_text("utf-8") != config
     if not dry:
-        with open(f"{backups.CONFIG}.new", "w", encoding="utf-8", opener=private) as file:
+        with open(f"{node_program.CONFIG}.new", "w", encoding="utf-8", opener=private) as file:
             file.write(config)
-        backups.program("install", *(["create"] if create else []))
+        node_program.program("install", *(["create"] if create else []))
     return changed
 
 
 def schedule(jobs: list[str], dry: bool) -> bool:
     """Enable exactly the timers of `jobs`, and return whether any started or stopped."""
-    running = backups.running_timers()
+    running = node_program.running_timers()
     if not dry:
         systemctl("daemon-reload")
-        systemctl("enable", backups.BOOT_UNIT)
-        for job in backups.JOBS:
+        systemctl("enable", node_program.BOOT_UNIT)
+        for job in node_program.JOBS:
             verb = "enable" if job in jobs else "disable"
-            systemctl(verb, "--now", backups.unit(job, "timer"))
+            systemctl(verb, "--now", node_program.unit(job, "timer"))
     return set(running) != set(jobs)
 
 
 def stop(dry: bool) -> bool:
     """Stop the units, and return whether any exist. A stopped backup runs its `after` hooks."""
-    units = [*(backups.unit(job, "timer") for job in backups.JOBS), backups.BOOT_UNIT]
+    units = [
+        *(node_program.unit(job, "timer") for job in node_program.JOBS),
+        node_program.BOOT_UNIT,
+    ]
     there = [unit for unit in units if os.path.exists(f"/etc/systemd/system/{unit}")]
     if there and not dry:
         systemctl("disable", "--now", *there)
-        systemctl("stop", backups.unit("*", "service"))
+        systemctl("stop", node_program.unit("*", "service"))
     return bool(there)
 
 
 def run_job(job: str, dry: bool) -> list[str]:
     """Run a job through systemd, and return its report."""
-    if not backups.CONFIG.exists():
-        raise BackupError(backups.MISSING)
+    if not node_program.CONFIG.exists():
+        raise BackupError(node_program.MISSING)
     if dry:
         return [f"the {job} would run"]
-    unit, began = backups.unit(job, "service"), time.time()
+    unit, began = node_program.unit(job, "service"), time.time()
     progress.event(f"running the {job} job")
     for _try in range(2):  # the first start may only join a job that began earlier
         code, _output, errors = commands.run(["systemctl", "start", unit])
-        status = backups.status(job)
+        status = node_program.status(job)
         if status.get("started", 0) >= began:
             break
     else:
@@ -140,7 +144,9 @@ def run_job(job: str, dry: bool) -> list[str]:
 def prove(dry: bool) -> dict[str, Any]:
     """Run a backup and a drill, unless the last of each has succeeded."""
     jobs = ("backup", "drill")
-    if all(one.get("succeeded") and not one.get("errors") for one in map(backups.status, jobs)):
+    if all(
+        one.get("succeeded") and not one.get("errors") for one in map(node_program.status, jobs)
+    ):
         return {"changed": False, "report": ["the last backup and the last drill have succeeded"]}
     if dry:
         return {"changed": True, "report": ["a backup and a drill would run"]}
@@ -149,22 +155,22 @@ def prove(dry: bool) -> dict[str, Any]:
 
 def survey(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
     if dry:  # the program may not be installed yet
-        return backups.left_out(patterns) or []
-    if not backups.CONFIG.exists():
+        return node_program.left_out(patterns) or []
+    if not node_program.CONFIG.exists():
         return []
-    commands.run([backups.PROGRAM, "remember"])  # if this fails, the next call says so too
-    return backups.left_out()
+    commands.run([node_program.PROGRAM, "remember"])  # if this fails, the next call says so too
+    return node_program.left_out()
 
 
 def claim(take_over: bool, dry: bool) -> tuple[bool, list[dict[str, str]]]:
     """Return whether the swarm took the repository over, and a gap if it may not write there."""
     barred = ("FOREIGN", "TWIN")
-    was_barred = backups.access().get("access") in barred
+    was_barred = node_program.access().get("access") in barred
     if was_barred and not dry and take_over:
-        backups.program("take-over")
+        node_program.program("take-over")
     elif was_barred and not dry:  # another node may have claimed the repository since
-        commands.run([backups.PROGRAM, "claim"])
-    now = backups.access()
+        commands.run([node_program.PROGRAM, "claim"])
+    now = node_program.access()
     if now.get("access") not in barred or (dry and take_over):
         return was_barred and take_over, []
     gap = {"name": "all volumes", "problem": "they get no backup", "remedy": now["problem"]}

@@ -79,8 +79,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import restores
-from ..module_utils.engine import backups
+from ..module_utils.backup import node_program, restores
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 
 
@@ -103,8 +102,8 @@ def main() -> None:
             result["active"] = restores.active(services, tasks)
             result["founded"] = epoch(engine.get("/swarm")["CreatedAt"])
         if module.params["snapshots"]:
-            result.update(json.loads(backups.program("snapshots")))
-    except (backups.BackupError, EngineError) as error:
+            result.update(json.loads(node_program.program("snapshots")))
+    except (node_program.BackupError, EngineError) as error:
         if module.params["fail"]:
             module.fail_json(msg=str(error))
         result["error"] = str(error)

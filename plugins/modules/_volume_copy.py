@@ -61,11 +61,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import folders, progress, system, transfer
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host import STACK_LABEL
-from ..module_utils.engine.transfer import TransferError
-from ..module_utils.engine.volume_folders import MARK
+from ..module_utils.hosts import system
+from ..module_utils.volumes import folders, transfer
+from ..module_utils.volumes.data_folders import MARK
+from ..module_utils.volumes.transfer import TransferError
 
 
 def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -> str:

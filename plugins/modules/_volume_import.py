@@ -44,7 +44,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 target:
-  description: C(Target) of module_utils/cluster/imports.py.
+  description: C(Target) of module_utils/volumes/imports.py.
   returned: with V(located)
   type: dict
 seen:
@@ -52,7 +52,7 @@ seen:
   returned: with V(inspected)
   type: dict
 contents:
-  description: C(Contents) of module_utils/engine/import_source.py.
+  description: C(Contents) of module_utils/volumes/import_source.py.
   returned: with V(measured)
   type: dict
 """
@@ -67,15 +67,15 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import imports, restores
-from ..module_utils.engine import folders, import_source, volume_folders
-from ..module_utils.engine.backups import BackupError
+from ..module_utils.backup import restores
+from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
-from ..module_utils.engine.volume_users import SERVICE_LABEL
 from ..module_utils.model.api import Api
-from ..module_utils.model.compose_values import ComposeError
+from ..module_utils.model.codec import decode
 from ..module_utils.release import volumes
-from ..module_utils.release.codec import decode
+from ..module_utils.stackfile.compose_values import ComposeError
+from ..module_utils.volumes import data_folders, folders, import_source, imports
+from ..module_utils.volumes.users import SERVICE_LABEL
 
 
 def locate(engine: Engine, stack: Api) -> imports.Target:
@@ -93,12 +93,12 @@ def locate(engine: Engine, stack: Api) -> imports.Target:
 
 def has_data(volume: Api) -> bool:
     """Whether a volume has files. An interrupted import may have left it without its folder."""
-    if volume_folders.is_plain(volume):
+    if data_folders.is_plain(volume):
         return os.path.isdir(volume["Mountpoint"]) and not folders.is_empty(volume["Mountpoint"])
-    bound = volume_folders.bound_folder(volume)
+    bound = data_folders.bound_folder(volume)
     if bound and not folders.within(lambda: os.path.isdir(bound)):
         return False
-    with volume_folders.opened(volume) as folder:
+    with data_folders.opened(volume) as folder:
         return not folders.is_empty(str(folder))
 
 
@@ -120,14 +120,14 @@ def inspect(engine: Engine, target: imports.Target, source: str) -> imports.Seen
         "Options": (target.create or {}).get("DriverOpts"),
     }
     volume = there.setdefault(target.name, future)
-    mark = Path(volume["Mountpoint"]).parent / volume_folders.MARK
+    mark = Path(volume["Mountpoint"]).parent / data_folders.MARK
     users = engine.get("/containers/json", filters={"volume": [target.name]})
     return imports.Seen(
         node_id=info["Swarm"]["NodeID"],
         free=shutil.disk_usage(f"{info['DockerRootDir']}/volumes").free,
         volumes=names,
         filled=[name for name in target.together if name in there and has_data(there[name])],
-        path=os.path.realpath(volume_folders.bound_folder(volume) or volume["Mountpoint"]),
+        path=os.path.realpath(data_folders.bound_folder(volume) or volume["Mountpoint"]),
         containers=[one["Names"][0].lstrip("/") for one in users if not is_task(one)],
         last=json.loads(mark.read_text("utf-8"))["source"] if mark.is_file() else "",
         source=contents,

@@ -9,7 +9,7 @@ module: _volume_keep
 short_description: "[PRIVATE] Copy data from the containers of tasks into volumes"
 description:
   - V(found) returns the node's C(tasks) with data and the C(node) itself, as
-    module_utils/cluster/keep_plan.py defines them. A manager adds the task C(history) limit, and
+    module_utils/volumes/keep_plan.py defines them. A manager adds the task C(history) limit, and
     the volumes that are C(mounted) by service, and the C(halted) services.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
@@ -40,7 +40,7 @@ options:
     type: str
     default: ""
   copy:
-    description: With V(copied), C(Copy) of module_utils/engine/container_copy.py.
+    description: With V(copied), C(Copy) of module_utils/volumes/container_copy.py.
     type: dict
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
@@ -56,10 +56,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import keep_facts
-from ..module_utils.cluster.keep_plan import RejectedError
-from ..module_utils.engine import container_copy, progress
-from ..module_utils.engine.backups import BackupError
+from ..module_utils.backup.node_program import BackupError
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import (
     ENGINE_OPTIONS,
     Engine,
@@ -69,11 +67,14 @@ from ..module_utils.engine.client import (
 )
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
-from ..module_utils.model import mounts, stopped
+from ..module_utils.model import stopped
 from ..module_utils.model.api import Api
 from ..module_utils.model.task_presence import still_there
 from ..module_utils.release import halt
 from ..module_utils.release.services import wait
+from ..module_utils.stackfile import mounts
+from ..module_utils.volumes import container_copy, keep_facts
+from ..module_utils.volumes.keep_plan import RejectedError
 
 STOP_SECONDS = 900
 

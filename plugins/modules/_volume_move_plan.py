@@ -54,14 +54,16 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import move
 from ..module_utils.engine import host
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.model import compose
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.release import deployable, history, timing, volumes
-from ..module_utils.release.records import look_at_releases
-from ..module_utils.release.stored import current_record
+from ..module_utils.records import history
+from ..module_utils.records.store import look_at_releases
+from ..module_utils.records.stored import current_record
+from ..module_utils.release import deployable, volumes
+from ..module_utils.rollout import timing
+from ..module_utils.stackfile import compose
+from ..module_utils.stackfile.compose_values import ComposeError
+from ..module_utils.volumes import move
 
 
 def planned(engine: Engine, request: move.Request) -> dict[str, Any]:

@@ -60,9 +60,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import folders
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.model.mounts import Mount, masked
+from ..module_utils.stackfile.mounts import Mount, masked
+from ..module_utils.volumes import folders
 
 
 def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:

@@ -101,10 +101,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import backups, commands, folders, import_source, progress
-from ..module_utils.engine.backups import BackupError
+from ..module_utils.backup import node_program
+from ..module_utils.backup.node_program import BackupError
+from ..module_utils.engine import commands, progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
-from ..module_utils.engine.volume_folders import (
+from ..module_utils.model.api import Api
+from ..module_utils.stackfile import mounts
+from ..module_utils.volumes import folders, import_source
+from ..module_utils.volumes.data_folders import (
     MARK,
     STORAGE_SECONDS,
     bound_folder,
@@ -113,8 +117,6 @@ from ..module_utils.engine.volume_folders import (
     need_space,
     opened,
 )
-from ..module_utils.model import mounts
-from ..module_utils.model.api import Api
 
 SERVICE = "com.docker.swarm.service.name"
 SCRATCH = ".restoring"  # the suffix of a scratch volume's name
@@ -140,7 +142,7 @@ def found(engine: Engine) -> dict[str, Any]:
             ],
             "restored": json.loads(mark.read_text("utf-8")) if mark.is_file() else None,
         }
-    for mark in (backups.STATE / "restored").glob("*"):
+    for mark in (node_program.STATE / "restored").glob("*"):
         last = json.loads(mark.read_text("utf-8"))
         volumes[last["name"]] = {"used": 0, "containers": [], "restored": last}
     plain = [one for one in containers if SERVICE not in (one.get("Labels") or {})]
@@ -226,7 +228,9 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
             tar.extractall(fetched, numeric_owner=True, **trusted)  # type: ignore[arg-type]
         fetched.rename(root)
     else:
-        Path(backups.program("fetch", wanted["source"], str(fetched)).rstrip("\n")).rename(root)
+        Path(node_program.program("fetch", wanted["source"], str(fetched)).rstrip("\n")).rename(
+            root
+        )
     command("sync", "-f", str(root))
     if path:
         check_target(root, path)
@@ -319,7 +323,7 @@ def replace(engine: Engine, wanted: Api) -> None:
     root = Path(engine.get(f"/volumes/{scratch_of(name)}")["Mountpoint"]) / "root"
     if name.startswith("/"):
         volume, data = None, host_path(name, root.parent)
-        mark = backups.state_file("restored", name)
+        mark = node_program.state_file("restored", name)
     else:
         volume = engine.get(f"/volumes/{name}")
         data = Path(volume["Mountpoint"])
@@ -327,7 +331,7 @@ def replace(engine: Engine, wanted: Api) -> None:
     aside = Path(engine.post("/volumes/create", {"Name": wanted["aside"]})["Mountpoint"])
     if any(aside.iterdir()):
         raise BackupError(f"{wanted['aside']} holds data already, so it is unchanged.")
-    unfinished = backups.state_file("restoring", name)  # no backup is taken of half a restore
+    unfinished = node_program.state_file("restoring", name)  # no backup is taken of half a restore
     for file in (unfinished, mark):
         file.parent.mkdir(parents=True, exist_ok=True)
     unfinished.touch()
@@ -361,7 +365,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 stage(engine, wanted, folder)
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")
-                with backups.LOCK.open("w") as lock:
+                with node_program.LOCK.open("w") as lock:
                     fcntl.flock(lock, fcntl.LOCK_EX)
                     replace(engine, wanted)
             else:

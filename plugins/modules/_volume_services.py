@@ -48,11 +48,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain, job_runs, restores
+from ..module_utils.backup import restores
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
+from ..module_utils.jobs import runs as job_runs
 from ..module_utils.model.task_presence import still_there
+from ..module_utils.nodes import drain
 from ..module_utils.release.services import ServiceError, wait
 
 

@@ -275,9 +275,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.daemon import detach
+from ..module_utils.engine.secure import Ways
 from ..module_utils.engine.waiting import wait_until
-from ..module_utils.watch.filtered import scan
-from ..module_utils.watch.probe_files import (
+from ..module_utils.probe.files import (
     HOST,
     REQUIRED_IF,
     SPARE_SECONDS,
@@ -285,7 +285,7 @@ from ..module_utils.watch.probe_files import (
     ProbeError,
     ProbeFolder,
 )
-from ..module_utils.watch.secure import Ways
+from ..module_utils.probe.filtered import scan
 
 
 def start(options: dict[str, Any]) -> dict[str, Any]:

@@ -43,10 +43,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.diagnostics import cis
 from ..module_utils.engine import host_parsers
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.system import lacks_apparmor_parser
-from ..module_utils.watch import cis
+from ..module_utils.hosts.system import lacks_apparmor_parser
 
 FILES = (
     cis.UNIT,

@@ -51,8 +51,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import commands, dockerd, host, unit
+from ..module_utils.engine import commands, host
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.hosts import dockerd, unit
 
 
 def node_of(docker_host: str) -> dict[str, Any] | None:

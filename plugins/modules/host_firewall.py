@@ -54,7 +54,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import commands
-from ..module_utils.engine.firewall import REMOVAL, REVERT_SECONDS, TABLE
+from ..module_utils.hosts.firewall import REMOVAL, REVERT_SECONDS, TABLE
 
 # The unit that loads the rules at boot reads them there.
 KEPT = Path("/etc/monsterstack-swarm-firewall.nft")

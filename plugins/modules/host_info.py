@@ -458,29 +458,26 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.engine_facts import read_engine, wait_for_membership
-from ..module_utils.engine import (
+from ..module_utils.backup import node_program
+from ..module_utils.engine import commands, envelope, host, host_parsers
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
+from ..module_utils.engine.waiting import wait_until
+from ..module_utils.hosts import (
     auto_updates,
-    backups,
-    commands,
     docker_rules,
     dockerd,
-    envelope,
-    host,
-    host_parsers,
     idle,
     metrics_timer,
     peer_rules,
-    protections,
     sysctl,
     system,
     workarounds,
 )
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
-from ..module_utils.engine.container_writes import Scanner
-from ..module_utils.engine.system import free_bytes, read
-from ..module_utils.engine.waiting import wait_until
+from ..module_utils.hosts.system import free_bytes, read
 from ..module_utils.model.ports import FIREWALL_TABLE
+from ..module_utils.preflight.engine_facts import read_engine, wait_for_membership
+from ..module_utils.protections import node as protections
+from ..module_utils.volumes.container_writes import Scanner
 
 # By package manager: cloud-init ships the templates of all families, and uses one.
 HOSTS_TEMPLATES = {
@@ -497,7 +494,7 @@ UNITS = (
     JOB_TIMER.name,
     f"{metrics_timer.NAME}.timer",
     f"{workarounds.NAME}.service",
-    *(backups.unit(job, "timer") for job in backups.JOBS),
+    *(node_program.unit(job, "timer") for job in node_program.JOBS),
 )
 # The files that the roles keep on a host, apart from daemon.json.
 WRITTEN_BY_ROLES = (
@@ -712,7 +709,7 @@ def main() -> None:
             "buildx": system.has_buildx(),
             "restic": module.get_bin_path("restic") is not None,
         },
-        backups=backups.look(),
+        backups=node_program.look(),
         metrics_timer=metrics_timer.is_enabled(),
         job_timer=job_timer_runs(),
         stopped_units=stopped_units(),

@@ -152,7 +152,7 @@ filtered:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.watch.smoke import SPEC, look
+from ..module_utils.probe.smoke import SPEC, look
 
 
 def main() -> None:

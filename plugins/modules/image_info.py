@@ -165,7 +165,7 @@ by_name:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.image_lookup import TIMEOUT, Registries, image_of
+from ..module_utils.images.lookup import TIMEOUT, Registries, image_of
 from ..module_utils.model.deprecation import DEPRECATED
 
 

@@ -48,7 +48,7 @@ left:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS
-from ..module_utils.engine.image_removal import remove_managed
+from ..module_utils.images.removal import remove_managed
 
 
 def main() -> None:

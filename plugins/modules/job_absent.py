@@ -53,10 +53,10 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model.task_presence import still_there
+from ..module_utils.nodes import drain
 from ..module_utils.release.services import ServiceError, wait
 
 

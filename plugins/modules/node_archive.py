@@ -157,19 +157,21 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import progress
-from ..module_utils.engine.certificate_extension import ExtensionError, extend_restored
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.downtime import (
+from ..module_utils.backup.downtime import (
     becomes_ready,
     engine_stopped,
     wait_for_plain_key,
     wait_for_quorum,
 )
+from ..module_utils.backup.tar_files import ArchiveError, pack, pack_at_rest, size_of, unpack
+from ..module_utils.engine import progress
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host import summarise_node
-from ..module_utils.engine.system import free_bytes
-from ..module_utils.engine.tar_files import ArchiveError, pack, pack_at_rest, size_of, unpack
-from ..module_utils.engine.volume_users import (
+from ..module_utils.engine.waiting import attempts
+from ..module_utils.hosts.system import free_bytes
+from ..module_utils.model import quorum
+from ..module_utils.nodes.certificate_extension import ExtensionError, extend_restored
+from ..module_utils.volumes.users import (
     SERVICE_LABEL,
     as_mounted,
     stateful_services,
@@ -177,8 +179,6 @@ from ..module_utils.engine.volume_users import (
     users_of,
     written_mounts,
 )
-from ..module_utils.engine.waiting import attempts
-from ..module_utils.model import quorum
 
 # This name inside a volume, or inside the swarm's state, marks a restore that has not finished.
 UNFINISHED = ".monsterstack-swarm-unpacking"

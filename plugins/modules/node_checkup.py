@@ -150,16 +150,16 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import async_job, task_ends
+from ..module_utils.diagnostics.packets import Exchange
+from ..module_utils.engine import async_job, inside
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host_parsers import parse_sockets
-from ..module_utils.engine.node_certificate import parse_certificate
-from ..module_utils.engine.system import read
+from ..module_utils.engine.secure import PARTIAL_CHAIN
+from ..module_utils.hosts.node_certificate import parse_certificate
+from ..module_utils.hosts.system import read
 from ..module_utils.model.networks import parse_services, task_ids
 from ..module_utils.model.ports import CLUSTER_PORT, GOSSIP_PORT
-from ..module_utils.watch import inside
-from ..module_utils.watch.packets import Exchange
-from ..module_utils.watch.secure import PARTIAL_CHAIN
+from ..module_utils.rollout import task_ends
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 TASK_LABEL = "com.docker.swarm.task.id"

@@ -108,7 +108,6 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain
 from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host import summarise_node
@@ -116,10 +115,11 @@ from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import same_node, update
 from ..module_utils.model import quorum
 from ..module_utils.model.nodes import MAINTENANCE, node_name
-from ..module_utils.model.schedule import is_run
-from ..module_utils.release import time_limits
+from ..module_utils.nodes import drain
 from ..module_utils.release.services import roll, wait
-from ..module_utils.release.snapshot import Snapshot
+from ..module_utils.rollout import time_limits
+from ..module_utils.rollout.snapshot import Snapshot
+from ..module_utils.stackfile.schedule import is_run
 
 
 class DrainError(Exception):

@@ -166,7 +166,7 @@ import tarfile
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import age, archive, single_archive
+from ..module_utils.backup import age, archive, single_archive
 
 
 def main() -> None:

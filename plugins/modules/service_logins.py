@@ -56,10 +56,10 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.docker_config import ask_helper, read_config
 from ..module_utils.engine.specs import rewrite
+from ..module_utils.images import logins
+from ..module_utils.images.docker_config import ask_helper, read_config
 from ..module_utils.model import references
-from ..module_utils.release import logins
 
 
 def renew_login(engine: Engine, service_id: str, registry: str, header: dict[str, str]) -> str:

@@ -59,14 +59,14 @@ restarted:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model import stopped
+from ..module_utils.nodes import drain
 from ..module_utils.release.respread import Mover
 from ..module_utils.release.services import ServiceError, choose, roll_over
-from ..module_utils.release.snapshot import Snapshot
-from ..module_utils.release.spread import Layout
+from ..module_utils.rollout.snapshot import Snapshot
+from ..module_utils.rollout.spread import Layout
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

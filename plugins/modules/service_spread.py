@@ -59,11 +59,11 @@ spread:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.nodes import drain
 from ..module_utils.release.services import ServiceError, choose, roll_over
-from ..module_utils.release.snapshot import Snapshot
+from ..module_utils.rollout.snapshot import Snapshot
 
 # Between equal nodes Swarm picks the one with fewer tasks of other services, so both of two tasks
 # may land on the new node (seen in one of three runs). The service is then rolled again.

@@ -141,19 +141,20 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.registry_storage import named_images
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.host import STACK_LABEL, named_volumes, summarise_services
-from ..module_utils.engine.image_removal import remove_managed
 from ..module_utils.engine.lock import LABEL as LOCK_LABEL
 from ..module_utils.engine.lock import config_name
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import wait_until
-from ..module_utils.model import mounts
+from ..module_utils.images.removal import remove_managed
 from ..module_utils.model.api import Api
 from ..module_utils.model.run_labels import RUN_STACK, labels_of
 from ..module_utils.model.task_presence import still_there
-from ..module_utils.release import move_record, stored
+from ..module_utils.records import stored
+from ..module_utils.registry.storage import named_images
+from ..module_utils.release import move_record
+from ..module_utils.stackfile import mounts
 
 PAUSE = 0.25  # seconds between two attempts
 # The engine responds with these HTTP statuses while an object is in use.

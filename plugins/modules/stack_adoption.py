@@ -111,12 +111,13 @@ from ..module_utils.engine.client import (
     short_name,
     stack_filter,
 )
-from ..module_utils.model import compose, objects
-from ..module_utils.model.compose_values import ComposeError
 from ..module_utils.model.text import as_lines, headline
-from ..module_utils.release import adoption, history
-from ..module_utils.release.records import look_at_releases, store
-from ..module_utils.release.stored import current_record
+from ..module_utils.records import history
+from ..module_utils.records.store import look_at_releases, store
+from ..module_utils.records.stored import current_record
+from ..module_utils.release import adoption
+from ..module_utils.stackfile import compose, objects
+from ..module_utils.stackfile.compose_values import ComposeError
 
 
 def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:

@@ -211,12 +211,13 @@ findings:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.checks import cluster_lint, lint
-from ..module_utils.checks.definition_keys import check_lint
 from ..module_utils.engine.cached import CachedEngine
 from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
-from ..module_utils.model.compose_values import ComposeError
+from ..module_utils.lint import cluster as cluster_lint
+from ..module_utils.lint import runner as lint
 from ..module_utils.model.text import as_lines, headline
+from ..module_utils.preflight.definition_keys import check_lint
+from ..module_utils.stackfile.compose_values import ComposeError
 
 
 def main() -> None:

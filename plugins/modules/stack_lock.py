@@ -152,10 +152,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster.stack_requests import records_filter
 from ..module_utils.engine import envelope, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.model.deprecation import DEPRECATED
+from ..module_utils.preflight.stack_requests import records_filter
 
 # Seconds between two checks of a lock that may be renewed.
 PAUSE = 3.0

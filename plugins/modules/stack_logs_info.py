@@ -87,10 +87,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.diagnostics import logs
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.known_names import is_deployed
-from ..module_utils.model.compose_values import ComposeError, seconds
-from ..module_utils.watch import logs
+from ..module_utils.stackfile.compose_values import ComposeError, seconds
 
 
 def read(params: Mapping[str, Any], engine: Engine) -> dict[str, Any]:

@@ -413,11 +413,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.checks import comparison
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.release import data_images, pipelines, records, staging
+from ..module_utils.images import data_images
+from ..module_utils.lint import comparison
+from ..module_utils.records import pipelines
+from ..module_utils.records import store as records
+from ..module_utils.release import staging
+from ..module_utils.stackfile.compose_values import ComposeError
 
 STATES = ["read", "recorded", "labelled", "admitted", "marked", "restored"]
 

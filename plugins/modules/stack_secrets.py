@@ -95,9 +95,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.model import objects
 from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.release import cleanup, staging
+from ..module_utils.stackfile import objects
 
 KINDS = ("secret", "config")
 

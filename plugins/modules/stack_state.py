@@ -61,14 +61,15 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import drain, job_runs
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
+from ..module_utils.jobs import runs as job_runs
 from ..module_utils.model import stopped
 from ..module_utils.model.task_presence import still_there
+from ..module_utils.nodes import drain
 from ..module_utils.release.services import ServiceError, choose, wait
-from ..module_utils.release.snapshot import Snapshot
+from ..module_utils.rollout.snapshot import Snapshot
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

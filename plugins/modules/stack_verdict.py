@@ -292,19 +292,19 @@ from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.edge.route_requests import Client
+from ..module_utils.edge.route_watch import Release, RouteWatch
 from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.model.text import as_lines, headline
-from ..module_utils.release import events, time_limits
-from ..module_utils.release.codec import decode, encode
-from ..module_utils.release.ended import JOURNAL, pull_error
-from ..module_utils.release.route_result import RouteResult
-from ..module_utils.release.task_logs import LOG_LINES, CrashLogs, Log, read_crash_log, read_log
-from ..module_utils.release.verdict import Result, Snapshot, Verdict, Watch, next_pause
-from ..module_utils.watch.route_requests import Client
-from ..module_utils.watch.route_watch import Release, RouteWatch
+from ..module_utils.rollout import events, time_limits
+from ..module_utils.rollout.ended import JOURNAL, pull_error
+from ..module_utils.rollout.route_result import RouteResult
+from ..module_utils.rollout.task_logs import LOG_LINES, CrashLogs, Log, read_crash_log, read_log
+from ..module_utils.rollout.verdict import Result, Snapshot, Verdict, Watch, next_pause
 
 JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
 # The rest of a release waits for its jobs, and most of them are short.

@@ -59,11 +59,11 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.cluster import trust
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import attempts
+from ..module_utils.nodes import trust
 
 
 def run(module: AnsibleModule, engine: Engine) -> None:

@@ -166,26 +166,32 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.checks import neighbours
-from ..module_utils.cluster import endpoint_state, job_runs, job_state
+from ..module_utils.diagnostics import drift, status, topology
+from ..module_utils.edge import route_status, served_certificates
 from ..module_utils.engine import host, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.frames import demultiplex
+from ..module_utils.jobs import endpoint_state
+from ..module_utils.jobs import report as scheduled_jobs
+from ..module_utils.jobs import runs as job_runs
+from ..module_utils.jobs import state as job_state
+from ..module_utils.lint import neighbours
 from ..module_utils.model import subnets
-from ..module_utils.model.schedule import is_run
-from ..module_utils.release.codec import encode
-from ..module_utils.watch import drift, edge, route_status, scheduled_jobs, status, topology
+from ..module_utils.model.codec import encode
+from ..module_utils.stackfile.schedule import is_run
 
 
 def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:
     """Return the ACME service's errors by host name, reading its log for at most three seconds."""
-    found = next((one["id"] for one in services if one["full_name"] == edge.ACME), None)
+    found = next(
+        (one["id"] for one in services if one["full_name"] == served_certificates.ACME), None
+    )
     pieces: list[bytes] = []
     if found:
         query = {"stdout": "true", "stderr": "true", "tail": "50"}
         with contextlib.suppress(TimeoutError, EngineError):
             pieces.extend(engine.stream(f"/services/{found}/logs", query, 3))
-    return edge.refusals(demultiplex(b"".join(pieces)).splitlines())
+    return served_certificates.refusals(demultiplex(b"".join(pieces)).splitlines())
 
 
 def read_swarm(
@@ -227,8 +233,10 @@ def read_swarm(
         found["neighbours"] = [finding.to_json() for finding in findings]
     if with_topology:
         found["topology"] = topology.extract(nodes, services, tasks)
-    certificates = edge.look(found)
-    valid = not any(one["error"] or edge.is_late(one, time.time()) for one in certificates)
+    certificates = served_certificates.look(found)
+    valid = not any(
+        one["error"] or served_certificates.is_late(one, time.time()) for one in certificates
+    )
     reasons = {} if valid else read_acme_errors(engine, found["services"])
     found["certificates"] = [
         {**one, "refused": reasons.get(one["host"], "")} for one in certificates

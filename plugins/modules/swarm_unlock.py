@@ -67,9 +67,9 @@ from contextlib import suppress
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import unit
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.waiting import attempts
+from ..module_utils.hosts import unit
 from ..module_utils.model.deprecation import old_name
 from ..module_utils.model.ports import GOSSIP_PORT
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Wrap every use of ansible-core that goes beyond its documented plugin API.
 
-Any release of ansible-core may change these. tests/unit/test_compat.py has the contract of each.
+Any ansible-core release may change these. tests/unit/runtime/test_compat.py has their contracts.
 """
 
 from __future__ import annotations

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import status_page
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import status_sample
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import status_page
+from ansible_collections.monsterstack.swarm.tests.unit import status_sample
 from app.tests.test_browser import (
     ARTIFACTS,
     CONTRAST,

@@ -10,7 +10,7 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
 
 DIRECTORY, MANAGEMENT, _NAMES, NAMES_MANAGEMENT = 14000, 15000, 15053, 15055  # ports
 ENVIRONMENT = {

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
 
 STACK = Path(__file__).resolve().parents[2] / "stacks/edge"
 HOST = "shop.example.com"
@@ -72,7 +72,7 @@ def written(
     values = read_dotenv((STACK / ".env").read_text("utf-8"), {}, {}).values | env
     names = ["docker-stack.yml", *(["behind-proxy.yml"] if values["TRUSTED_PROXIES"] else [])]
     texts = {name: (STACK / name).read_text("utf-8") for name in names}
-    stack = stack_file.read(texts, values, lambda name: (STACK / name).read_text("utf-8"))
+    stack = conversion.read(texts, values, lambda name: (STACK / name).read_text("utf-8"))
     assert not stack.findings
     bodies = stack.document["services"]
     now = datetime.datetime.now(datetime.UTC)

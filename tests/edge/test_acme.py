@@ -25,8 +25,10 @@ from types import SimpleNamespace
 import pytest
 from cryptography import x509
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import (
+    certificates,
+    served_certificates,
+)
 from tests.edge.authority import DIRECTORY, ENVIRONMENT, NAMES_MANAGEMENT, Authority, authority
 
 PROGRAM = Path(__file__).resolve().parents[2] / "stacks/edge/acme/acme.py"
@@ -182,7 +184,7 @@ def test_renewed_three_times_and_once_without_who_renewed_last(
         time.sleep(0.1)
     assert len(set(seen)) == 4
     # What status.yml and doctor.yml tell of the name without one.
-    refusals = edge.refusals(programs.said(ADDRESSES[0]).splitlines())
+    refusals = served_certificates.refusals(programs.said(ADDRESSES[0]).splitlines())
     assert list(refusals) == [REFUSED], refusals
     assert REFUSED in refusals[REFUSED]
 
@@ -347,7 +349,7 @@ def test_retry_after_holds_for_every_node_and_after_a_restart(programs, front, t
     programs.start_node(second, NAMES[:1], **given)
     until(lambda: waits(second), programs)
     assert 7000 < waits(second) < 7200
-    assert list(edge.refusals(programs.said(second).splitlines())) == NAMES[:1]
+    assert list(served_certificates.refusals(programs.said(second).splitlines())) == NAMES[:1]
     programs.stop(first)
     programs.start_node(first, NAMES[:1], **given)
     time.sleep(14)  # each node is in charge once

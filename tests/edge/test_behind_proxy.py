@@ -17,7 +17,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import (
     closed,
     labels_of,
 )

@@ -12,7 +12,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relay, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import relay, routes
 from tests.edge import application, loopback
 from tests.edge.application import BODY
 from tests.edge.loopback import HOST, running, wait_for, written

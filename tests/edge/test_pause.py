@@ -9,7 +9,11 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import pauses, relay, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    pauses,
+    relay,
+    routes,
+)
 from tests.edge import loopback
 from tests.edge.loopback import HOST, running, wait_for, written
 from tests.edge.test_passthrough import PAGE, curl

@@ -16,11 +16,11 @@ from typing import Any, BinaryIO
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import (
     closed,
     labels_of,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 from tests.edge import greeter
 from tests.edge.loopback import HOST, SECURE, WEB, running, wait_for, written
 

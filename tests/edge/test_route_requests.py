@@ -10,15 +10,15 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_requests import Client
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_site import Site
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import inside
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.route_targets import (
     Route,
     routes_of,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import inside
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.route_requests import Client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.route_site import Site
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import routes
 from tests.edge import greeter, loopback
 from tests.edge.loopback import HOST, running, wait_for, written
 

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.workarounds import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts.workarounds import (
     DELETE_STALE_LINKS,
 )
 

@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
 from tests.machines import health
 from tests.machines.cluster import PROJECT, Cluster, Node, Run, cluster, extra, until
 from tests.machines.life import leader, listed, node_of

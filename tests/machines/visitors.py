@@ -9,8 +9,11 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe, probe_samples
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
+    samples as probe_samples,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
 from lab import machines, plan
 from tests.machines.cluster import Node, cluster, until
 from tests.machines.kiosk import HOST, wait_until_whole

@@ -24,7 +24,7 @@ from urllib.parse import parse_qs, urlsplit
 ROOT = Path(__file__).parents[2]
 STACK = ROOT / "stacks/map"
 # What Docker's client wrote for MonsterStack's frontend.
-SPEC = json.loads((ROOT / "tests/unit/plugins/recorded/deployed.json").read_text())["frontend"]
+SPEC = json.loads((ROOT / "tests/unit/recorded/deployed.json").read_text())["frontend"]
 NO_LEADER = (
     "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few "
     "managers are online. Make sure more than half of the managers are online."

@@ -8,7 +8,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, nodes, stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
     RELEASE_LABEL,
     read_records,
 )
@@ -18,7 +18,7 @@ from stacks.map.swarmwatch.engine import Engine, entries
 from stacks.map.swarmwatch.poller import Poller, pause
 from tests.map import standin
 
-RECORDED = standin.ROOT / "tests/unit/plugins/recorded"
+RECORDED = standin.ROOT / "tests/unit/recorded"
 
 
 def test_labels_are_those_of_the_collection():

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import support
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import support
 
 HERE = Path(__file__).parent
 STACK = HERE.parents[1] / "stacks/monitoring"

@@ -7,8 +7,10 @@ import shutil
 import urllib.request
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import postgres
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import databases
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import (
+    creation as postgres,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import databases
 from tests.machines import ledger
 from tests.postgres.swarm import until
 

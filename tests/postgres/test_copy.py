@@ -4,8 +4,10 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import database_copy
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import database_target
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import database_copy
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases import (
+    target as database_target,
+)
 from tests.postgres.swarm import until
 from tests.postgres.test_load import ELSEWHERE, TEXT
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import postgres_repository
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import Settings
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import postgres_repository
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.setup import Settings
 from roles.volume_backup.files.swarm_backup.repository import Repository
 from tests.machines import sftp
 from tests.postgres.swarm import GATEWAY, until

@@ -13,19 +13,22 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    compose_values,
-    go_templates,
-    stack_file,
-    start_order,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ignored import IGNORED
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_file import StackFile
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    compose_values,
+    conversion,
+    go_templates,
+    start_order,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.conversion import (
+    StackFile,
+)
 
 LIMITS = {
     "cpus": ("limits", "cpus"),
@@ -47,7 +50,7 @@ def config(folder: Path, values: dict[str, str], *options: str, text: str = "") 
 def deployed(stack: StackFile) -> dict[str, Any]:
     images = {name: f"registry.example/{name}:1" for name in stack.builds}
     secrets, configs = ({name: name for name in names} for names in (stack.secrets, stack.configs))
-    return stack_file.completed(stack.document, images, {}, secrets, configs)
+    return conversion.completed(stack.document, images, {}, secrets, configs)
 
 
 def findings(stack: StackFile, nodes: int = 1) -> list[Finding]:
@@ -57,7 +60,7 @@ def findings(stack: StackFile, nodes: int = 1) -> list[Finding]:
     hosts = [InventoryHost(name=f"m{n}", group="managers", address=None) for n in range(nodes)]
     swarm, document = lint.planned(hosts, {}), deployed(stack)
     return [
-        *stack_file.mistakes(document, "file"),
+        *conversion.mistakes(document, "file"),
         *lint.planned_findings("shop", document, swarm, {}, ()),
         *swarmkit.check("shop", document, swarm.free),
         *stack.remarks,

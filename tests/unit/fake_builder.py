@@ -12,19 +12,17 @@ from unittest.mock import patch
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.image_lookup import (
-    Registries,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import supply
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.supply_order import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import supply
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.lookup import Registries
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import (
     Order,
     Outcome,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.build_sources import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.build_sources import (
     Memory,
     Sources,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.supply_calls import exchange
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.supply_calls import exchange
 
 
 @dataclass

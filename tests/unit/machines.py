@@ -11,9 +11,9 @@ import json
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     dockerd,
-    host,
     node_certificate,
 )
 

@@ -10,7 +10,7 @@ from ansible.template import Templar
 
 from ansible_collections.monsterstack.swarm.plugins.lookup import stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import error
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import stack_inputs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import stack_inputs
 
 
 class StackFile(stack_file.LookupModule):

@@ -6,124 +6,124 @@
 #   where                 the source files whose messages may advise it; another place needs another proof
 # Containers that Swarm did not make; without -f and -v, so nothing that runs and no volume.
 docker rm:
-  test: "tests/unit/plugins/test_node_archive.py::test_a_container_that_has_stopped_holds_its_volume"
+  test: "tests/unit/backup/test_node_archive.py::test_a_container_that_has_stopped_holds_its_volume"
   where:
-    - plugins/module_utils/cluster/restore_plan.py
+    - plugins/module_utils/backup/restore_plan.py
 docker stop:
-  test: "tests/unit/plugins/test_backup.py::test_no_data_are_overwritten"
+  test: "tests/unit/backup/test_archive_plan.py::test_no_data_are_overwritten"
   where:
-    - plugins/module_utils/cluster/restore_plan.py
+    - plugins/module_utils/backup/restore_plan.py
 docker image prune:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
-    - plugins/module_utils/watch/diagnosis_nodes.py
+    - plugins/module_utils/diagnostics/doctor_nodes.py
 docker builder prune:
   test: "molecule/aging/tests/test_retention.py::test_disk_use_and_swarm_objects_stay_level"
   where:
-    - plugins/module_utils/watch/diagnosis_nodes.py
+    - plugins/module_utils/diagnostics/doctor_nodes.py
 docker node update --label-add:
   test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
-    - plugins/module_utils/checks/data.py
-    - plugins/module_utils/cluster/pins.py
+    - plugins/module_utils/lint/data.py
+    - plugins/module_utils/release/pins.py
 docker node update --label-rm:
   test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
-    - plugins/module_utils/cluster/pins.py
+    - plugins/module_utils/release/pins.py
 # Of a job that hangs, after a look at its log.
 docker service rm:
-  test: "tests/unit/plugins/test_node_modules.py::test_a_migration_of_an_interrupted_run_is_not_stopped_halfway"
+  test: "tests/unit/nodes/test_modules.py::test_a_migration_of_an_interrupted_run_is_not_stopped_halfway"
   where:
     - plugins/modules/job_absent.py
 docker service update --force:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
-    - plugins/module_utils/watch/diagnosis_discovery.py
-    - plugins/module_utils/watch/diagnosis_services.py
+    - plugins/module_utils/diagnostics/doctor_discovery.py
+    - plugins/module_utils/diagnostics/doctor_services.py
 docker swarm leave:
   test: "molecule/cluster/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
   where:
-    - plugins/module_utils/checks/hosts.py
+    - plugins/module_utils/preflight/hosts.py
 # In restore_plan.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
 docker swarm leave --force:
-  test: "tests/unit/plugins/test_cluster.py::test_who_may_have_the_last_copy_is_not_told_to_leave"
+  test: "tests/unit/nodes/test_plan.py::test_who_may_have_the_last_copy_is_not_told_to_leave"
   where:
-    - plugins/module_utils/cluster/restore_plan.py
-    - plugins/module_utils/cluster/plan.py
-    - plugins/module_utils/cluster/recovery.py
+    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/nodes/plan.py
+    - plugins/module_utils/nodes/quorum_recovery.py
 cp -a:
-  test: "tests/unit/plugins/test_backup.py::test_a_restore_tells_nobody_to_give_up_state"
+  test: "tests/unit/backup/test_archive_plan.py::test_a_restore_tells_nobody_to_give_up_state"
   where:
-    - plugins/module_utils/cluster/restore_plan.py
+    - plugins/module_utils/backup/restore_plan.py
 systemctl stop docker:
   test: "molecule/cluster/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
 systemctl restart docker:
   test: "molecule/cluster/tests/test_engines.py::test_an_unresponsive_engine_loses_nothing"
   where:
-    - plugins/module_utils/engine/dockerd.py
-    - plugins/module_utils/watch/diagnosis_credentials.py
-    - plugins/module_utils/watch/diagnosis_discovery.py
-    - plugins/module_utils/watch/diagnosis_network.py
-    - plugins/module_utils/watch/diagnosis_nodes.py
-    - plugins/module_utils/watch/diagnosis_services.py
+    - plugins/module_utils/hosts/dockerd.py
+    - plugins/module_utils/diagnostics/doctor_credentials.py
+    - plugins/module_utils/diagnostics/doctor_discovery.py
+    - plugins/module_utils/diagnostics/doctor_network.py
+    - plugins/module_utils/diagnostics/doctor_nodes.py
+    - plugins/module_utils/diagnostics/doctor_services.py
 -e confirm:
   test: "molecule/release/tests/test_operations.py::test_teardown"
   where:
-    - plugins/module_utils/checks/refusals.py
+    - plugins/module_utils/preflight/refusals.py
 -e prune:
   test: "tests/volume_backup/test_registry.py::test_only_images_that_nothing_names_go"
   where:
     - plugins/modules/_registry_prune.py
 -e aside:
-  test: "tests/unit/plugins/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
+  test: "tests/unit/backup/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
   where:
-    - plugins/module_utils/cluster/imports.py
-    - plugins/module_utils/cluster/restore_plan.py
+    - plugins/module_utils/volumes/imports.py
+    - plugins/module_utils/backup/restore_plan.py
     - plugins/modules/node_archive.py
 -e data=lost:
-  test: "tests/unit/plugins/test_pins.py::test_data_are_given_up_only_where_the_machine_has_none"
+  test: "tests/unit/nodes/test_pins.py::test_data_are_given_up_only_where_the_machine_has_none"
   where:
-    - plugins/module_utils/cluster/pins.py
-    - plugins/module_utils/cluster/postgres.py  # tests/unit/test_postgres.py::test_no_cluster_is_created_in_doubt
-    - plugins/module_utils/cluster/recovery_plan.py  # tests/unit/plugins/test_recover.py::test_the_plan_has_only_what_is_left
-    - plugins/module_utils/cluster/removals.py
+    - plugins/module_utils/release/pins.py
+    - plugins/module_utils/postgres/creation.py  # tests/unit/postgres/test_stack.py::test_no_cluster_is_created_in_doubt
+    - plugins/module_utils/recovery/plan.py  # tests/unit/recovery/test_recover.py::test_the_plan_has_only_what_is_left
+    - plugins/module_utils/nodes/removals.py
 -e dead:
-  test: "tests/unit/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"
+  test: "tests/unit/nodes/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"
   where:
-    - plugins/module_utils/checks/refusals.py
-    - plugins/module_utils/cluster/restore_plan.py
-    - plugins/module_utils/cluster/pins.py
-    - plugins/module_utils/cluster/removals.py
-    - plugins/module_utils/watch/diagnosis_nodes.py
-# In adoption.py it takes nothing away: tests/unit/test_adoption.py obeys it.
-# In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/plugins/test_node_modules.py.
+    - plugins/module_utils/preflight/refusals.py
+    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/release/pins.py
+    - plugins/module_utils/nodes/removals.py
+    - plugins/module_utils/diagnostics/doctor_nodes.py
+# In adoption.py it takes nothing away: tests/unit/release/test_adoption_playbook.py obeys it.
+# In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/nodes/test_modules.py.
 # In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.
-# So does molecule/daily/tests/test_volumes.py for hidden_code.py. In image_request.py it only builds a missing tag.
+# So does molecule/daily/tests/test_volumes.py for hidden_code.py. In images/request.py it only builds a missing tag.
 -e force:
-  test: "tests/unit/plugins/test_backup.py::test_two_managers_that_are_left_are_kept_too"
+  test: "tests/unit/backup/test_archive_plan.py::test_two_managers_that_are_left_are_kept_too"
   where:
-    - plugins/module_utils/checks/hidden_code.py
-    - plugins/plugin_utils/image_request.py
-    - plugins/module_utils/checks/data.py
-    - plugins/module_utils/checks/stacks.py
-    - plugins/module_utils/cluster/backup.py
+    - plugins/module_utils/lint/hidden_code.py
+    - plugins/plugin_utils/images/request.py
+    - plugins/module_utils/lint/data.py
+    - plugins/module_utils/preflight/stacks.py
+    - plugins/module_utils/backup/archive_plan.py
     - plugins/module_utils/release/adoption.py
     - plugins/modules/node_drain.py
 -e without:
-  test: "tests/unit/test_restore.py::test_a_stack_begins_empty_by_its_own_word"
+  test: "tests/unit/backup/test_restore.py::test_a_stack_begins_empty_by_its_own_word"
   where:
     - plugins/action/_recovery.py  # this and the next only after finding that PostgreSQL has no backup
-    - plugins/module_utils/cluster/recovery_plan.py
-    - plugins/module_utils/cluster/restore_plan.py
+    - plugins/module_utils/recovery/plan.py
+    - plugins/module_utils/backup/restore_plan.py
 -e new_credentials:
-  test: "tests/unit/test_credentials.py::test_new_credentials_leave_what_must_never_change"
+  test: "tests/unit/credential/test_plan.py::test_new_credentials_leave_what_must_never_change"
   where:
     - plugins/lookup/certificates.py
-    - plugins/module_utils/cluster/credentials.py
+    - plugins/module_utils/credential/plan.py
 -e release_lock:
   test: "molecule/release/tests/test_locks.py::test_a_lock_is_freed_by_name"
 -e swarm:
-  destroys: "tests/unit/test_teardown.py::test_a_swarm_does_not_end_with_the_stacks_of_others"
+  destroys: "tests/unit/release/test_teardown.py::test_a_swarm_does_not_end_with_the_stacks_of_others"
 -e volumes:
   destroys: "molecule/release/tests/test_operations.py::test_teardown"
 docker stack rm:

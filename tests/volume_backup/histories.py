@@ -15,7 +15,7 @@ from unittest import mock
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
-from plugins.module_utils.cluster import restores
+from plugins.module_utils.backup import restores
 from roles.volume_backup.files.swarm_backup import cli, places, prune, repository, system, volumes
 from tests.volume_backup.memory_restic import MemoryRestic
 from tests.volume_backup.node import CONFIG, STACK

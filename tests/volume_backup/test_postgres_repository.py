@@ -4,12 +4,14 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import sftp_server
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import sftp_server
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.postgres_repository import (
+    derive,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.setup import (
     Settings,
     for_postgres,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.postgres_repository import derive
 from tests.machines import sftp
 
 pytestmark = pytest.mark.extended

@@ -10,11 +10,11 @@ import urllib.request
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    expired_tags,
-    registry_storage,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry import expired_tags
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry import (
+    storage as registry_storage,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.registry_retention import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry.retention import (
     DAY,
     Marks,
     Retention,

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_request import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.request import (
     Operation,
     Request,
     Response,

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import click
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_request import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.request import (
     SOCKET_VARIABLE,
     Request,
     Response,

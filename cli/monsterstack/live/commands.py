@@ -78,7 +78,9 @@ class Logs(PlaybookCommand):
     def _run(self, /, **params: Any) -> None:
         if not params["follow"]:
             return super()._run(**params)
-        from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose_values
+        from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+            compose_values,
+        )
 
         from .follow import Selection, follow
 

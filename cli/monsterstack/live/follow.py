@@ -13,8 +13,8 @@ from dataclasses import dataclass
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import logs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import logs
 
 from .cluster import Cluster
 from .remote import Frame

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import stats
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import stats
 
 from .cluster import Api, Cluster
 from .ssh import Session

@@ -25,7 +25,7 @@ from tests.machines import shop
 from tests.machines.cluster import PROJECT, cluster, environment, note, until
 from tests.machines.storage import image
 from tests.machines.tiny import Tiny
-from tests.unit.test_cli_terminal import in_terminal
+from tests.unit.cli.test_terminal import in_terminal
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("ha")]
 

@@ -7,7 +7,7 @@ from contextlib import closing, contextmanager
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.pauses import CONCURRENT
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.pauses import CONCURRENT
 from tests.machines.applications import Browser
 from tests.machines.cluster import cluster
 from tests.machines.daily import COMPOSE, DOMAIN, STACK

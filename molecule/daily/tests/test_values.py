@@ -11,7 +11,7 @@ import pytest
 from tests.machines.cluster import PROJECT, cluster
 from tests.machines.command import monsterstack
 from tests.machines.daily import SECRET_KEY, STACK
-from tests.unit import test_cli_terminal as terminals
+from tests.unit.cli import test_terminal as terminals
 
 pytestmark = pytest.mark.machines
 

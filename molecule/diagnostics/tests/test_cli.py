@@ -10,7 +10,7 @@ import pytest
 
 from tests.machines.cluster import PROJECT, cluster, environment, until
 from tests.machines.storage import service
-from tests.unit.test_cli_terminal import in_terminal
+from tests.unit.cli.test_terminal import in_terminal
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("sight"), pytest.mark.read_only]
 

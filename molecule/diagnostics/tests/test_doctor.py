@@ -1,5 +1,5 @@
 """doctor.yml names what is broken on purpose, and nothing else. Faults that do not hide each other
-share a run; tests/unit/plugins/test_diagnosis.py has each one alone."""
+share a run; tests/unit/diagnostics/test_doctor.py has each one alone."""
 
 import subprocess
 

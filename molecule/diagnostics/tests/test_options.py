@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import vocabulary
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
+    vocabulary,
+)
 from tests.machines.cluster import PROGRESS, Run, cluster
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("sight")]

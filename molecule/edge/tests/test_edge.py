@@ -8,11 +8,9 @@ import time
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.credentials import (
-    VARIABLES,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge
+from ansible_collections.monsterstack.swarm.plugins.module_utils.credential.plan import VARIABLES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import served_certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import labels_of
 from tests.edge.authority import ENVIRONMENT, MANAGEMENT, Authority, authority
 from tests.machines import kiosk
 from tests.machines.cluster import Node, cluster, extra, note, until
@@ -195,7 +193,7 @@ def started(helper: Node, life: int) -> tuple[Authority, str]:
 
 def until_when() -> str | None:
     """The end of the certificate that visitors are shown."""
-    return edge.shown(shared_address(), HOST)["not_after"]
+    return served_certificates.shown(shared_address(), HOST)["not_after"]
 
 
 def test_acme_is_switched_on_and_renews_without_loss(undo):
@@ -226,7 +224,7 @@ def test_acme_is_switched_on_and_renews_without_loss(undo):
     assert seen.report["failures"] == []
 
     def all_show_a_new_one(old):
-        shown = [edge.shown(node.address, HOST) for node in cluster().managers]
+        shown = [served_certificates.shown(node.address, HOST) for node in cluster().managers]
         return all(one["not_after"] != old and not one["error"] for one in shown)
 
     until(lambda: all_show_a_new_one(private), 180, "a certificate by ACME on every proxy")

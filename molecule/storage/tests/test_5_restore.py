@@ -7,8 +7,8 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import Keys
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.sealed import Writer
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive import Keys
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.sealed import Writer
 from tests.machines.cluster import cluster, until
 from tests.machines.storage import FILL, LISTING, Stack, image, service
 

@@ -19,10 +19,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any
 
+from ..credential.plan import CLUSTER_FILE, HOSTS_FILE
 from ..engine.private_files import private
 from ..model.deprecation import DEPRECATED
-from . import age, backup, sealed
-from .credentials import CLUSTER_FILE, HOSTS_FILE
+from . import age, archive_plan, sealed
 
 MANIFEST = "manifest.json"
 BUFFER = 1 << 20
@@ -362,7 +362,7 @@ def old_ones(path: Path, keep: int, opener: Opener) -> list[Path]:
     heads = {one.name: head_of(one, opener) for one in path.parent.glob("*.cluster")}
     manifests = {name: head for name, head in heads.items() if head is not None}
     others = [one.name for one in path.parent.iterdir()]
-    return [path.parent / one for one in backup.outdated(manifests, others, path.name, keep)]
+    return [path.parent / one for one in archive_plan.outdated(manifests, others, path.name, keep)]
 
 
 def there(folder: Path) -> list[Path]:

@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import quorum
-from ..model.mounts import SHARED
-from . import pins
-from .plan_types import Host
+from ..nodes.plan_types import Host
+from ..release import pins
+from ..stackfile.mounts import SHARED
 
 FORMAT = 1
 

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..cluster import age
 from ..model.findings import Finding, error
+from . import age
 
 VARIABLES = ("backup_recipients", "backup_dir")
 

@@ -12,12 +12,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NoReturn
 
+from ..engine import progress
+from ..engine.client import Engine, EngineError
+from ..engine.host import summarise_node
+from ..engine.waiting import attempts, wait_until
+from ..hosts import unit
 from ..model import quorum
-from . import progress, unit
-from .client import Engine, EngineError
-from .host import summarise_node
 from .tar_files import ArchiveError
-from .waiting import attempts, wait_until
 
 # A manager's private key contains this while autolock is on.
 LOCKED = b"-----BEGIN ENCRYPTED"

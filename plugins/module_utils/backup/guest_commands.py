@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from .backup_timers import FOLDER
+from .timers import FOLDER
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from . import commands
+from ..engine import commands
 
 PROGRAM = "/usr/local/sbin/swarm-backup"
 CONFIG = Path("/etc/swarm-backup/config.json")

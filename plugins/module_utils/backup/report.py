@@ -8,14 +8,14 @@ import fnmatch
 from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
 
-from ..cluster.restores import is_path, plain_name
-from ..cluster.snapshot_choice import cluster_name
-from ..model import mounts
 from ..model.api import Api
 from ..model.bundled import SELF_BACKED_VOLUMES, STACKS, Purpose
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.text import table_lines
 from ..model.times import shown_time
+from ..stackfile import mounts
+from .restores import is_path, plain_name
+from .snapshot_choice import cluster_name
 
 BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
 LEFT_OUT = "backup-status"  # the name of the check

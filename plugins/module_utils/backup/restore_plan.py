@@ -9,9 +9,9 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import pins
-from .backup import FORMAT, hostname_of, is_archived
-from .plan_types import Host, hidden_data_errors
+from ..nodes.plan_types import Host, hidden_data_errors
+from ..release import pins
+from .archive_plan import FORMAT, hostname_of, is_archived
 
 # Label of a restored volume: which archive it is from, so that a second run leaves it alone.
 RESTORED = "monsterstack.swarm.restored"

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from typing import IO, Any
 
-from .private_files import private
+from ..engine.private_files import private
 
 # A copy of changing files is made this often at most, and does not begin again after this time.
 COPIES, RETRY_SECONDS = 3, 60

@@ -10,9 +10,9 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..engine.backups import unit
-from ..model import mounts
 from ..model.text import sha256
+from ..stackfile import mounts
+from .node_program import unit
 
 FOLDER = "/etc/swarm-backup"
 CONFIG = f"{FOLDER}/config.json"

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ..model.definition import inventory_variable
-from .credentials import CLUSTER_FILE, HOSTS_FILE, PREVIOUS, VARIABLES
+from ..stackfile.definition import inventory_variable
+from .plan import CLUSTER_FILE, HOSTS_FILE, PREVIOUS, VARIABLES
 
 EXPORTED = {**VARIABLES, **{n: n for n in ("swarm_unlock_key", "backup_identity", "backup_key")}}
 # Every controller regenerates these files.

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..model import objects
-from ..model.definition import inventory_variable
-from ..model.routes import EDGE
+from ..stackfile import objects
+from ..stackfile.definition import inventory_variable
+from ..stackfile.routes import EDGE
 
 REGISTRY = "registry"
 # This file in the credentials folder holds the id of the cluster that uses them.

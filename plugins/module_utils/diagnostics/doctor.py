@@ -11,28 +11,19 @@ import time
 from collections.abc import Collection, Sequence
 from typing import Any
 
+from ..backup import report as backups
+from ..edge import route_status
+from ..hosts import updates
+from ..jobs import endpoint_report
+from ..jobs import report as scheduled_jobs
 from ..model.check_names import named, skipped
 from ..model.findings import Finding, Level
-from . import (
-    backups,
-    drift,
-    from_preflight,
-    missing_stacks,
-    repairs,
-    route_status,
-    scheduled_jobs,
-    support,
-    updates,
-)
-from .diagnosis_case import Case, Explained
-from .diagnosis_credentials import check_certificates, check_edge, check_logins
-from .diagnosis_discovery import check_discovery
-from .diagnosis_network import (
-    check_mtu,
-    check_paths,
-    check_virtual_ips,
-)
-from .diagnosis_nodes import (
+from . import drift, from_preflight, missing_stacks, support
+from .doctor_case import Case, Explained
+from .doctor_credentials import check_certificates, check_edge, check_logins
+from .doctor_discovery import check_discovery
+from .doctor_network import check_mtu, check_paths, check_virtual_ips
+from .doctor_nodes import (
     check_capacity,
     check_cluster,
     check_hosts,
@@ -40,7 +31,7 @@ from .diagnosis_nodes import (
     check_rules,
     check_storage,
 )
-from .diagnosis_services import check_published, check_services
+from .doctor_services import check_published, check_services
 
 
 def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
@@ -54,7 +45,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
     facts = {host.name: host.info for host in case.hosts if host.info}
     neighbours = [Finding.from_json(data) for data in case.status.get("neighbours", ())]
     specs = (case.status.get("topology") or {}).get("services", ())
-    unrepaired = repairs.postponed(case.status) + repairs.unchecked(case.status)
+    unrepaired = endpoint_report.postponed(case.status) + endpoint_report.unchecked(case.status)
     findings = [
         *named("node-unresponsive", check_responsive(case, explained)),
         *named("firewall-rules", check_rules(case, explained)),

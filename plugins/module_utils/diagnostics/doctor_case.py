@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
-from ..checks import servers
-from ..cluster.endpoint_state import SWITCH
-from ..engine.patches import Pending
+from ..hosts.patches import Pending
+from ..jobs.endpoint_state import SWITCH
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.networks import engine_mtu
 from ..model.ports import DATA_PORT
+from ..preflight import servers
 from . import status
 
 Pair = tuple[str, str]

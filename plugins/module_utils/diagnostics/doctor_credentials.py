@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..cluster import expired_nodes
+from ..edge import served_certificates
 from ..engine.client import epoch
 from ..model.addresses import own_addresses
 from ..model.api import Api
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
-from . import edge
-from .diagnosis_case import Case, Explained
+from ..nodes import expired as expired_nodes
+from .doctor_case import Case, Explained
 
 DAY = 86400
 CHECK = "cluster-certificates"  # listed in model/check_names.py
@@ -100,14 +100,16 @@ def _stale_entry(host: InventoryHost, registry: str) -> Finding | None:
 
 def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:
     """Warn of the certificate and the CA of one of node_checkup's registries."""
-    if registry["not_after"] and edge.is_late({"not_before": None, **registry}, now):
+    if registry["not_after"] and served_certificates.is_late({"not_before": None, **registry}, now):
         text = f"its certificate expires in {_duration(epoch(registry['not_after']) - now)}"
         remedy = (
             "Run site.yml: it makes a new one. If the inventory has the certificate, as it does "
             "after export_credentials.yml, follow docs/credentials.md."
         )
         yield warning(where, text, remedy, CHECK)
-    if (end := registry.get("ca_not_after")) and (left := epoch(end) - now) < edge.NOTICE:
+    if (end := registry.get("ca_not_after")) and (
+        left := epoch(end) - now
+    ) < served_certificates.NOTICE:
         text = f"its CA expires in {_duration(left)}"
         yield warning(where, text, "Replace it: see docs/unattended.md.", CHECK)
 
@@ -128,7 +130,8 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
     """Report expiring or invalid certificates that the edge serves."""
     findings: list[Finding] = []
     by_acme = any(
-        service["full_name"] == edge.ACME for service in case.status.get("services") or []
+        service["full_name"] == served_certificates.ACME
+        for service in case.status.get("services") or []
     )
     without_rules = {
         host.info["hostname"]
@@ -140,14 +143,14 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
         for certificate in case.status.get("certificates") or []
         if certificate["node"] not in without_rules
     ]
-    for certificate in edge.judge(served, case.now):
+    for certificate in served_certificates.judge(served, case.now):
         if not certificate["problem"]:
             continue
         ending = (
             f" (it expires in {_duration(certificate['left'])})" if certificate["left"] > 0 else ""
         )
         text = f"its certificate on {', '.join(certificate['nodes'])}: "
-        text += edge.in_words(certificate, ending)
+        text += served_certificates.in_words(certificate, ending)
         remedy = (
             "playbooks/logs.yml -e stack=edge -e service=acme has all that the authority said."
             if by_acme

@@ -7,12 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ..cluster.job_state import Job
+from ..jobs.state import Job
 from ..model.bundled import QUORUM_SERVICES
 from ..model.findings import Finding, error, warning
 from ..model.networks import task_ids
-from ..release.snapshot import UNDER_WAY
-from .diagnosis_case import Case, Explained
+from ..rollout.snapshot import UNDER_WAY
+from .doctor_case import Case, Explained
 
 DNS_RECORDS = 5  # This many records fit into 512 bytes even with the longest name.
 

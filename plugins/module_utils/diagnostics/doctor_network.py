@@ -11,7 +11,7 @@ from itertools import permutations
 from ..model.addresses import is_ip
 from ..model.findings import Finding, error, warning
 from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
-from .diagnosis_case import Case, Explained, Pair
+from .doctor_case import Case, Explained, Pair
 
 GOSSIP, GOSSIP_UDP, CLUSTER = f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{CLUSTER_PORT}/tcp"
 DATA, ESP = "VXLAN", "ESP"

@@ -8,16 +8,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..checks import servers
-from ..checks.hosts import DISK_MIN
-from ..checks.nodes import Wanted, check_nodes
-from ..cluster.plan import make_plan
-from ..cluster.plan_types import Host
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.placement import mebibytes
 from ..model.quorum import votes
+from ..nodes.plan import make_plan
+from ..nodes.plan_types import Host
+from ..preflight import servers
+from ..preflight.hosts import DISK_MIN
+from ..preflight.nodes import Wanted, check_nodes
 from . import from_preflight
-from .diagnosis_case import Case, Explained
+from .doctor_case import Case, Explained
 
 JOIN_REMEDY = (
     "Run site.yml: it joins then. If it was taken out on purpose, take it out of the inventory."

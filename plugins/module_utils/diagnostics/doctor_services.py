@@ -9,13 +9,13 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..engine.task_ends import TaskEnd
 from ..model.findings import Finding, error, notice, warning
-from ..release.ended import out_of_memory
-from ..release.snapshot import UNDER_WAY
+from ..rollout.ended import out_of_memory
+from ..rollout.snapshot import UNDER_WAY
+from ..rollout.task_ends import TaskEnd
 from . import status
-from .diagnosis_case import Case, Explained
-from .diagnosis_discovery import repair_remedy
+from .doctor_case import Case, Explained
+from .doctor_discovery import repair_remedy
 
 # The doctor reports a kill for lack of memory for this many seconds.
 KILL_REPORTED = 24 * 3600

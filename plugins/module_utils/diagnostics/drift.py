@@ -16,16 +16,19 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
-from ..cluster import restores
+from ..backup import restores
+from ..edge import isolation
 from ..engine import lock, rehearsal
 from ..engine.client import Engine, short_name
 from ..engine.host import STACK_LABEL
-from ..model import compose, mounts, relay, stopped
+from ..model import stopped
 from ..model.api import Api
-from ..model.compose_values import ComposeError
 from ..model.findings import Finding, warning
-from ..release import deployable, history, isolation, spec_diff
-from ..release.stored import IMAGE_LABEL, Record, current_record, read_records
+from ..records import history
+from ..records.stored import IMAGE_LABEL, Record, current_record, read_records
+from ..release import deployable, spec_diff
+from ..stackfile import compose, mounts, relay
+from ..stackfile.compose_values import ComposeError
 
 # Returns the Specs of a record's stack file by full name, or none if that fails.
 Rehearse = Callable[[Record], Mapping[str, Api]]

@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from enum import Enum
 
-from ..cluster.drain import demand_of, unread
-from ..model import mounts
 from ..model.api import Api
 from ..model.placement import Node, eligible, fit, node_from_api
 from ..model.quorum import Managers
+from ..nodes.drain import demand_of, unread
+from ..stackfile import mounts
 
 
 class Cause(Enum):

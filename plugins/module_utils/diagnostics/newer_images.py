@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from ..images import base_images
 from ..model.api import Api
 from ..model.findings import Finding, notice, warning
 from ..model.references import Reference, parse_reference
-from ..release import base_images
 
 CHECK = "image-updates"  # listed in model/check_names.py
 

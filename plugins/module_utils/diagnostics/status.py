@@ -10,15 +10,16 @@ from typing import Any
 
 from ..engine.client import epoch, short_name
 from ..engine.host import STACK_LABEL
-from ..model import routes
 from ..model.api import Api
 from ..model.modes import RUNS_ONCE
 from ..model.networks import MTU_OPTION
 from ..model.references import parse_reference
 from ..model.stopped import is_stopped
-from ..release import deferred, history, restarts
-from ..release.replicas import WORK_SECONDS
-from ..release.stored import RELEASE_LABEL, read_records
+from ..records import history
+from ..records.stored import RELEASE_LABEL, read_records
+from ..release import deferred, restarts
+from ..rollout.replicas import WORK_SECONDS
+from ..stackfile import routes
 
 # The variable in which the playbooks register each manager's swarm_info.
 REGISTERED = "__swarm_status"

@@ -11,13 +11,17 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..edge import route_status, served_certificates
 from ..engine.client import epoch
 from ..engine.lock import held_by
+from ..jobs import endpoint_report
+from ..jobs import report as scheduled_jobs
 from ..model.findings import Level
 from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
 from ..model.text import table_lines
-from . import edge, missing_stacks, postgres, repairs, route_status, scheduled_jobs
+from ..postgres import report as postgres
+from . import missing_stacks
 from .status import NO_PLACE, has_no_place, nodes_by_zone
 
 Data = dict[str, Any]
@@ -89,7 +93,9 @@ def make_view(
     stacks: dict[str, list[Data]] = {}
     for service in services:
         stacks.setdefault(service["stack"], []).append(service)
-    certificates = [_certificate(one) for one in edge.judge(status["certificates"], now)]
+    certificates = [
+        _certificate(one) for one in served_certificates.judge(status["certificates"], now)
+    ]
     problems = _problems(nodes, services, status["locks"])
     drift = status.get("drift")
     problems += [
@@ -112,7 +118,7 @@ def make_view(
             *(one for one in route_status.findings(status) if one.level is not Level.NOTICE),
             *missing_stacks.findings(listed, status),
             *scheduled_jobs.findings_of(jobs),
-            *repairs.postponed(status),
+            *endpoint_report.postponed(status),
             *postgres.findings(database, services),
         )
     ]
@@ -234,7 +240,7 @@ def _newer(service: Mapping[str, Any], answers: Mapping[tuple[str, str], str | N
 
 
 def _certificate(certificate: Mapping[str, Any]) -> Data:
-    text = edge.in_words(certificate)
+    text = served_certificates.in_words(certificate)
     return {
         "host": certificate["host"],
         "nodes": certificate["nodes"],
@@ -321,7 +327,7 @@ def _release_state(
 
 def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> list[Data]:
     """Return releases, repairs, failed tasks and unfinished updates, newest first."""
-    found: list[Data] = [*repairs.events(status)]
+    found: list[Data] = [*endpoint_report.events(status)]
     for stack, releases in status["releases"].items():
         current = next((one for one in releases if one["verdict"] == "converged"), None)
         for record in releases:

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from datetime import date, datetime, timezone
 from typing import Any
 
+from ..images.resolution import path_in_registry
 from ..model.findings import Finding, warning
-from ..release.images import path_in_registry
 
 Series = tuple[int, int]
 

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..model.api import Api
-from ..release.snapshot import is_job
+from ..rollout.snapshot import is_job
 
 _ALL = None
 _DRIVER = {"Name": _ALL, "Options": {"type": _ALL, "device": _ALL}}

@@ -10,14 +10,14 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import compose, go_templates
-from .compose_values import ComposeError
-from .dialect_service import DROPPED, Draft, is_on
-from .dotenv import DotEnv, Filler, read_dotenv
-from .findings import Finding, error, warning
-from .interpolation import line_of, read_env_file
-from .stack_schema import as_list, as_mapping, pairs
-from .stack_values import GIVE
+from ..model.findings import Finding, error, warning
+from ..stackfile import compose, go_templates
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.dotenv import DotEnv, Filler, read_dotenv
+from ..stackfile.interpolation import line_of, read_env_file
+from ..stackfile.schema import as_list, as_mapping, pairs
+from ..stackfile.values import GIVE
+from .service import DROPPED, Draft, is_on
 
 # Compose gets these from every shell, so the author has never seen them empty.
 SHELL = ("HOME", "PATH", "USER")

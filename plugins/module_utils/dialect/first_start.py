@@ -11,11 +11,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
-from . import compose
-from .api import Api
-from .dialect_service import names_host
-from .references import image_name
-from .start_order import Dependency, Order
+from ..model.api import Api
+from ..model.references import image_name
+from ..stackfile import compose
+from ..stackfile.start_order import Dependency, Order
+from .service import names_host
 
 _DATABASE = re.compile(
     r"cassandra|clickhouse(?:-server)?|couchdb|elasticsearch|influxdb|keydb|mariadb|meilisearch"

@@ -9,13 +9,13 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from . import deferrals
-from .compose import Service
-from .dialect import ImageConfig, notes_of, with_notes
-from .dialect_lifecycle import START_PERIOD, START_SECONDS, revise_order
-from .dialect_mounts import absolute, keep_volumes
-from .dialect_service import Draft
-from .references import familiar, parse_reference
+from ..model.references import familiar, parse_reference
+from ..stackfile import deferrals
+from ..stackfile.compose import Service
+from ..stackfile.dialect import ImageConfig, notes_of, with_notes
+from .lifecycle import START_PERIOD, START_SECONDS, revise_order
+from .mounts import absolute, keep_volumes
+from .service import Draft
 
 # The data folders of official images, which are known without the image.
 DATA_FOLDERS = {

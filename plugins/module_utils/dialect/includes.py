@@ -12,13 +12,13 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from . import compose, stack_yaml
-from .dialect import ADVICE
-from .dialect_files import Interpolation
-from .dotenv import read_dotenv
-from .findings import Finding, error, warning
-from .interpolation import FormatError, Values
-from .stack_schema import as_list, pairs
+from ..model.findings import Finding, error, warning
+from ..stackfile import compose, yaml_parser
+from ..stackfile.dialect import ADVICE
+from ..stackfile.dotenv import read_dotenv
+from ..stackfile.interpolation import FormatError, Values
+from ..stackfile.schema import as_list, pairs
+from .files import Interpolation
 
 _PAIRS = ("args", "environment", "labels", "sysctls")
 _NAMES = ("depends_on", "networks")
@@ -123,10 +123,10 @@ class _Loader:
             text = self.project.texts[path] = self._text(path, named_in)
             try:
                 if self.dialect:
-                    document, self.project.replaced[path] = stack_yaml.load_compose(text, warn)
+                    document, self.project.replaced[path] = yaml_parser.load_compose(text, warn)
                 else:
-                    document = stack_yaml.load(text, warn)
-            except stack_yaml.YamlError as problem:
+                    document = yaml_parser.load(text, warn)
+            except yaml_parser.YamlError as problem:
                 raise _RejectedError(path, f"invalid YAML: {problem}", "Correct it.") from None
             if not isinstance(document, dict):
                 raise _RejectedError(path, "it has no services", "Write them under `services:`.")
@@ -202,8 +202,8 @@ class _Loader:
             text = f"{source.path} has no service {wanted['service']}"
             raise _RejectedError(where, text, "Correct `service` or `file`.")
         self.copied += len(repr(services[base]))
-        if self.copied > stack_yaml.MAX_BYTES * 2:
-            text = f"`extends` copies more than {stack_yaml.MAX_BYTES * 2 // 2**20} MiB in all"
+        if self.copied > yaml_parser.MAX_BYTES * 2:
+            text = f"`extends` copies more than {yaml_parser.MAX_BYTES * 2 // 2**20} MiB in all"
             raise _RejectedError(where, text, "Split the stack.")
         inherited = self._service(source, base, (*chain, here))
         forget({"services": {name: inherited}}, replaced)
@@ -243,8 +243,8 @@ class _Loader:
 def _check_chain(where: str, chain: tuple[str, ...], following: str) -> None:
     if following in chain:
         raise _RejectedError(where, f"it leads back to {following}", "Break the cycle.")
-    if len(chain) > stack_yaml.MAX_DEPTH:
-        text = f"it is nested more than {stack_yaml.MAX_DEPTH} levels deep"
+    if len(chain) > yaml_parser.MAX_DEPTH:
+        text = f"it is nested more than {yaml_parser.MAX_DEPTH} levels deep"
         raise _RejectedError(where, text, "Use fewer levels.")
 
 

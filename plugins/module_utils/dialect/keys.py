@@ -8,11 +8,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .compose_values import ComposeError
-from .dialect_service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, remark, section
-from .findings import Finding
-from .stack_schema import as_list
-from .stack_values import MOVED
+from ..model.findings import Finding
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.schema import as_list
+from ..stackfile.values import MOVED
+from .service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, remark, section
 
 
 @dataclass(frozen=True)

@@ -7,11 +7,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from . import compose, compose_values, pauses
-from .compose import Service
-from .dialect_service import Draft, is_on, section
-from .references import image_name
-from .stack_schema import as_mapping
+from ..model.references import image_name
+from ..stackfile import compose, compose_values, pauses
+from ..stackfile.compose import Service
+from ..stackfile.schema import as_mapping
+from .service import Draft, is_on, section
 
 # Compose never stops an unhealthy container. Swarm does, so a slow first start gets this long.
 START_SECONDS = 300

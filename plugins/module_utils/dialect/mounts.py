@@ -10,11 +10,11 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from . import compose
-from .compose_values import ComposeError
-from .dialect_service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, section
-from .stack_schema import as_list, as_mapping
-from .text import sha256
+from ..model.text import sha256
+from ..stackfile import compose
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.schema import as_list, as_mapping
+from .service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, section
 
 # The engine gives every tmpfs these options.
 _TMPFS = ("noexec", "nosuid", "nodev")

@@ -8,24 +8,14 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from . import compose
-from .compose_values import ComposeError
-from .dialect_keys import OF_NETWORKS, drop
-from .dialect_service import (
-    DIFFERS,
-    DROPPED,
-    UNSUPPORTED,
-    Draft,
-    is_on,
-    items,
-    names_host,
-    remark,
-    section,
-)
-from .findings import Finding
-from .references import image_name
-from .routes import in_edge
-from .stack_schema import as_list, as_mapping, networks_of
+from ..model.findings import Finding
+from ..model.references import image_name
+from ..stackfile import compose
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.routes import in_edge
+from ..stackfile.schema import as_list, as_mapping, networks_of
+from .keys import OF_NETWORKS, drop
+from .service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, names_host, remark, section
 
 HOST = "host-network"
 DATABASE_PORTS = (1433, 3306, 5432, 6379, 9200, 11211, 27017)

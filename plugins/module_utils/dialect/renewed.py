@@ -8,10 +8,10 @@ import copy
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from .dialect import ImageConfig, Notes, notes_of, with_notes
-from .dialect_lifecycle import START_FIRST, choose_updates
-from .dialect_mounts import absolute, keep_renewed, volume_key
-from .dialect_service import Draft, section
+from ..stackfile.dialect import ImageConfig, Notes, notes_of, with_notes
+from .lifecycle import START_FIRST, choose_updates
+from .mounts import absolute, keep_renewed, volume_key
+from .service import Draft, section
 
 
 def of_jobs(document: Mapping[str, Any]) -> dict[str, Any]:

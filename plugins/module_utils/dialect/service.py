@@ -9,11 +9,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import compose
-from .compose_values import ComposeError
-from .dialect import Notes
-from .findings import Finding
-from .rules import RULES
+from ..model.findings import Finding
+from ..model.lint_rules import RULES
+from ..stackfile import compose
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.dialect import Notes
 
 UNSUPPORTED, DROPPED, DIFFERS = "compose-unsupported", "compose-dropped", "compose-differs"
 REMEDIES = {

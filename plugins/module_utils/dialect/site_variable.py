@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from .stack_definition import Definition
-from .stack_schema import as_mapping
+from ..stackfile.definition_data import Definition
+from ..stackfile.schema import as_mapping
 
 DOMAIN = "MONSTERSTACK_DOMAIN"
 

@@ -9,10 +9,10 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from . import go_templates
-from .dotenv import DotEnv, Filler, read_dotenv
+from ..stackfile import go_templates
+from ..stackfile.dotenv import DotEnv, Filler, read_dotenv
+from ..stackfile.schema import as_mapping, pairs
 from .includes import Project
-from .stack_schema import as_mapping, pairs
 
 # This top-level key has a stack file's Variables, so a release's record has them too.
 KEY = "x-monsterstack-variables"

@@ -3,7 +3,7 @@
 """`dialect: compose`: turn Compose files into one stack file that means the same in a swarm.
 
 The step is pure; the caller supplies the files. The modules dialect_*.py each translate a group of
-keys. Unknown keys pass through, and stack_file.py reports them.
+keys. Unknown keys pass through, and stackfile/conversion.py reports them.
 """
 
 from __future__ import annotations
@@ -12,23 +12,20 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import dialect_lifecycle as lifecycle
-from . import dialect_mounts as mounts
-from . import dialect_networks as networks
-from . import includes
-from .compose_values import ComposeError
-from .dialect import Notes, notes_of, with_notes
-from .dialect_files import Files, Interpolation, as_texts, read_pairs, split_commands
-from .dialect_images import usual_folders
-from .dialect_keys import translate_keys
-from .dialect_service import Draft
-from .dialect_values import translate_values
-from .findings import Finding, Level, error
-from .stack_definition import Definition
-from .stack_file import StackFile
-from .stack_schema import as_list, as_mapping, source_of
-from .stack_values import profiles_of
-from .start_order import Condition
+from ..model.findings import Finding, Level, error
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.conversion import StackFile
+from ..stackfile.definition_data import Definition
+from ..stackfile.dialect import Notes, notes_of, with_notes
+from ..stackfile.schema import as_list, as_mapping, source_of
+from ..stackfile.start_order import Condition
+from ..stackfile.values import profiles_of
+from . import includes, lifecycle, mounts, networks
+from .files import Files, Interpolation, as_texts, read_pairs, split_commands
+from .images import usual_folders
+from .keys import translate_keys
+from .service import Draft
+from .values import translate_values
 
 _SECTIONS = ("services", "networks", "volumes", "secrets", "configs")
 _NO_ACTION = ("bind-carried", "bind-data", "ignored-depends-on", "network-bridge")

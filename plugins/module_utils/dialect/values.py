@@ -8,8 +8,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from .dialect_service import Draft
-from .stack_schema import SHAPE, TIME, as_mapping
+from ..stackfile.schema import SHAPE, TIME, as_mapping
+from .service import Draft
 
 _HOURS = {"d": 24, "w": 7 * 24}
 _DAYS = re.compile(r"(\d+(?:\.\d+)?)([dw])")

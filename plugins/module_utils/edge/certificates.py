@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..model.addresses import is_ip
-from ..model.routes import typed
 from ..model.text import listed_in
+from ..stackfile.routes import typed
 
 try:
     from cryptography import x509

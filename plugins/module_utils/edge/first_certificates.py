@@ -10,8 +10,8 @@ from contextlib import suppress
 from ..engine.client import Engine, EngineError
 from ..engine.waiting import attempts
 from ..model.api import Api
-from ..release.task_logs import read_log
-from . import edge
+from ..rollout.task_logs import read_log
+from . import served_certificates
 
 PAUSE = 2.0  # seconds
 LOG_LINES = 200
@@ -24,17 +24,24 @@ def wait(engine: Engine, names: Sequence[str], seconds: float, port: int = 443) 
     for _last in attempts(seconds, PAUSE):
         with suppress(EngineError):  # the managers may be electing a leader
             nodes = {node["ID"]: _address(node) for node in engine.get("/nodes")}
-            proxies = [nodes[task["NodeID"]] for task in _running(engine, edge.PROXY)]
-            proxies = list(map(edge.own_address, proxies)) if len(nodes) == 1 else proxies
+            proxies = [
+                nodes[task["NodeID"]] for task in _running(engine, served_certificates.PROXY)
+            ]
+            proxies = (
+                list(map(served_certificates.own_address, proxies)) if len(nodes) == 1 else proxies
+            )
             served = [
                 name
                 for name in pending
-                if proxies and not any(edge.shown(one, name, port)["error"] for one in proxies)
+                if proxies
+                and not any(served_certificates.shown(one, name, port)["error"] for one in proxies)
             ]
             pending = {name: why for name, why in pending.items() if name not in served}
             # Only running tasks count: an earlier one may have failed for a cause that is fixed.
-            for task in _running(engine, edge.ACME) if pending else ():
-                refused = edge.refusals(read_log(engine, task["ID"], LOG_LINES).lines)
+            for task in _running(engine, served_certificates.ACME) if pending else ():
+                refused = served_certificates.refusals(
+                    read_log(engine, task["ID"], LOG_LINES).lines
+                )
                 pending |= {name: why for name, why in refused.items() if name in pending}
         if all(pending.values()):
             break

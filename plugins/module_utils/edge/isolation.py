@@ -13,10 +13,12 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model import compose, relay, routes
 from ..model.references import familiar
-from ..model.relay import RELAY, Edge, Listener, Membership
-from . import deferred, deployable, history, time_limits
+from ..records import history
+from ..release import deferred, deployable
+from ..rollout import time_limits
+from ..stackfile import compose, relay, routes
+from ..stackfile.relay import RELAY, Edge, Listener, Membership
 
 Document = Mapping[str, Any]
 DigestOf = Callable[[str], str]  # asks an image's registry, and returns "" without a response

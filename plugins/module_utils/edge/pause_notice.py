@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..model import compose, pauses, relay, routes
+from ..dialect.lifecycle import STOP_FIRST
 from ..model.api import Api
-from ..model.compose import Service
-from ..model.dialect import notes_of
-from ..model.dialect_lifecycle import STOP_FIRST
-from . import deferred
-from .changes import ServiceChange
+from ..release import deferred
+from ..release.changes import ServiceChange
+from ..stackfile import compose, pauses, relay, routes
+from ..stackfile.compose import Service
+from ..stackfile.dialect import notes_of
 
 
 def lines(

@@ -25,12 +25,14 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from urllib.parse import quote, urljoin, urlsplit
 
+from ..engine import inside
 from ..engine.client import Engine, EngineError
+from ..engine.secure import client_context
 from ..model.route_targets import Route, in_url, route_at
-from ..release.route_result import NOT_REACHED, Certificate, RouteResult, State
-from . import edge, inside, route_page
+from ..rollout import route_page
+from ..rollout.route_result import NOT_REACHED, Certificate, RouteResult, State
+from . import served_certificates
 from .route_site import Entrance, Site
-from .secure import client_context
 
 CONNECT_SECONDS = 5.0
 RESPONSE_SECONDS = 40.0  # longer than the edge holds a request for a service without a task
@@ -175,7 +177,7 @@ class Client:
         error: ssl.SSLCertVerificationError,
     ) -> RouteResult:
         """Return the result with the reason. OpenSSL reports an unknown issuer before all else."""
-        why = edge.shown(proxy[0], route.host, proxy[1])["error"]
+        why = served_certificates.shown(proxy[0], route.host, proxy[1])["error"]
         if why:
             kind = (
                 Certificate.PENDING if site.has_acme and "mismatch" in why else Certificate.INVALID

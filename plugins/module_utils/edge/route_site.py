@@ -11,11 +11,11 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ..engine.client import Engine, EngineError, short_name, stack_filter
+from ..engine.inside import process_of
+from ..engine.secure import PORT
 from ..model.api import Api
 from ..model.route_targets import RELAYED, Route, routes_of
-from .edge import ACME, PROXY, own_address
-from .inside import process_of
-from .secure import PORT
+from .served_certificates import ACME, PROXY, own_address
 
 EDGE = "edge"  # the stack and its shared network
 SOCKET = "edge_socket"  # runs on every manager

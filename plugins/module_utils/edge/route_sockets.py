@@ -11,13 +11,13 @@ from pathlib import Path
 
 from ..engine.client import Engine, EngineError
 from ..engine.host_parsers import parse_sockets
+from ..engine.inside import process_of
 from ..model.api import Api
 from ..model.route_targets import Route
-from ..release.route_result import RouteResult, State
-from ..release.route_verdict import ON_LOOPBACK
-from ..release.snapshot import state_of
-from .inside import process_of
-from .route_page import variables_with
+from ..rollout.route_page import variables_with
+from ..rollout.route_result import RouteResult, State
+from ..rollout.route_verdict import ON_LOOPBACK
+from ..rollout.snapshot import state_of
 
 
 def explained(

@@ -9,10 +9,10 @@ from contextlib import closing
 from typing import Any
 
 from ..engine.client import Engine
+from ..model.codec import decode
 from ..model.findings import Finding, error, notice, warning
-from ..release import route_verdict
-from ..release.codec import decode
-from ..release.route_result import NOT_REACHED, Certificate, RouteResult, State
+from ..rollout import route_verdict
+from ..rollout.route_result import NOT_REACHED, Certificate, RouteResult, State
 from .route_requests import Client
 from .route_site import Site
 from .route_sockets import explained

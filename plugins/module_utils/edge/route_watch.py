@@ -14,11 +14,11 @@ from ..engine import progress
 from ..engine.client import Engine, EngineError
 from ..model.api import Api
 from ..model.route_targets import Route
-from ..release import route_verdict
-from ..release.convergence import Result, Verdict
-from ..release.route_result import WORKING, Certificate, Effect, RouteResult, State
-from ..release.route_verdict import ON_LOOPBACK, Streak
-from ..release.snapshot import Snapshot, created_at, health_check, state_of
+from ..rollout import route_verdict
+from ..rollout.convergence import Result, Verdict
+from ..rollout.route_result import WORKING, Certificate, Effect, RouteResult, State
+from ..rollout.route_verdict import ON_LOOPBACK, Streak
+from ..rollout.snapshot import Snapshot, created_at, health_check, state_of
 from .route_requests import Client
 from .route_site import Site
 from .route_sockets import explained, listening_problem

@@ -12,8 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ..engine.client import epoch
-from ..engine.node_certificate import parse_certificate
-from .secure import PARTIAL_CHAIN, PORT
+from ..engine.secure import PARTIAL_CHAIN, PORT
+from ..hosts.node_certificate import parse_certificate
 
 PROXY = "edge_proxy"  # the service that receives client traffic
 ACME = "edge_acme"  # the service that orders certificates by ACME

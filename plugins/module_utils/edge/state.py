@@ -12,10 +12,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..engine.host import STACK_LABEL
-from ..model import objects, routes
 from ..model.api import Api
-from ..model.routes import ANY, EDGE
-from ..model.stack_schema import pairs
+from ..stackfile import objects, routes
+from ..stackfile.routes import ANY, EDGE
+from ..stackfile.schema import pairs
 
 # The edge's secrets with its own certificates, and with the names that it orders by ACME.
 CERTIFICATES, NAMES = "certificates", "names"

@@ -10,8 +10,9 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..model import mounts, objects, stopped
+from ..model import stopped
 from ..model.modes import mode_name
+from ..stackfile import mounts, objects
 from . import swarm_spec
 
 # The role docker_engine writes this file before a host joins a cluster, so an engine without it was

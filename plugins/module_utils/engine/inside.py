@@ -16,7 +16,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
 
-from ..engine.client import Engine
+from .client import Engine
 
 DNS = ("127.0.0.11", 53)  # the engine's own name server, in every namespace of a network
 CLOSED_PORT = 9  # the discard port, on which nothing listens

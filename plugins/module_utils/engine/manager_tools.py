@@ -10,10 +10,10 @@ from dataclasses import asdict, replace
 from tarfile import TarError
 from typing import Any
 
-from ..model.compose_values import ComposeError
-from ..model.dialect import ImageConfig
 from ..model.references import SOURCES
-from ..model.schedule import Schedule, ScheduleError
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.dialect import ImageConfig
+from ..stackfile.schedule import Schedule, ScheduleError
 from . import commands, image_files, next_run, rehearsal
 from .client import Engine, EngineError
 

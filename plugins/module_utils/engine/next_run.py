@@ -14,8 +14,8 @@ import time
 import zoneinfo
 from datetime import datetime, timezone, tzinfo
 
-from ..model.schedule import Schedule, ScheduleError, calendar_events, duration
 from ..model.text import did_you_mean
+from ..stackfile.schedule import Schedule, ScheduleError, calendar_events, duration
 from . import commands
 
 EVERY = "@every "

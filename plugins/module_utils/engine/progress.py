@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Progress messages from a running module to the controller.
 
-The action plugin (plugin_utils/progress.py) creates a named pipe on the host and waits on it. A
-thread of the module writes the messages there and removes the pipe, and the action creates the
-next one. Without such an action, messages are dropped. They must not contain secrets.
+The action plugin (plugin_utils/output/progress.py) creates a named pipe on the host and waits on
+it. A thread of the module writes the messages there and removes the pipe, and the action creates
+the next one. Without such an action, messages are dropped. They must not contain secrets.
 """
 
 from __future__ import annotations

@@ -13,7 +13,7 @@ import threading
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..model.compose_values import ComposeError
+from ..stackfile.compose_values import ComposeError
 from . import commands
 from .client import Engine, EngineError
 

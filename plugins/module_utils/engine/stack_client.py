@@ -7,9 +7,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ..model import compose
-from ..model.compose_values import ComposeError
 from ..model.redaction import redacted
+from ..stackfile import compose
+from ..stackfile.compose_values import ComposeError
 from . import commands
 
 # Without a terminal, the client logs warnings as: time="…" level=warning msg="…".

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Install the file that gives modules their bytecode cache; see plugin_utils/node_cache.py."""
+"""Install the file that gives modules their bytecode cache; see runtime/node_cache.py."""
 
 from __future__ import annotations
 

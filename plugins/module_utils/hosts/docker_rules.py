@@ -13,7 +13,7 @@ import socket
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from . import commands
+from ..engine import commands
 
 BRIDGES = {"docker0", "docker_gwbridge"}
 # An engine with a bridge has both jumps. It re-adds DOCKER-USER and DOCKER-INGRESS while it runs,

@@ -8,9 +8,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from ..engine.host import SYSCTL_FILE
 from ..model.addresses import own_addresses
 from . import auto_updates, idle, metrics_timer, packages, peer_rules, sysctl, workarounds
-from .host import SYSCTL_FILE
 from .settings import engine_refusals, engine_settings
 
 

@@ -19,12 +19,12 @@ UNITS = "/etc/systemd/system"
 WRITTEN = (f"{PACKAGE}/*.py", f"{UNITS}/{NAME}.*")
 # The program and everything that it imports. A test imports it with only these files.
 SOURCES = (
-    "auto_updates",
-    "commands",
-    "node_certificate",
-    "node_metrics",
-    "patches",
-    "system",
+    "engine/commands.py",
+    "hosts/auto_updates.py",
+    "hosts/node_certificate.py",
+    "hosts/node_metrics.py",
+    "hosts/patches.py",
+    "hosts/system.py",
 )
 
 _HEADER = """\
@@ -66,12 +66,18 @@ def is_enabled() -> bool | None:
     return os.path.exists(f"{UNITS}/timers.target.wants/{NAME}.timer")
 
 
+def _source(name: str) -> str:
+    """Return a file of the program as a node gets it. There all files are in one package."""
+    text = (Path(__file__).parents[1] / name).read_text("utf-8")
+    return text.replace("from ..engine import ", "from . import ")
+
+
 def plan(seen: Api) -> Plan:
     """Plan the timer from host_info's result. It reads the sources, so it needs the controller."""
     if seen.get("metrics_timer") is None:
         return Plan()
-    here, python = Path(__file__).parent, lasting_python(seen.get("python_path", ""))
-    files = {f"{PACKAGE}/{name}.py": (here / f"{name}.py").read_text("utf-8") for name in SOURCES}
+    python = lasting_python(seen.get("python_path", ""))
+    files = {f"{PACKAGE}/{Path(name).name}": _source(name) for name in SOURCES}
     files[f"{UNITS}/{NAME}.service"] = _HEADER + _SERVICE.format(folder=FOLDER, python=python)
     files[f"{UNITS}/{NAME}.timer"] = _HEADER + _TIMER
     is_written = all(seen["files"].get(path) == sha256(text) for path, text in files.items())

@@ -12,7 +12,7 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import commands
+from ..engine import commands
 from .auto_updates import ENGINE_PACKAGES
 from .system import package_manager, read
 

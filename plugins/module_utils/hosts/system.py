@@ -11,7 +11,7 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from . import commands
+from ..engine import commands
 
 # The names in Docker's own repository, for apt and dnf alike; the engine comes first.
 DOCKER_ENGINE = ("docker-ce", "docker-ce-cli")

@@ -9,7 +9,7 @@ import signal
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import commands
+from ..engine import commands
 
 SERVICE = "docker.service"
 UNITS = ["docker.socket", SERVICE]

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ..engine.patches import Pending
 from ..model.findings import Finding, Level
+from .patches import Pending
 
 REGISTERED = "__pending_patches"
 STALE_DAYS = 7

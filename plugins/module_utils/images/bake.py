@@ -19,12 +19,12 @@ from pathlib import Path
 from typing import IO, Any
 
 from ..engine import commands, private_files, progress
-from ..engine.build_memory import Guard
 from ..model.api import Api
-from . import image_archive
+from ..rollout.events import Build
+from . import archive as image_archive
+from .build_memory import Guard
 from .context_copy import NOTHING, Copy, digest_of
 from .context_store import Store
-from .events import Build
 from .supply_order import Attachment, BuildError, Order, Outcome, Transfer
 
 FILE = "bake.json"

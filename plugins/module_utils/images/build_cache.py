@@ -12,7 +12,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from .client import Engine, epoch
+from ..engine.client import Engine, epoch
 
 BATCH = 2000  # IDs in one request, whose URL may have 1 MB
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from ..model.findings import Finding, warning
-from ..release.context_secrets import within
-from ..release.dockerignore import ignore_patterns, is_ignored
+from .context_secrets import within
+from .dockerignore import ignore_patterns, is_ignored
 
 
 def ignore_file(context: Path, dockerfile: Path) -> Path:

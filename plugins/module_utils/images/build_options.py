@@ -9,8 +9,8 @@ from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..model.objects import content_bytes
 from ..model.references import ARCHITECTURES
+from ..stackfile.objects import content_bytes
 
 # These keys of `build` are ignored.
 NO_EFFECT = ("cache_from", "extra_hosts", "network", "shm_size")

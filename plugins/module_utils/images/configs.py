@@ -14,9 +14,9 @@ from dataclasses import replace
 from ..engine.client import Engine
 from ..engine.manager_tools import Tools, inspect_image
 from ..model.api import Api
-from ..model.dialect import ImageConfig, Notes, notes_of
 from ..model.references import REFERENCE
-from .history import same_image
+from ..records.history import same_image
+from ..stackfile.dialect import ImageConfig, Notes, notes_of
 
 
 def likely_pulls(document: Api, running: Mapping[str, Api]) -> dict[str, bool]:

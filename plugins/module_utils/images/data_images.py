@@ -11,15 +11,15 @@ import copy
 from collections.abc import Mapping
 from typing import Any
 
+from ..dialect.mounts import volume_key
 from ..engine.client import Engine, EngineError, epoch
 from ..model.api import Api
-from ..model.dialect import KEY
-from ..model.dialect_mounts import volume_key
 from ..model.references import familiar, parse_reference
-from .history import short_image
-from .records import look_at_releases, record
-from .snapshot import FAILED, Snapshot
-from .stored import Record
+from ..records.history import short_image
+from ..records.store import look_at_releases, record
+from ..records.stored import Record
+from ..rollout.snapshot import FAILED, Snapshot
+from ..stackfile.dialect import KEY
 
 # A task that has run this long after a failed one shows that its image can open the data.
 STABLE_SECONDS = 15

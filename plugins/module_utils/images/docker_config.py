@@ -15,8 +15,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..engine import commands
 from ..model.references import login_key
-from . import commands
 
 
 def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[str, Any] | None:

@@ -9,7 +9,7 @@ from typing import Any
 
 from ..model import references
 from ..model.modes import mode_name
-from ..model.objects import UNDER_WAY
+from ..stackfile.objects import UNDER_WAY
 
 
 def at_registries(

@@ -15,9 +15,9 @@ from urllib.error import HTTPError
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..engine.client import Engine, EngineError
 from ..model import references
 from ..model.api import Api
-from .client import Engine, EngineError
 from .docker_config import ask_helper, read_config
 
 # CERTIFICATES is the folder in which the engine keeps the registries' CAs.

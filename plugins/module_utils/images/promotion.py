@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..model.api import Api
-from ..model.objects import UNDER_WAY
-from .images import kept_images
+from ..stackfile.objects import UNDER_WAY
+from .resolution import kept_images
 
 VARIABLE = "images_from"
 

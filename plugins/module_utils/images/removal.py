@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from . import host
-from .client import Engine, EngineError
+from ..engine import host
+from ..engine.client import Engine, EngineError
 
 
 def remove(engine: Engine, names: list[str]) -> str:

@@ -13,8 +13,8 @@ from ..engine.client import Engine, stack_filter
 from ..model import placement
 from ..model.api import Api
 from ..model.references import parse_reference
-from . import history
-from .stored import Record, current_record, read_records
+from ..records import history
+from ..records.stored import Record, current_record, read_records
 
 
 def by_hostname(

@@ -14,13 +14,13 @@ from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import IO, Any
 
-from ..engine import build_cache
 from ..engine.client import Engine, EngineError
-from ..engine.image_lookup import Registries, image_of
 from ..model.api import Api
-from . import bake, base_images, image_archive
+from . import archive as image_archive
+from . import bake, base_images, build_cache
 from .context_store import Store
-from .images import identified_builds, is_absent
+from .lookup import Registries, image_of
+from .resolution import identified_builds, is_absent
 from .supply_order import BuildError, Order, Outcome
 
 LEDGER = "monsterstack-cache"

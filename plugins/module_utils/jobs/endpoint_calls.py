@@ -21,7 +21,7 @@ from ..engine.frames import demultiplex
 from ..model.api import Api
 from ..model.placement import Node
 from ..model.run_labels import RUN_NUMBER, RUN_OF
-from . import endpoint_node, job_runs
+from . import endpoint_node, runs
 from .endpoint_node import Stop, View
 
 FOLDER = "/usr/local/lib/swarm-jobs"
@@ -70,7 +70,7 @@ def _service(node: Node, order: Stop | None) -> Api:
 
 def remove_services(engine: Engine) -> None:
     for service in engine.get("/services", filters={"label": [LABEL]}):
-        job_runs.delete(engine, f"/services/{service['ID']}")
+        runs.delete(engine, f"/services/{service['ID']}")
 
 
 def call(

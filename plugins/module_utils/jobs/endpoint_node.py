@@ -15,7 +15,7 @@ from dataclasses import asdict, dataclass, field
 
 from ..engine.client import Engine, EngineError, epoch
 from ..model.networks import parse_services, task_ids
-from . import postgres_quorum
+from ..postgres import quorum as postgres_quorum
 
 TASK_LABEL = "com.docker.swarm.task.id"
 # A node that has joined a network exchanges all endpoints with a peer every 30 s.

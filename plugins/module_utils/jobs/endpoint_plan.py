@@ -11,10 +11,10 @@ from ..engine.client import epoch
 from ..model.api import Api
 from ..model.bundled import QUORUM_SERVICES
 from ..model.modes import RUNS_ONCE
-from ..model.mounts import NETWORK_TYPES
 from ..model.placement import Node, read_constraints, satisfies
 from ..model.run_labels import labels_of
-from ..model.schedule import is_run
+from ..stackfile.mounts import NETWORK_TYPES
+from ..stackfile.schedule import is_run
 from .endpoint_node import View
 from .endpoint_state import REPAIRS_KEPT, Outcome, Repair
 

@@ -24,7 +24,7 @@ from . import endpoint_plan as plan
 from .endpoint_node import Stop
 from .endpoint_plan import Task, Views
 from .endpoint_state import Outcome, Record, Repair, read_record, save
-from .job_state import ConflictError
+from .state import ConflictError
 
 CHECKED = Path("/run/swarm-endpoints.checked")  # touched by a check that leaves nothing open
 # Gossip repairs many losses by itself, in its full exchange every 30 s.

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import time
 
-from ..cluster.endpoint_state import Outcome, Record
 from ..model.api import Api
 from ..model.findings import Finding, warning
+from .endpoint_state import Outcome, Record
 
 LEVELS = {Outcome.REPLACING: "warn", Outcome.REPAIRED: "good", Outcome.FAILED: "bad"}
 

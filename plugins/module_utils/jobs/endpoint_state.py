@@ -13,9 +13,9 @@ from enum import Enum
 from ..engine.client import Engine
 from ..engine.specs import update_if_unchanged
 from ..model.api import Api
+from ..model.codec import decode, encode
 from ..model.run_labels import labels_of
-from ..release.codec import decode, encode
-from .job_state import ConflictError
+from .state import ConflictError
 
 NAME = "monsterstack.swarm.repairs"  # of the config and of its label
 SWITCH = "/usr/local/lib/swarm-jobs/repair-endpoints"  # exists on the nodes while repairs are on

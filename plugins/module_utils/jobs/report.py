@@ -8,15 +8,15 @@ import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ..cluster.endpoint_state import SWITCH
-from ..cluster.job_state import Job, Result, Run
 from ..engine.lock import STACK
 from ..model.api import Api
+from ..model.codec import encode
 from ..model.findings import Finding, error, warning
 from ..model.run_labels import labels_of
-from ..model.schedule import LABEL, ScheduleError, has_swarm_cronjob, is_cronjob
 from ..model.text import table_lines
-from ..release.codec import encode
+from ..stackfile.schedule import LABEL, ScheduleError, has_swarm_cronjob, is_cronjob
+from .endpoint_state import SWITCH
+from .state import Job, Result, Run
 
 OVERDUE_SECONDS = 300
 PLAYBOOK = "ansible-playbook playbooks/jobs.yml"

@@ -17,10 +17,10 @@ from ..engine.client import Engine, EngineError
 from ..engine.next_run import next_run
 from ..model.api import Api
 from ..model.run_labels import RUN_NUMBER, labels_of
-from ..model.schedule import ScheduleError
-from . import endpoint_calls, endpoint_repair, job_runs
+from ..stackfile.schedule import ScheduleError
+from . import endpoint_calls, endpoint_repair, runs
 from .endpoint_state import SWITCH
-from .job_state import ConflictError, Job, Result, read_jobs, save
+from .state import ConflictError, Job, Result, read_jobs, save
 
 METRICS = Path("/var/local/swarm-jobs.prom")
 LATEST_START = 3600  # seconds after its time; a run that cannot start by then is missed
@@ -35,17 +35,17 @@ def settle(
     """Finish the job's run if it has ended or timed out, and remove what is no longer needed."""
     run, service = job.state.active, job.run_service
     if service and not (run and run.number <= int(labels_of(service)[RUN_NUMBER])):
-        job_runs.delete(engine, f"/services/{service['ID']}")
-    job_runs.evaluate(job, tasks, nodes, now)
+        runs.delete(engine, f"/services/{service['ID']}")
+    runs.evaluate(job, tasks, nodes, now)
     if run and not job.state.active:
-        job_runs.finish(engine, job, run)
+        runs.finish(engine, job, run)
         LOG.info("%s: run %s %s", job.name, run.number, run.result.value)
     kept = {job.log_name(known) for known in job.state.runs}
     obsolete = [log for log in job.logs if log["Spec"]["Name"] not in kept]
     if job.config and not (job.schedule or run or job.is_locked):
         obsolete = [*job.logs, job.config]
     for config in obsolete:
-        job_runs.delete(engine, f"/configs/{config['ID']}")
+        runs.delete(engine, f"/configs/{config['ID']}")
 
 
 def start_if_due(
@@ -61,7 +61,7 @@ def start_if_due(
         state.due = next_run(schedule, now)
         if state.active:
             state.active.skipped += 1
-    is_stopping = job_runs.is_stopping(job, tasks, nodes)
+    is_stopping = runs.is_stopping(job, tasks, nodes)
     obstacle = job.obstacle or ("the previous run is still stopping" if is_stopping else "")
     if 0 < state.due < now - LATEST_START:
         state.add(state.due, Result.MISSED, obstacle or "no manager could start it")
@@ -74,7 +74,7 @@ def start_if_due(
     if job.config and next_run(schedule, state.due) != upcoming:
         state.add(state.due, Result.MISSED, "it could not start before the next run was due")
     state.due = upcoming
-    run = job_runs.start(engine, job, schedule, job.spec, now)
+    run = runs.start(engine, job, schedule, job.spec, now)
     LOG.info("%s: run %s started", job.name, run.number)
 
 

@@ -19,8 +19,8 @@ from ..engine.frames import demultiplex
 from ..model import references
 from ..model.api import Api
 from ..model.run_labels import RUN_NUMBER, RUN_OF, RUN_STACK, labels_of
-from ..model.schedule import Schedule
-from .job_state import ConflictError, Job, Result, Run, create_config, image_of, read_jobs, save
+from ..stackfile.schedule import Schedule
+from .state import ConflictError, Job, Result, Run, create_config, image_of, read_jobs, save
 
 LOGINS = Path("/usr/local/lib/swarm-jobs/logins.json")
 ENDED = ("complete", "shutdown", "failed", "rejected", "remove", "orphaned")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Write schedules into a stack file, so that they are released and rolled back with it.
 
-A scheduled service has no replicas. It is the template that cluster/job_runner.py copies.
+A scheduled service has no replicas. It is the template that jobs/runner.py copies.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from typing import Any
 from ..engine.client import Engine
 from ..engine.manager_tools import schedule_problem
 from ..engine.next_run import validate
-from ..model import compose, start_order
 from ..model.api import Api
-from ..model.compose_values import ComposeError
 from ..model.findings import Finding, error
-from ..model.schedule import LABEL, Schedule, ScheduleError, has_swarm_cronjob, is_cronjob
 from ..model.text import did_you_mean
+from ..stackfile import compose, start_order
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.schedule import LABEL, Schedule, ScheduleError, has_swarm_cronjob, is_cronjob
 
 
 def check_definition(where: str, entries: Mapping[str, Api]) -> list[Finding]:

@@ -20,12 +20,12 @@ from ..engine.next_run import next_run
 from ..engine.specs import update_if_unchanged
 from ..model import stopped
 from ..model.api import Api
+from ..model.codec import decode, encode
 from ..model.run_labels import RUN_OF, labels_of
-from ..model.schedule import LABEL, Schedule, has_swarm_cronjob
 from ..model.text import sha256
-from ..release import history
-from ..release.codec import decode, encode
-from ..release.stored import RELEASE_LABEL, current_record, read_records
+from ..records import history
+from ..records.stored import RELEASE_LABEL, current_record, read_records
+from ..stackfile.schedule import LABEL, Schedule, has_swarm_cronjob
 
 STATE = "monsterstack.swarm.job.state"
 RUNS_KEPT = 5

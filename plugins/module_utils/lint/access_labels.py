@@ -7,10 +7,10 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ..model import routes
-from ..model.compose import Compose, Service
 from ..model.findings import Finding, warning
 from ..model.run import names_in
+from ..stackfile import routes
+from ..stackfile.compose import Compose, Service
 
 UNUSED, ACCESS = "label-unused", "route-access"
 PROTECT = (

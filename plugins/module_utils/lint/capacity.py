@@ -10,7 +10,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..model.compose import Compose, Service
 from ..model.findings import Finding, error, notice, warning
 from ..model.hosts import InventoryHost
 from ..model.nodes import MAINTENANCE
@@ -26,6 +25,7 @@ from ..model.placement import (
     parse_constraint,
     room_for_one_more,
 )
+from ..stackfile.compose import Compose, Service
 
 ON_WORKERS = Constraint("node.role", False, "worker")
 LABEL = "node.labels."

@@ -10,15 +10,16 @@ from typing import Any
 
 from ..engine import host
 from ..engine.client import Engine, EngineError, short_name, stack_filter
-from ..model import bundled, compose, placement, references, relay, subnets
+from ..model import bundled, placement, references, subnets
 from ..model.findings import Finding
-from ..model.routes import are_read, claims
 from ..model.run_labels import labels_of
 from ..release import volumes
-from . import data, lint, lost_variables, neighbours, swarmkit
+from ..stackfile import compose, relay
+from ..stackfile.routes import are_read, claims
+from . import data, lost_variables, neighbours, runner, swarmkit
 from .capacity import room_lines
+from .facts import Image, Swarm
 from .labels import middlewares_of
-from .lint_facts import Image, Swarm
 
 
 def references_of(image: dict[str, Any]) -> list[str]:
@@ -200,9 +201,11 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     updating = frozenset(params["updating"])
     swarm = dataclasses.replace(look(engine, params, document), updating=updating)
     if said is None:
-        found, prepared = lint.lint(document, stack, swarm), data.Outcome(swarm.free)
+        found, prepared = runner.lint(document, stack, swarm), data.Outcome(swarm.free)
     else:
-        found, prepared = lint.with_data(release_of(engine, params, document), swarm, said, hooked)
+        found, prepared = runner.with_data(
+            release_of(engine, params, document), swarm, said, hooked
+        )
     pool, others = address_pool(engine), used_by_others(engine, stack)
     found += swarmkit.check(
         stack, given, swarm.free, swarm.networks, hooked, pool.size, others, pool
@@ -211,9 +214,9 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     if not params.get("restores"):  # a recorded release has its values
         found += lost_variables.check(engine, stack, given)
     has_workers = any(node.role == "worker" for node in swarm.free)
-    wishes = {key: params[key] for key in lint.WISHES if key in params}
+    wishes = {key: params[key] for key in runner.WISHES if key in params}
     skip = params.get("skip_checks", ())
-    result = lint.outcome(lint.judge(found, wishes, params["remarks"], skip))
+    result = runner.outcome(runner.judge(found, wishes, params["remarks"], skip))
     result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])
     result["room"] += prepared.lines
     if said is not None:

@@ -14,51 +14,41 @@ from dataclasses import asdict, dataclass, field, replace
 from itertools import takewhile
 from typing import Any
 
+from ..dialect import images as dialect_images
+from ..dialect import renewed
+from ..edge import isolation, pause_notice
+from ..edge.isolation import DigestOf, Move
 from ..engine import host, stack_client
 from ..engine.client import Engine, short_name, stack_filter
 from ..engine.manager_tools import Tools
-from ..model import (
-    compose,
-    dialect,
-    dialect_images,
-    dialect_renewed,
-    loopback,
-    mounts,
-    references,
-    relay,
-    start_order,
-)
+from ..images import configs as image_configs
+from ..images import data_images
+from ..jobs import schedules
+from ..model import references
 from ..model.api import Api
+from ..model.codec import decode, encode
 from ..model.run_labels import labels_of
-from ..model.schedule import is_cronjob
+from ..postgres import backups as postgres_backups
+from ..records import history
+from ..records.store import look_at_releases
+from ..records.stored import Record, current_record, read_records
 from ..release import (
     changes,
-    data_images,
     deferred,
     deployable,
-    history,
-    image_configs,
-    isolation,
     jobs,
     obstacles,
-    pause_notice,
-    postgres_backups,
     restarts,
-    schedules,
     spec_diff,
-    spread,
     start_checks,
-    timing,
-    verdict,
     volumes,
 )
-from ..release.codec import decode, encode
 from ..release.comparison import Comparison
-from ..release.isolation import DigestOf, Move
-from ..release.records import look_at_releases
-from ..release.stored import Record, current_record, read_records
-from ..release.waiting import is_old_relay
+from ..rollout import spread, timing, verdict
+from ..stackfile import compose, dialect, loopback, mounts, relay, start_order
+from ..stackfile.schedule import is_cronjob
 from . import data, neighbours
+from .waiting import is_old_relay
 
 Changes = dict[str, changes.ServiceChange]
 
@@ -309,10 +299,8 @@ def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:
         return given
     recorded = (current_record(view.records) or {}).get("compose") or {}
     images = image_configs.read(view.engine, tools, given, recorded, view.options.pulls)
-    of_jobs = image_configs.read(
-        view.engine, tools, dialect_renewed.of_jobs(given), {}, view.options.pulls
-    )
-    given = dialect_renewed.with_data_kept(view.stack, given, images | of_jobs, _volumes(view))
+    of_jobs = image_configs.read(view.engine, tools, renewed.of_jobs(given), {}, view.options.pulls)
+    given = renewed.with_data_kept(view.stack, given, images | of_jobs, _volumes(view))
     return dialect_images.completed(given, images)
 
 

@@ -8,7 +8,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..engine.container_data import (
+from ..model.api import Api
+from ..model.findings import Finding, Level, notice, warning
+from ..volumes.container_data import (
     DATABASE_RULE,
     TaskWrites,
     Written,
@@ -17,9 +19,7 @@ from ..engine.container_data import (
     problem,
     remedy,
 )
-from ..model.api import Api
-from ..model.findings import Finding, Level, notice, warning
-from . import lint
+from . import runner
 
 FACT = "container_writes"  # of host_info
 LOST_NOW = "which this command would delete with the task"
@@ -109,7 +109,7 @@ def losses(task: Task, wishes: Api, skip: Collection[str], fate: str = LOST_NOW)
         text = problem(task.writes, one, f" on {task.node}", fate)
         advice = remedy(task.writes, one, as_playbook=True)
         given = warning(f"service {task.writes.service}", text, advice, one.rule)
-        judged = lint.judge([given], wishes, skip=skip)
+        judged = runner.judge([given], wishes, skip=skip)
         found += [Loss(task, one, finding) for finding in judged if finding.rule == one.rule]
     # The application has lost the data of an ended task already, so that stops nothing.
     return found if task.writes.running else list(map(accepted, found))

@@ -12,15 +12,15 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model import compose_mounts, mounts
-from ..model.compose import Compose, Service
 from ..model.findings import Finding
-from ..model.mounts import Mount
 from ..model.nodes import GIVEN_UP
 from ..model.placement import Node, fit
 from ..release.volumes import Cluster
+from ..stackfile import compose_mounts, mounts
+from ..stackfile.compose import Compose, Service
+from ..stackfile.mounts import Mount
 from .capacity import demands
-from .lint_facts import service_finding
+from .facts import service_finding
 
 # The results of volume_probe, by the nodes' host names.
 Seen = Mapping[str, Mapping[str, Any]]

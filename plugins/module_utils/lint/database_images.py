@@ -7,16 +7,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from ..dialect.images import usual_folders
+from ..images.data_images import has_moved
 from ..model.api import Api
-from ..model.compose import Compose, Service
-from ..model.dialect_images import usual_folders
 from ..model.findings import Finding
-from ..model.mounts import normal
 from ..model.references import image_name, parse_reference
-from ..release.data_images import has_moved
-from ..release.history import short_image
-from .lint_facts import Image, Swarm, service_finding
-from .lint_volumes import holds_database
+from ..records.history import short_image
+from ..stackfile.compose import Compose, Service
+from ..stackfile.mounts import normal
+from .facts import Image, Swarm, service_finding
+from .volumes import holds_database
 
 # Servers whose data belongs to one version, beside those that holds_database knows.
 SERVERS = re.compile(

@@ -10,18 +10,18 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from ..model import compose
-from ..model.compose import Compose, Service
-from ..model.compose_values import ComposeError
-from ..model.dialect import ADVICE, Notes
-from ..model.dialect_files import Files, Interpolation, read_pairs
-from ..model.dialect_lifecycle import START_FIRST
-from ..model.dialect_service import Draft, names_host, remark
+from ..dialect.files import Files, Interpolation, read_pairs
+from ..dialect.includes import Project
+from ..dialect.lifecycle import START_FIRST
+from ..dialect.service import Draft, names_host, remark
 from ..model.findings import Finding, Level
-from ..model.includes import Project
-from ..model.routes import are_read
-from ..model.stack_schema import as_mapping, pairs
-from .lint_facts import Swarm, service_finding
+from ..stackfile import compose
+from ..stackfile.compose import Compose, Service
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.dialect import ADVICE, Notes
+from ..stackfile.routes import are_read
+from ..stackfile.schema import as_mapping, pairs
+from .facts import Swarm, service_finding
 
 # A task that has this many seconds to become healthy gets no notice.
 ENOUGH_SECONDS = 60

@@ -8,10 +8,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model.compose import Service
 from ..model.findings import Finding
+from ..model.lint_rules import RULES
 from ..model.placement import Node, eligible, read_constraints
-from ..model.rules import RULES
+from ..stackfile.compose import Service
 
 
 @dataclass(frozen=True)

@@ -11,12 +11,12 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ..model.api import Api
-from ..model.compose import Compose, Service
-from ..model.dialect import Notes
 from ..model.findings import Finding
-from ..model.mounts import is_within, normal
 from ..model.references import parse_reference
-from .lint_facts import service_finding
+from ..stackfile.compose import Compose, Service
+from ..stackfile.dialect import Notes
+from ..stackfile.mounts import is_within, normal
+from .facts import service_finding
 
 # Folders that a build fills, and that hold nothing of the application's users.
 _BUILT = re.compile(

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..model.compose import Service
-from ..model.dialect import ADVICE
-from ..model.dialect_images import UNUSED, usual_folders
-from ..model.dialect_mounts import absolute
+from ..dialect.images import UNUSED, usual_folders
+from ..dialect.mounts import absolute
 from ..model.findings import Finding
-from ..model.mounts import is_within
-from .lint_facts import Image, Swarm, service_finding
+from ..stackfile.compose import Service
+from ..stackfile.dialect import ADVICE
+from ..stackfile.mounts import is_within
+from .facts import Image, Swarm, service_finding
 
 
 def check_image_volumes(service: Service, swarm: Swarm) -> Iterator[Finding]:

@@ -9,15 +9,16 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ..engine import firewall, lock
+from ..engine import lock
+from ..hosts import firewall
 from ..model.addresses import is_ip
-from ..model.compose import Compose
 from ..model.findings import Finding, error
 from ..model.hosts import InventoryHost
-from ..model.objects import NAME_LIMIT, full_name
 from ..model.ports import CLUSTER_PORT, DATA_PORT, GOSSIP_PORT
 from ..model.references import TAG_PATTERN
 from ..model.text import did_you_mean
+from ..stackfile.compose import Compose
+from ..stackfile.objects import NAME_LIMIT, full_name
 
 RESERVED_PORTS = {
     CLUSTER_PORT: "Swarm's managers",

@@ -11,13 +11,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ..model import mounts, routes
-from ..model.compose import Compose, Service
 from ..model.findings import Finding, warning
 from ..model.route_targets import RELAYED
-from ..model.routes import EDGE
 from ..model.run import names_in
 from ..model.text import did_you_mean
+from ..stackfile import mounts, routes
+from ..stackfile.compose import Compose, Service
+from ..stackfile.routes import EDGE
 from . import access_labels
 from .access_labels import traefik_labels
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..dialect.supplied import Variables
 from ..engine.client import Engine, short_name, stack_filter
 from ..model.findings import Finding, error
-from ..model.stack_schema import as_mapping, pairs
-from ..model.supplied import Variables
-from ..release.stored import current_record, read_records
+from ..records.stored import current_record, read_records
+from ..stackfile.schema import as_mapping, pairs
 
 RULE = "env-lost"
 

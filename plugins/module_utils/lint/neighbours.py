@@ -15,10 +15,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..engine.host import STACK_LABEL
-from ..model import mounts, relay
 from ..model.api import Api
 from ..model.findings import Finding, warning
-from ..model.routes import EDGE, ENABLE
+from ..stackfile import mounts, relay
+from ..stackfile.routes import EDGE, ENABLE
 
 RULE = "route-neighbour"
 

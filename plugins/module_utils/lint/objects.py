@@ -6,11 +6,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ..model.compose import Compose
 from ..model.findings import Finding, Level
-from ..model.routes import EDGE
 from ..release import obstacles
-from .lint_facts import Swarm, service_finding
+from ..stackfile.compose import Compose
+from ..stackfile.routes import EDGE
+from .facts import Swarm, service_finding
 
 # Networks that every node has.
 BUILTIN_NETWORKS = ("bridge", "host", "none")

@@ -8,11 +8,20 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations
 
-from ..model.compose import Compose, Service
 from ..model.findings import Finding, Level, error
-from ..model.loopback import LoopbackPort
-from ..model.routes import DOES, EDGE, claims, guarded_ports, in_edge, misread, owner_of, rules_of
-from .lint_facts import Swarm, eligible_nodes, service_finding
+from ..stackfile.compose import Compose, Service
+from ..stackfile.loopback import LoopbackPort
+from ..stackfile.routes import (
+    DOES,
+    EDGE,
+    claims,
+    guarded_ports,
+    in_edge,
+    misread,
+    owner_of,
+    rules_of,
+)
+from .facts import Swarm, eligible_nodes, service_finding
 
 ROUTE_TWICE = (
     "Give each a host or path of its own; a router's name is made from those of stack and service."

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Lint a stack file: run every rule, apply the stack's lint settings, and format the findings.
 
-The rules are in lint_tasks.py, lint_volumes.py, lint_ports.py and lint_objects.py. They are pure
+The rules are in tasks.py, volumes.py, ports.py and objects.py. They are pure
 functions, and each skips what is not known about the swarm.
 """
 
@@ -12,26 +12,26 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..model import loopback
 from ..model.check_names import skipped
-from ..model.compose import Compose, parse
 from ..model.deprecation import old_name
 from ..model.findings import Finding, Level
 from ..model.hosts import InventoryHost, inventory_host
+from ..model.lint_rules import GUESSES, excused, raised
 from ..model.placement import read_constraints
-from ..model.rules import GUESSES, excused, raised
 from ..release import volumes
+from ..stackfile import loopback
+from ..stackfile.compose import Compose, parse
 from . import data
 from .capacity import check_room, inventory_nodes
 from .database_images import check_postgres_mount
+from .dialect import check_own_names, check_own_proxy, relevant
+from .facts import Swarm, eligible_nodes
 from .hidden_code import check_renewed
 from .image_volumes import check_image_volumes
 from .inventory import check_ports
 from .labels import check_labels
-from .lint_dialect import check_own_names, check_own_proxy, relevant
-from .lint_facts import Swarm, eligible_nodes
-from .lint_objects import check_networks, check_objects
-from .lint_ports import (
+from .objects import check_networks, check_objects
+from .ports import (
     PORT_ADDRESS_REMEDY,
     check_host_ports,
     check_port_addresses,
@@ -39,7 +39,7 @@ from .lint_ports import (
     check_routes,
     same_host_ports,
 )
-from .lint_tasks import (
+from .tasks import (
     check_health,
     check_health_command,
     check_ignored_options,
@@ -51,13 +51,7 @@ from .lint_tasks import (
     check_stop,
     check_update,
 )
-from .lint_volumes import (
-    check_binds,
-    check_databases,
-    check_shared_data,
-    check_volumes,
-    holds_database,
-)
+from .volumes import check_binds, check_databases, check_shared_data, check_volumes, holds_database
 from .writers import check_writers
 
 # The keys of `lint` in definition.yml, which are options of the module too.

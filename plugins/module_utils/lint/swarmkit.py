@@ -18,14 +18,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..engine.versions import is_untested
-from ..model import compose, compose_values
-from ..model.compose import Service
+from ..hosts.versions import is_untested
 from ..model.findings import Finding, Level
-from ..model.mounts import volume_name
+from ..model.lint_rules import RULES
 from ..model.placement import Node, eligible, read_constraints
-from ..model.rules import RULES
 from ..model.subnets import NETWORK_REMEDY, POOL_REMEDY, Pool, Subnet, Use, capacity, held, parsed
+from ..stackfile import compose, compose_values
+from ..stackfile.compose import Service
+from ..stackfile.mounts import volume_name
 
 Body = Mapping[str, Any]
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)

@@ -7,14 +7,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ..model.compose import Service
-from ..model.dialect import ADVICE
 from ..model.findings import Finding
+from ..model.lint_rules import ignored_rule
 from ..model.placement import mebibytes
 from ..model.references import ARCHITECTURES, REFERENCE, image_name
-from ..model.rules import ignored_rule
+from ..stackfile.compose import Service
+from ..stackfile.dialect import ADVICE
 from . import swarmkit
-from .lint_facts import Image, Swarm, eligible_nodes, service_finding
+from .facts import Image, Swarm, eligible_nodes, service_finding
 
 # Swarm takes a task out of the balancer and waits two seconds before SIGTERM (moby's
 # daemon/container: the sandbox is disabled in the load balancer first).

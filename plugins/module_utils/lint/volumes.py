@@ -7,12 +7,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ..model import compose_mounts, mounts
-from ..model.compose import Compose, Service, Volume
-from ..model.dialect import ADVICE
 from ..model.findings import Finding
 from ..model.references import image_name
-from .lint_facts import Swarm, eligible_nodes, service_finding
+from ..stackfile import compose_mounts, mounts
+from ..stackfile.compose import Compose, Service, Volume
+from ..stackfile.dialect import ADVICE
+from .facts import Swarm, eligible_nodes, service_finding
 
 # Folders to which a database server needs exclusive access. The images in USES_DATA use /data.
 DATABASE_FOLDERS = (

@@ -8,13 +8,13 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from ..dialect.images import is_old_check
 from ..engine import host
-from ..engine.container_data import disposable_paths
-from ..model import deferrals, relay
 from ..model.api import Api
-from ..model.dialect_images import is_old_check
 from ..model.findings import Finding, warning
-from ..model.stack_schema import pairs
+from ..stackfile import deferrals, relay
+from ..stackfile.schema import pairs
+from ..volumes.container_data import disposable_paths
 
 CHECK = "stack-updates"  # listed in model/check_names.py
 # These lines of a relay's configuration have values of the user.

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ..model import compose_mounts, pauses
-from ..model.compose import Compose, Service, Volume
 from ..model.findings import Finding, warning
+from ..stackfile import compose_mounts, pauses
+from ..stackfile.compose import Compose, Service, Volume
 
 RULE = "volume-writers"
 LABEL = pauses.CONCURRENT

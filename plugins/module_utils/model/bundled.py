@@ -34,7 +34,7 @@ class Stack:
     subnet_slot: int | None = None
     variables: tuple[str, ...] = ()  # in the inventory, besides those that every stack has
     self_backed_volumes: tuple[str, ...] = ()  # it backs them up itself
-    # Only the stack knows when a task of these services may stop. cluster/endpoint_node.py asks it.
+    # Only the stack knows when a task of these services may stop. jobs/endpoint_node.py asks it.
     quorum_services: tuple[str, ...] = ()
     outage_remedies: Mapping[str, str] = field(default_factory=dict)  # by service
 

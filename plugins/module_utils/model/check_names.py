@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The names of the checks of preflight and the doctor, and skipping a check by its name.
 
-The lint's rules are in rules.py. Both tables share one namespace, and a name never changes.
+The lint's rules are in lint_rules.py. Both tables share one namespace, and a name never changes.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from .findings import Finding, Level, error
-from .rules import RULES, is_forceable
+from .lint_rules import RULES, is_forceable
 from .text import did_you_mean
 
 VARIABLE = "skip_checks"

@@ -29,7 +29,7 @@ class Level(str, Enum):
 class Finding:
     """One result of a check. `where` names a host, `host/variable` or a service.
 
-    `rule` is the name of the lint rule (rules.py) or check (check_names.py). `detail` is the part
+    `rule` is the name of the rule (lint_rules.py) or check (check_names.py). `detail` is the part
     that differs when several services have the same finding.
     """
 

@@ -18,9 +18,10 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from . import commands, raft_log
-from .client import epoch
-from .node_certificate import parse_certificate
+from ..engine import commands
+from ..engine.client import epoch
+from ..hosts.node_certificate import parse_certificate
+from . import raft_log
 
 CERTIFICATE = "certificates/swarm-node.crt"
 ROOT = "certificates/swarm-root-ca.crt"

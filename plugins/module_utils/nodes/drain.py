@@ -14,7 +14,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from ..engine.specs import same_node
-from ..model import mounts, stopped
+from ..model import stopped
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.networks import parse_services, task_ids
@@ -29,10 +29,11 @@ from ..model.placement import (
     read_constraints,
     satisfies,
 )
-from ..model.schedule import is_run
 from ..model.task_presence import is_there
-from ..release.convergence import evaluate_strength
-from ..release.snapshot import Snapshot
+from ..rollout.convergence import evaluate_strength
+from ..rollout.snapshot import Snapshot
+from ..stackfile import mounts
+from ..stackfile.schedule import is_run
 
 SPREAD = "node.labels."
 

@@ -11,11 +11,11 @@ from typing import Any
 from ..engine import swarm_spec
 from ..model import quorum
 from ..model.addresses import with_port
-from ..model.mounts import PIN
 from ..model.nodes import MAINTENANCE
 from ..model.ports import CLUSTER_PORT
-from . import pins
-from .expired_nodes import expiry_error, has_expired, may_return
+from ..release import pins
+from ..stackfile.mounts import PIN
+from .expired import expiry_error, has_expired, may_return
 from .plan_types import Host, Nodes, Plan, Wishes, hidden_data, hidden_data_errors
 from .removals import plan_removals, plan_replacements
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .expired_nodes import expiry_error, has_expired
+from .expired import expiry_error, has_expired
 from .plan import second_leader
 from .plan_types import Host
 

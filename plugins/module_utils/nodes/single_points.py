@@ -8,11 +8,12 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from enum import Enum
 
+from ..credential.plan import REGISTRY
 from ..engine.host import STACK_LABEL
-from ..model import bundled, mounts, routes
+from ..model import bundled
 from ..model.api import Api
+from ..stackfile import mounts, routes
 from . import drain
-from .credentials import REGISTRY
 
 
 class Interruption(str, Enum):

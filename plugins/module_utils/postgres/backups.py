@@ -7,7 +7,7 @@ from __future__ import annotations
 import copy
 
 from ..model.api import Api
-from ..model.postgres_proxy import POSTGRES
+from ..stackfile.postgres_proxy import POSTGRES
 
 _PLACE = ("REPOSITORY", "S3_REGION", "S3_URI_STYLE")
 _MOUNT = "/repository"

@@ -7,13 +7,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..cluster.postgres import VOLUME
 from ..model import times
 from ..model.api import Api
-from ..model.databases import has_member
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
-from ..model.postgres_proxy import POSTGRES, PROXY
+from ..stackfile.databases import has_member
+from ..stackfile.postgres_proxy import POSTGRES, PROXY
+from .creation import VOLUME
 
 RULE = "postgres-nodes"
 IN_USE = "database-in-use"

@@ -12,7 +12,7 @@ import json
 from ..engine.client import Engine
 from ..engine.frames import demultiplex
 from ..model.api import Api
-from ..model.postgres_proxy import ETCD, MEMBER
+from ..stackfile.postgres_proxy import ETCD, MEMBER
 
 IN_SERVICE = (("primary", "running"), ("synchronous", "streaming"))
 

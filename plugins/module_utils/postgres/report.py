@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..model.findings import Finding, Level, error
-from ..model.postgres_proxy import PROXY
+from ..stackfile.postgres_proxy import PROXY
 
 REGISTERED = "__postgres_status"
 

@@ -10,14 +10,14 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..cluster import certificates
-from ..cluster.certificates import CertificateError, Pair
-from ..cluster.credentials import REGISTRY
-from ..model.definition import FILE, inventory_variable
+from ..credential.plan import REGISTRY
+from ..edge import certificates
+from ..edge.certificates import CertificateError, Pair
 from ..model.findings import Finding, error
-from ..model.routes import typed
 from ..model.run import Values, flag, whole
 from ..model.text import listed_in
+from ..stackfile.definition import FILE, inventory_variable
+from ..stackfile.routes import typed
 
 HOST_NAME = re.compile(r"([*][.])?[A-Za-z0-9.:_-]+$")
 NEW_CERTIFICATE = "a new one, or give neither it nor registry_key, so that one is made."

@@ -9,14 +9,14 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..model.addresses import HOST_INFO, node_set
-from ..model.databases import has_member
 from ..model.hosts import inventory_labels, node_addresses, node_specs, swarm_data_port, swarm_mtu
 from ..model.nodes import as_wanted
-from ..model.routes import EDGE
 from ..model.run import RunContext, Values, flag, path_of
 from ..model.text import listed_in
-from ..release.ports import on_serving_nodes
-from .expired_nodes import plan_extension
+from ..nodes.expired import plan_extension
+from ..rollout.ports import on_serving_nodes
+from ..stackfile.databases import has_member
+from ..stackfile.routes import EDGE
 
 # TCP ports that the servers of a shared storage open to the nodes.
 STORAGE_PORTS = {"nfs": [2049], "glusterfs": [24007, 49152, 49153, 49154]}

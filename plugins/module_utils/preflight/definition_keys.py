@@ -9,10 +9,10 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..model.definition import FILE, SCHEMA, VARIABLE, Key, is_stack_file
 from ..model.findings import Finding, error
-from ..model.routes import typed
 from ..model.text import did_you_mean
+from ..stackfile.definition import FILE, SCHEMA, VARIABLE, Key, is_stack_file
+from ..stackfile.routes import typed
 
 # Each kind has a name for messages, and the YAML types that it accepts.
 _KINDS = {

@@ -7,11 +7,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ..model import compose, mounts
-from ..model.definition import FILE, VARIABLE
 from ..model.findings import Finding, warning
-from ..model.stack_definition import Definition
 from ..model.text import did_you_mean
+from ..stackfile import compose, mounts
+from ..stackfile.definition import FILE, VARIABLE
+from ..stackfile.definition_data import Definition
 
 
 def unknown_names(

@@ -9,14 +9,14 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ..lint.capacity import inventory_nodes
 from ..model.addresses import is_ip, network_of
-from ..model.compose_values import seconds
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.placement import eligible, read_constraints
-from ..model.routes import EDGE
 from ..model.text import did_you_mean
-from .capacity import inventory_nodes
+from ..stackfile.compose_values import seconds
+from ..stackfile.routes import EDGE
 
 ADDRESS = "virtual_address"
 TRUSTED, SUBNET = "TRUSTED_PROXIES", "FORWARDER_SUBNET"

@@ -12,19 +12,15 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..engine import (
-    commands,
-    dockerd,
-    host,
-    host_parsers,
-    node_certificate,
-    protections,
-)
+from ..engine import commands, host, host_parsers
 from ..engine.client import Engine, EngineError
-from ..engine.system import read
 from ..engine.waiting import attempts, wait_until
+from ..hosts import dockerd, node_certificate
+from ..hosts.system import read
 from ..model import references
-from . import expired_tags, stack_requests
+from ..protections import node as protections
+from ..registry import expired_tags
+from . import stack_requests
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 PID_FILE = Path("/run/docker.pid")  # written when the engine starts

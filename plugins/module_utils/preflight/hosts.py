@@ -8,14 +8,14 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..engine import firewall
-from ..engine.versions import is_other_generation, is_untested
+from ..hosts import firewall
+from ..hosts.versions import is_other_generation, is_untested
 from ..model.addresses import DOCKERS, is_ip, is_only_manager, own_addresses, swarm_address
 from ..model.check_names import named
-from ..model.compose import Compose
 from ..model.findings import Finding, error, notice, warning
 from ..model.hosts import InventoryHost
 from ..model.placement import mebibytes
+from ..stackfile.compose import Compose
 from .node_ports import check_node_ports
 
 CLOCK_LIMIT = 5.0

@@ -12,10 +12,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..model.compose import Compose
+from ..lint.inventory import LOCKED_OUT
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
-from .inventory import LOCKED_OUT
+from ..stackfile.compose import Compose
 
 Port = tuple[int, str]  # number and protocol
 TAKEN = "port-taken"

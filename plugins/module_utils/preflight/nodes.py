@@ -8,11 +8,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model.compose import Compose
+from ..lint.capacity import check_capacity, check_pins, unheard_nodes
 from ..model.findings import Finding
 from ..model.hosts import InventoryHost
-from . import proxies, servers
-from .capacity import check_capacity, check_pins, unheard_nodes
+from ..registry import proxies
+from ..stackfile.compose import Compose
+from . import servers
 from .hosts import check_hosts, check_pool
 
 MEMORY_MIN = 400 * 2**20  # bytes: the engine and its system, without any service

@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from ..cluster.credentials import REGISTRY
-from ..cluster.edge_state import covering
+from ..credential.plan import REGISTRY
+from ..edge.state import covering
 from ..engine.owners import CLUSTER
 from ..model.findings import Finding, error
-from ..model.routes import EDGE
+from ..stackfile.routes import EDGE
 
 VARIABLE = "project_name"
 OWNER_CHECK, HOST_CHECK = "project-owner", "project-host"

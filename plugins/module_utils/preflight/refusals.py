@@ -10,16 +10,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..cluster.backup_timers import SFTP
-from ..cluster.restores import SNAPSHOT_ID
+from ..backup.restores import SNAPSHOT_ID
+from ..backup.timers import SFTP
 from ..model import times
-from ..model.compose_values import ComposeError, seconds
-from ..model.definition import FILE
-from ..model.routes import is_network
-from ..model.stack_definition import Definition
-from ..model.stack_file import TEMPLATE
 from ..model.text import did_you_mean
-from .postgres import check_operation
+from ..postgres.checks import check_operation
+from ..stackfile.compose_values import ComposeError, seconds
+from ..stackfile.conversion import TEMPLATE
+from ..stackfile.definition import FILE
+from ..stackfile.definition_data import Definition
+from ..stackfile.routes import is_network
 
 WORKS = ("reboot", "patch", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..engine.versions import bugs_of, is_other_generation, is_untested
+from ..hosts.versions import bugs_of, is_other_generation, is_untested
 from ..model.check_names import named
-from ..model.compose import Compose
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.networks import is_encrypted
+from ..stackfile.compose import Compose
 
 _KERNEL = (
     "Containers (LXC, OpenVZ) share their host's kernel: have {0} loaded there, or take a virtual "

@@ -11,18 +11,21 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
+from ..edge.state import EdgeState
 from ..engine import host, lock, owners, recovery_record
 from ..engine.client import Engine, stack_filter
-from ..model import run_labels, schedule
+from ..images import standby
+from ..lint.waiting import service_facts
+from ..model import run_labels
 from ..model.api import Api
-from ..release import history, move_record, standby
-from ..release.ports import published
+from ..nodes import single_points
+from ..protections.stacks import read_protections
+from ..records import history
+from ..records.stored import read_records
+from ..release import move_record
 from ..release.services import standing
-from ..release.stored import read_records
-from ..release.waiting import service_facts
-from . import single_points
-from .edge_state import EdgeState
-from .stack_protections import read_protections
+from ..rollout.ports import published
+from ..stackfile import schedule
 from .stack_requests import records_filter
 
 

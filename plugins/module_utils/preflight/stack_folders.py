@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ..model.stack_file import ENDINGS
-from ..model.stack_yaml import MAX_BYTES
+from ..stackfile.conversion import ENDINGS
+from ..stackfile.yaml_parser import MAX_BYTES
 
 # Match text, not YAML, so that an invalid stack file is found too and gets its own error.
 _SERVICES = re.compile(rb'(?m)^(?:\xef\xbb\xbf)?(?:services|include|[ {]*"services") *:')

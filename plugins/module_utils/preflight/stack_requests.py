@@ -12,7 +12,7 @@ from typing import TypedDict
 from ..engine.client import LOCK_LABEL, PROJECT_LABEL, Engine, EngineError, stack_filter
 from ..engine.observation import Response, request, respond, snapshot_requests
 from ..model.api import Api
-from ..release.stored import RELEASE_LABEL
+from ..records.stored import RELEASE_LABEL
 
 
 class Recording(TypedDict):

@@ -8,16 +8,16 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..lint.capacity import check_capacity
+from ..lint.ports import BEHIND_EDGE, ROUTE_TWICE, same_host_ports
+from ..lint.runner import planned
 from ..model import bundled
-from ..model.compose import Compose
 from ..model.findings import Finding, Level, error
 from ..model.hosts import InventoryHost
-from ..model.routes import DOES, EDGE, are_read, claims, is_host, owner_of
-from ..model.rules import RULES
+from ..model.lint_rules import RULES
 from ..model.text import did_you_mean
-from .capacity import check_capacity
-from .lint import planned
-from .lint_ports import BEHIND_EDGE, ROUTE_TWICE, same_host_ports
+from ..stackfile.compose import Compose
+from ..stackfile.routes import DOES, EDGE, are_read, claims, is_host, owner_of
 from .words import NAME_PATTERN
 
 LIST = "stacks"

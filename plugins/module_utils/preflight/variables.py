@@ -10,11 +10,12 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ..model import bundled, stack_file
-from ..model.definition import FILE, inventory_variable
+from ..model import bundled
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.text import closest, did_you_mean
+from ..stackfile import conversion
+from ..stackfile.definition import FILE, inventory_variable
 from .stack_folders import stack_files_in
 
 # The inventory variables that are neither extra variables nor role inputs.
@@ -79,7 +80,7 @@ def stack_names(folders: Iterable[str], pattern: str = "*") -> set[str]:
         for path in Path(folder).glob(f"{pattern}/")
         if any(
             (path / name).is_file()
-            for name in (FILE, stack_file.TEMPLATE, *stack_file.names(path.name))
+            for name in (FILE, conversion.TEMPLATE, *conversion.names(path.name))
         )
         or stack_files_in(path)
     }

@@ -7,7 +7,7 @@ from __future__ import annotations
 import html
 from collections.abc import Sequence
 
-from .probe_samples import Sample
+from .samples import Sample
 
 COLUMNS = 120  # time slots in the chart
 

@@ -21,10 +21,12 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from ..engine import secure
 from ..engine.lock import begun, ended, exists, runs
 from ..engine.waiting import attempts, wait_until
-from . import probe, probe_chart, probe_samples, secure
-from .probe_samples import Sample
+from . import chart, sender
+from . import samples as probe_samples
+from .samples import Sample
 
 RUN = re.compile(r"\d{8}T\d{6}\.\d{6}Z-\d+")
 KEPT_RUNS = 20
@@ -163,8 +165,8 @@ class ProbeFolder:
     ) -> None:
         ways = secure.Ways(options["port"], options.get("edge"))
         nodes = ways.nodes(options["addresses"])
-        shots = probe.schedule(options["rate"], options["duration"], nodes)
-        visitors = probe.Visitors(ways, options["check"], options["request_timeout"])
+        shots = sender.schedule(options["rate"], options["duration"], nodes)
+        visitors = sender.Visitors(ways, options["check"], options["request_timeout"])
         problem = ""
 
         def stopped() -> bool:
@@ -185,7 +187,7 @@ class ProbeFolder:
                     if counts(sample):
                         out.write(json.dumps(asdict(sample)) + "\n")
 
-                probe.run(shots, visitors.shoot, record, stopped)
+                sender.run(shots, visitors.shoot, record, stopped)
         except Exception as error:
             problem = f"it broke off ({error!r})"
             raise
@@ -290,7 +292,7 @@ class ProbeFolder:
         known = self.filtered_file.exists()
         report["filtered"] = self.filtered_file.read_text(encoding="utf-8").split() if known else []
         self.report_file.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
-        self.picture_file.write_text(probe_chart.svg(samples, title), encoding="utf-8")
+        self.picture_file.write_text(chart.svg(samples, title), encoding="utf-8")
         return report
 
 

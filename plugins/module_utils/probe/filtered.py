@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Any
 
-from .secure import SCHEME, Ways
+from ..engine.secure import SCHEME, Ways
 
 CONNECT_TIMEOUT = 2.5  # seconds: enough for one retransmitted SYN
 MAX_PARALLEL = 64

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ..engine.secure import SCHEME
 from ..model.api import Api
 from . import smoke
-from .secure import SCHEME
 
 
 def has_unanswered(result: Api) -> bool:

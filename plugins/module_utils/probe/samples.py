@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from .secure import SCHEME
+from ..engine.secure import SCHEME
 
 
 @dataclass(frozen=True)

@@ -18,8 +18,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
-from .probe_samples import Sample
-from .secure import SCHEME, Ways
+from ..engine.secure import SCHEME, Ways
+from .samples import Sample
 from .smoke import Answer, in_request, judge
 
 VERSION_HEADER = "x-version"

@@ -12,9 +12,9 @@ from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
 
+from ..engine.secure import OPTIONS, SCHEME, Ways
 from ..model.addresses import with_port
 from ..model.text import as_lines, headline
-from .secure import OPTIONS, SCHEME, Ways
 
 REQUEST_TIMEOUT = 5.0  # seconds
 PAUSE = 0.5  # seconds between two attempts

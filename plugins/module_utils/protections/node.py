@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the protections that are in force on a node, for checks/protections.py.
+"""Read the protections that are in force on a node, for protections/settings.py.
 
 The facts come from the files that the roles and stacks have always written, and hold no secret.
 """
@@ -15,9 +15,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, TypedDict
 
+from ..backup import node_program
+from ..hosts import auto_updates
+from ..hosts.system import read
 from ..model.api import Api
-from . import auto_updates, backups
-from .system import read
 
 FIREWALL_RULES = Path("/etc/monsterstack-swarm-firewall.nft")
 VIRTUAL_ADDRESS = Path("/etc/monsterstack-swarm-address")
@@ -50,8 +51,8 @@ def with_commands(entries: Iterable[Mapping[str, object]]) -> list[str]:
 
 def look(facts: Mapping[str, Any]) -> dict[str, InForce]:
     """Return the node's protections by setting. `facts` are host_info's other results."""
-    found = _written(backups.CONFIG, _backup_settings(read(backups.CONFIG) or ""))
-    for file in backups.CONFIG.with_name("stacks").glob("*.json") if found else ():
+    found = _written(node_program.CONFIG, _backup_settings(read(node_program.CONFIG) or ""))
+    for file in node_program.CONFIG.with_name("stacks").glob("*.json") if found else ():
         with suppress(KeyError, ValueError):
             volumes = with_commands(json.loads(read(file) or ""))
             found |= _written(file, {f"{file.stem}/backup": volumes})

@@ -3,7 +3,7 @@
 """The settings that protect a cluster, and what ends or weakens each of them.
 
 One rule covers them all: a run may weaken a protection only if its checkout has changed that
-setting since the cluster got it. plugin_utils/protections.py gathers the facts.
+setting since the cluster got it. plugin_utils/preflight/protections.py gathers the facts.
 """
 
 from __future__ import annotations
@@ -17,9 +17,9 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..engine.protections import count_receivers, fingerprint, with_commands
 from ..model.findings import Finding, error
 from ..model.text import listed_in
+from .node import count_receivers, fingerprint, with_commands
 
 CHECK = "older-checkout"
 

@@ -1,18 +1,18 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the protections of the bundled stacks from a manager's lists, for checks/protections.py."""
+"""Read the protections of the bundled stacks from a manager's lists, for settings.py."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
 
+from ..edge.state import CERTIFICATES, GIVEN
 from ..engine.client import epoch
-from ..engine.protections import ALERTMANAGER, InForce, fingerprint
-from ..model import objects
 from ..model.api import Api
-from ..model.stack_schema import pairs
-from .edge_state import CERTIFICATES, GIVEN
+from ..stackfile import objects
+from ..stackfile.schema import pairs
+from .node import ALERTMANAGER, InForce, fingerprint
 
 # The edge's service `files` repeats its settings in a label.
 _EDGE_LIMITS = {"RATE_LIMIT": r"\{average: ([\d.]+),", "HSTS_SECONDS": r"stsSeconds: (\d+)"}

@@ -11,14 +11,15 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..engine.client import short_name
-from ..model import compose, mounts, replaced, stopped
+from ..model import replaced, stopped
 from ..model.api import Api
-from ..model.compose_values import ComposeError
 from ..model.held import resumed
 from ..model.ignored import IGNORED, MOVES
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
-from ..model.schedule import is_cronjob
+from ..stackfile import compose, mounts
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.schedule import is_cronjob
 from .stored import IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.

@@ -11,7 +11,7 @@ from __future__ import annotations
 import base64
 
 from ..engine.client import Engine, stack_filter
-from ..model import objects
+from ..stackfile import objects
 
 LABEL = "monsterstack.swarm.pipeline"
 

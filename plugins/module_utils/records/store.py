@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..engine.client import Engine, EngineError, stack_filter
-from ..model import objects
+from ..stackfile import objects
 from . import history
 from .stored import RELEASE_LABEL, Record, read_records, retired
 

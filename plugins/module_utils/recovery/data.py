@@ -8,11 +8,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 
+from ..backup.restores import is_path, plain_name
 from ..engine.recovery_record import Record
-from ..model import mounts
 from ..model.api import Api
-from .recovery_plan import RecoveryError
-from .restores import is_path, plain_name
+from ..stackfile import mounts
+from .plan import RecoveryError
 
 
 class Existing(str, Enum):

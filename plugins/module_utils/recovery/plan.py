@@ -7,12 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ..credential.plan import REGISTRY
 from ..engine.recovery_record import Record
 from ..model.api import Api
-from ..model.postgres_proxy import POSTGRES
-from ..model.routes import EDGE
 from ..model.text import did_you_mean
-from .credentials import REGISTRY
+from ..stackfile.postgres_proxy import POSTGRES
+from ..stackfile.routes import EDGE
 
 COMMAND = "ansible-playbook playbooks/recover.yml"
 SECRETS = (

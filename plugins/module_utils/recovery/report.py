@@ -7,15 +7,15 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
-from ..cluster.credentials import REGISTRY
-from ..cluster.recovery_data import Seen, Volume
-from ..cluster.recovery_plan import COMMAND
+from ..backup.report import span
+from ..credential.plan import REGISTRY
 from ..engine.recovery_record import Record
 from ..model.api import Api
-from ..model.postgres_proxy import POSTGRES
 from ..model.text import table_lines
 from ..model.times import shown_time
-from .backups import span
+from ..stackfile.postgres_proxy import POSTGRES
+from .data import Seen, Volume
+from .plan import COMMAND
 
 RESTORED, NOT_RESTORED, NO_BACKUP = "restored", "not restored", "no backup"
 

@@ -14,9 +14,9 @@ from ..engine.client import Engine
 from ..engine.lock import Renewal
 from ..engine.waiting import wait_until
 from ..model.api import Api
-from ..release.stored import read_records
-from . import registry_storage
-from .registry_retention import Marks, Retention
+from ..records.stored import read_records
+from . import storage as registry_storage
+from .retention import Marks, Retention
 
 RUNNING = {"label": ["com.docker.swarm.service.name=registry"], "status": ["running"]}
 # This marker file exists from the first removal to the restart, so the next run can resume.

@@ -13,9 +13,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import objects
 from ..model.references import familiar, parse_reference, registry_of
 from ..model.text import sha256
+from ..stackfile import objects
 
 STACK = "registry"
 OURS = re.compile(r"registry_(certificate|key|htpasswd|login)_[0-9a-f]{12}")

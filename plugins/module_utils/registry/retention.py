@@ -13,7 +13,7 @@ from functools import cached_property
 from pathlib import Path
 
 from ..model.references import Reference, parse_reference
-from .registry_storage import Dropped, Repository
+from .storage import Dropped, Repository
 
 DAY = 86400  # seconds
 KEEP_DAYS = 7

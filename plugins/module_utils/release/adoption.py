@@ -8,10 +8,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import stack_file
+from ..images.resolution import kept_images
 from ..model.api import Api
-from .history import kept_scale
-from .images import kept_images
+from ..records.history import kept_scale
+from ..stackfile import conversion
 from .spec_diff import container, differences
 
 # Each section of a stack file maps to the keys that mount its objects in a container's Spec.
@@ -102,7 +102,7 @@ def as_it_runs(meant: Meant, taken: Taken) -> dict[str, Any]:
         section: {**(meant.names.get(section) or {}), **taken.names[section]} for section in MOUNTED
     }
     images = {**meant.images, **taken.images}
-    return stack_file.completed(
+    return conversion.completed(
         meant.document, images, settings, names["secrets"], names["configs"]
     )
 

@@ -7,12 +7,19 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Literal, TypedDict
 
-from ..model import compose
 from ..model.api import Api
-from ..model.compose_values import ComposeError
-from ..model.schedule import is_cronjob
-from .history import config_hashes, configurations, drift, recorded_hashes, same_image, short_image
-from .stored import Record
+from ..records.history import (
+    config_hashes,
+    configurations,
+    drift,
+    recorded_hashes,
+    same_image,
+    short_image,
+)
+from ..records.stored import Record
+from ..stackfile import compose
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.schedule import is_cronjob
 
 # Mappings whose entries are named one by one.
 NAMED = ("environment", "labels", "deploy.labels", "networks", "sysctls", "ulimits")

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ..engine.client import Engine, stack_filter
-from ..model import objects
-from . import history
-from .stored import read_records
+from ..records import history
+from ..records.stored import read_records
+from ..stackfile import objects
 
 
 def prune(

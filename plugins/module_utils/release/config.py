@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 from typing import Any
 
-from ..model import objects
-from ..model.routes import EDGE
+from ..stackfile import objects
+from ..stackfile.routes import EDGE
 
 
 @dataclass(frozen=True)
@@ -53,7 +53,7 @@ class StackConfig:
     registries: list[str] = field(default_factory=list)
     serial: int = 0
     defer: bool = True
-    kept: dict[str, Any] = field(default_factory=dict)  # the Plan of cluster/keep_plan.py
+    kept: dict[str, Any] = field(default_factory=dict)  # the Plan of volumes/keep_plan.py
     has_move_page: bool = False  # the maintenance page of a database's move is on
 
     # The record.

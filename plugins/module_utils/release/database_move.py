@@ -12,11 +12,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ..model.api import Api
-from ..model.databases import full_name
-from ..model.postgres_proxy import PROXY
-from ..model.relay import labels_of
 from ..model.replaced import replaced_in, switched, uses
-from ..model.stack_schema import as_list, as_mapping, source_of
+from ..stackfile.databases import full_name
+from ..stackfile.postgres_proxy import PROXY
+from ..stackfile.relay import labels_of
+from ..stackfile.schema import as_list, as_mapping, source_of
 from .config import StackConfig
 
 Running = Mapping[str, Api]  # history.running_state

@@ -5,7 +5,7 @@
 A service lists them in the deploy label LABEL, separated by spaces. An entry is a path of keys such
 as `deploy.resources.limits.pids`, `configs.NAME` for one config, or `command.PREFIX` for the
 arguments that begin so. `PATH=VALUE` waits only while the key has that value, so a user's own value
-is released at once. model/deferrals.py defines the labels.
+is released at once. stackfile/deferrals.py defines the labels.
 """
 
 from __future__ import annotations
@@ -15,9 +15,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import deferrals
-from . import history
-from .stored import Record
+from ..records import history
+from ..records.stored import Record
+from ..stackfile import deferrals
 
 Document = Mapping[str, Any]
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..model import compose
 from ..model.api import Api
+from ..stackfile import compose
 
 
 def redeployable(

@@ -13,7 +13,10 @@ from typing import Any
 from ..engine import lock, specs
 from ..engine.client import Engine, EngineError
 from ..engine.transient import retried
-from . import cleanup, pipelines, records, standby
+from ..images import standby
+from ..records import pipelines
+from ..records import store as records
+from . import cleanup
 
 
 @dataclass

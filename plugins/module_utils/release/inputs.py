@@ -12,16 +12,16 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model import compose
+from ..images import data_images
+from ..images.resolution import kept_images, path_in_registry
 from ..model.references import parse_reference, registry_of
 from ..model.registries import host_of
-from ..model.routes import ANY, labels_of, open_host, typed
 from ..model.run import REGISTRY_HOST
-from ..model.stack_definition import Definition
-from . import data_images
-from .history import kept_scale, same_image
-from .images import kept_images, path_in_registry
-from .rollback import target
+from ..records.history import kept_scale, same_image
+from ..records.rollback import target
+from ..stackfile import compose
+from ..stackfile.definition_data import Definition
+from ..stackfile.routes import ANY, labels_of, open_host, typed
 
 # A first release gets this tag if none is given.
 FIRST_TAG = "1.0"
@@ -109,8 +109,8 @@ def stack_inputs(
     override it. `running` is the result of stack_release or stack_lock. `tag_from` comes from
     variable_tag, if the stack's files have the tag as a variable; `tagged` are the services whose
     images get the passed tag through that variable. `edge` says whether the inventory has the stack
-    `edge`. Inventory values that are not dictionaries are ignored, and checks/variables.py reports
-    them. Raises MissingReleaseError.
+    `edge`. Inventory values that are not dictionaries are ignored, and preflight/variables.py
+    reports them. Raises MissingReleaseError.
     """
     running = running or {}
     current = running.get("current") or {}

@@ -12,12 +12,14 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ..model import compose, deferrals, dialect, start_order
-from ..model.compose_values import ComposeError
 from ..model.modes import RUNS_ONCE
 from ..model.references import familiar, parse_reference
-from . import deployable, history, sequence, timing
-from .stored import Record
+from ..records import history
+from ..records.stored import Record
+from ..rollout import timing
+from ..stackfile import compose, deferrals, dialect, start_order
+from ..stackfile.compose_values import ComposeError
+from . import deployable, sequence
 
 Document = Mapping[str, Any]
 

@@ -14,10 +14,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..engine.client import short_name
-from ..model import compose
 from ..model.api import Api
 from ..model.modes import mode_name
-from .ports import ports_of
+from ..rollout.ports import ports_of
+from ..stackfile import compose
 
 MODES = {
     "Replicated": "replicated",

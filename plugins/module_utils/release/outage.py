@@ -14,16 +14,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ..engine.client import Engine
-from ..model import compose
 from ..model.api import Api
 from ..model.held import Hold, held_document
 from ..model.placement import Demand, Node, eligible, node_from_api, read_constraints
-from ..model.schedule import is_cronjob
 from ..model.task_presence import GONE
+from ..rollout.replicas import demand_of, down_nodes
+from ..rollout.snapshot import state_of
+from ..stackfile import compose
+from ..stackfile.schedule import is_cronjob
 from . import deployable
 from .comparison import Comparison
-from .replicas import demand_of, down_nodes
-from .snapshot import state_of
 
 
 @dataclass(frozen=True)

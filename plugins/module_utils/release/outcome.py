@@ -10,14 +10,14 @@ from enum import Enum
 from typing import Any, TypedDict
 
 from ..engine.transient import is_rejection
+from ..model.codec import decode
 from ..model.redaction import docker_error
-from .codec import decode
+from ..rollout.convergence import Verdict
+from ..rollout.route_result import Effect, RouteResult
+from ..rollout.spread import Before
 from .comparison import Comparison
 from .config import RecordId
-from .convergence import Verdict
 from .plan import ReleasePlan
-from .route_result import Effect, RouteResult
-from .spread import Before
 
 # The registered result of an Ansible task.
 TaskResult = Mapping[str, Any]

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..engine.recovery_record import PLACEHOLDER
-from ..model import compose
 from ..model.api import Api
+from ..stackfile import compose
 from . import deployable
 
 KEPT = ("image", "entrypoint", "command", "user", "volumes")

@@ -9,8 +9,9 @@ from typing import Any
 
 from ansible.module_utils.common.dict_transformations import dict_merge
 
-from ..model import compose, passwords, relay, routes
+from ..model import passwords
 from ..model.held import Hold
+from ..stackfile import compose, relay, routes
 from . import database_move, halt
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest

@@ -9,12 +9,12 @@ from collections.abc import Collection, Iterable, Mapping
 from itertools import takewhile
 from typing import Any
 
-from ..model import compose, objects
+from ..dialect.supplied import Supplied
 from ..model.redaction import HIDDEN, SHORTEST_ALONE
-from ..model.stack_schema import as_mapping, pairs
-from ..model.supplied import Supplied
+from ..rollout.task_logs import SHORTEST_SECRET
+from ..stackfile import compose, objects
+from ..stackfile.schema import as_mapping, pairs
 from . import jobs
-from .task_logs import SHORTEST_SECRET
 
 HEAD = "# Written by monsterstack.swarm"
 OFFLINE = (

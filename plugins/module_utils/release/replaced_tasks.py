@@ -8,9 +8,9 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from ..model import compose
 from ..model.api import Api
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
+from ..stackfile import compose
 from .changes import ServiceChange
 from .comparison import Comparison
 

@@ -14,10 +14,10 @@ from ..engine.client import Engine, stack_filter
 from ..engine.specs import rewrite, update
 from ..engine.transient import retried
 from ..model.api import Api
-from . import spread, time_limits, verdict
+from ..rollout import spread, time_limits, verdict
+from ..rollout.snapshot import Snapshot
+from ..rollout.spread import Layout, Spread
 from .services import wait
-from .snapshot import Snapshot
-from .spread import Layout, Spread
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ import copy
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..model import compose, deferrals
+from ..stackfile import compose, deferrals
 
 PATH = "deploy.restart_policy.condition"
 

@@ -8,8 +8,9 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import dialect, first_start
-from ..model.start_order import Condition, Order
+from ..dialect import first_start
+from ..stackfile import dialect
+from ..stackfile.start_order import Condition, Order
 from . import deployable
 
 

@@ -12,11 +12,12 @@ from ..engine import progress
 from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..engine.specs import update
 from ..engine.waiting import attempts
-from ..model import objects, relay
-from . import changes, events, time_limits, timing, verdict, volumes
-from .snapshot import Snapshot
-from .stored import Record, current_record
-from .task_logs import read_crash_log
+from ..records.stored import Record, current_record
+from ..rollout import events, time_limits, timing, verdict
+from ..rollout.snapshot import Snapshot
+from ..rollout.task_logs import read_crash_log
+from ..stackfile import objects, relay
+from . import changes, volumes
 
 PAUSE = 1.0  # the longest pause between two polls, in seconds
 

@@ -11,8 +11,8 @@ from typing import Any
 
 from ..model import passwords
 from ..model.api import Api
-from .history import same_image
-from .stored import IMAGE_LABEL
+from ..records.history import same_image
+from ..records.stored import IMAGE_LABEL
 
 # KEYS maps paths in a service's Spec to a stack file's keys; the longest matching path wins.
 _CONTAINER = "TaskTemplate/ContainerSpec"

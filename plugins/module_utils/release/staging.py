@@ -10,8 +10,9 @@ from typing import Any
 
 from ..engine.client import Engine, EngineError, stack_filter
 from ..engine.specs import update
-from ..model import objects, stopped, subnets
-from .stored import IMAGE_LABEL
+from ..model import stopped, subnets
+from ..records.stored import IMAGE_LABEL
+from ..stackfile import objects
 
 
 def create_objects(

@@ -14,8 +14,9 @@ from typing import Any
 
 from ..engine.client import Engine
 from ..model.api import Api
-from ..model.dialect import notes_of
-from . import deferred, history
+from ..records import history
+from ..stackfile.dialect import notes_of
+from . import deferred
 
 KEY, INTERVAL = "start_interval", "1s"
 LEAST_API = (1, 44)  # Docker 25; an older engine or client rejects the key

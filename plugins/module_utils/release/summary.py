@@ -9,10 +9,10 @@ from collections.abc import Container, Iterable, Mapping
 from typing import Any
 
 from ..model.addresses import HOST_INFO, reached_at, with_port
+from ..model.codec import decode
 from ..model.hosts import inventory_labels
-from .codec import decode
-from .route_result import RouteResult
-from .route_verdict import response_line
+from ..rollout.route_result import RouteResult
+from ..rollout.route_verdict import response_line
 
 
 def _places(nodes: Iterable[str], zones: Mapping[str, str]) -> str:

@@ -14,12 +14,13 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..engine.client import short_name
-from ..model import compose, compose_mounts, mounts, stopped
+from ..model import stopped
 from ..model.api import Api
-from ..model.compose_values import ComposeError
 from ..model.ignored import MOVES
-from ..model.mounts import Mount
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
+from ..stackfile import compose, compose_mounts, mounts
+from ..stackfile.compose_values import ComposeError
+from ..stackfile.mounts import Mount
 
 LABEL = "node.labels."
 # Shared volumes with explicit names go into this folder, beside the stacks'. No stack has its name.

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from ..release.codec import decode, encode
+from ..model.codec import decode, encode
 from ..release.outcome import ReleaseOutcome, ServiceResult
 
 # Increase this when a key changes its meaning or is removed, but not for new keys.

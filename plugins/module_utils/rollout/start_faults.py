@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .client import Engine, EngineError
+from ..engine.client import Engine, EngineError
 
 HEAD_BYTES = 16384
 MOST_LINKS = 8

@@ -11,8 +11,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import commands, start_faults
-from .client import Engine, EngineError, epoch
+from ..engine import commands
+from ..engine.client import Engine, EngineError, epoch
+from . import start_faults
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 # The kernel's log of the last day. The engine often misses the kill of a container's only process,

@@ -8,8 +8,8 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
-from ..model import compose
 from ..model.api import Api
+from ..stackfile import compose
 from .time_limits import LEAST_SECONDS, SPARE_SECONDS, batch_count
 
 

@@ -8,8 +8,8 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .nodes import label_text
-from .stack_schema import as_list, as_mapping, pairs, source_of
+from ..model.nodes import label_text
+from .schema import as_list, as_mapping, pairs, source_of
 
 # Keys that are read and have no effect.
 IGNORED = (

@@ -9,7 +9,7 @@ from typing import Any
 
 from . import go_templates
 from .routes import EDGE, EDGE_ONLY, balanced, beside, in_edge
-from .stack_schema import as_list, as_mapping, networks_of, pairs
+from .schema import as_list, as_mapping, networks_of, pairs
 
 
 def completed(

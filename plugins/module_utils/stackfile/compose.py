@@ -11,11 +11,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from . import stack_yaml, start_order
+from ..model.ignored import IGNORED
+from ..model.references import image_name
+from . import start_order, yaml_parser
 from .compose_values import ComposeError, finite_number, seconds
 from .dialect import Notes, notes_of
-from .ignored import IGNORED
-from .references import image_name
 
 PORTS = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?")
 # docker/go-units, parseSize.
@@ -158,8 +158,8 @@ def load(text: str) -> dict[str, Any]:
     without a version. Raises ComposeError, and ImportError without PyYAML.
     """
     try:
-        document = stack_yaml.load(text)
-    except stack_yaml.YamlError as error:
+        document = yaml_parser.load(text)
+    except yaml_parser.YamlError as error:
         raise ComposeError(f"the compose file is not valid YAML: {error}") from error
     if not isinstance(document, dict):
         raise ComposeError("the compose file has no services.")

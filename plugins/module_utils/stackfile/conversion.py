@@ -13,17 +13,17 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..model.findings import Finding, Level, error, warning
+from ..model.text import did_you_mean
 from . import builds, compose, start_order, swarm_terms
 from .completion import completed
 from .compose_values import ComposeError
 from .dialect import ADVICE
-from .findings import Finding, Level, error, warning
 from .interpolation import read_env_file
 from .merging import merged
 from .objects import CONFIG_LIMIT, SECRET_LIMIT, Content, content_of
-from .stack_schema import as_list, as_mapping, mistakes, pairs, source_of
-from .stack_values import GIVE, Reader, profiles_of
-from .text import did_you_mean
+from .schema import as_list, as_mapping, mistakes, pairs, source_of
+from .values import GIVE, Reader, profiles_of
 
 __all__ = ["StackFile", "completed", "merged", "mistakes", "mount_files", "names", "read"]
 

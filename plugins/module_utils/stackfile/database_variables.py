@@ -7,12 +7,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping
 
-from . import databases, passwords
-from .findings import Finding, error, notice
+from ..model import passwords
+from ..model.findings import Finding, error, notice
+from . import databases
+from .conversion import StackFile
 from .objects import content_bytes
 from .postgres_proxy import PORT, PROXY
-from .stack_file import StackFile
-from .stack_schema import as_list, as_mapping, source_of
+from .schema import as_list, as_mapping, source_of
 
 
 def values_of(stack: str, name: str) -> dict[str, str]:

@@ -12,11 +12,12 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from . import deferrals, objects, passwords, replaced, start_order
-from .findings import Finding, error
+from ..model import passwords, replaced
+from ..model.findings import Finding, error
+from ..model.text import did_you_mean
+from . import deferrals, objects, start_order
 from .postgres_proxy import MEMBERS_NETWORK, PORT, POSTGRES, PROXY, proxy_service
-from .stack_schema import as_list, as_mapping, networks_of
-from .text import did_you_mean
+from .schema import as_list, as_mapping, networks_of
 
 # PostgreSQL allows 63 characters, and a restore appends 16 to the database that it replaces.
 LONGEST_NAME = 47

@@ -13,8 +13,8 @@ import zlib
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from .api import Api
-from .stack_schema import as_mapping, pairs
+from ..model.api import Api
+from .schema import as_mapping, pairs
 
 LABEL = "monsterstack.swarm.deferred"
 # The changes wait only while the running service's configs have each line of this label. The lines

@@ -9,9 +9,9 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..model.lint_rules import RULES
 from .dialect import COMPOSE, SWARM
 from .routes import WAITS, are_headers, is_host, is_login, is_network, is_path, is_port, is_route
-from .rules import RULES
 
 FILE = "definition.yml"
 # The definition's former name. A stack file may have this name too, but contains `services`.

@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from dataclasses import MISSING, Field, dataclass, field, fields
 from typing import Any, TypeVar
 
+from ..model.run import flag
 from .dialect import COMPOSE, SWARM
-from .run import flag
-from .stack_schema import as_list, as_mapping
+from .schema import as_list, as_mapping
 
 # The definition's templates read this variable: .env, overridden by the inventory's NAME_env.
 ENV = "stack_env"
@@ -45,7 +45,7 @@ class CarriedKeys:
 
     @classmethod
     def of(cls: type[T], written: Mapping[str, object]) -> T:
-        """Fill the fields from definition.yml's keys. checks/definition_keys.py validates them."""
+        """Fill the fields from definition.yml's keys, which preflight has validated."""
         given = [key for key in fields(cls)[1:] if written.get(key.name) is not None]
         return cls(written, **{key.name: _read(key, written) for key in given})
 

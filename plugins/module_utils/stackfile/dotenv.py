@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from .stack_yaml import MAX_ALIASED_CHARACTERS, MAX_DEPTH
+from .yaml_parser import MAX_ALIASED_CHARACTERS, MAX_DEPTH
 
 _BLANK = r"[ \t\v\f\r\x85\xa0]*"
 _BETWEEN = re.compile(r"(?:\s+|#.*)*")

@@ -14,8 +14,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ..model.api import Api
 from . import compose
-from .api import Api
 from .compose import WITHHELD, Port
 from .compose_values import ComposeError
 from .interpolation import FormatError, Values

@@ -9,10 +9,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ..model.findings import Finding, warning
 from . import compose
 from .compose_values import ComposeError
-from .findings import Finding, warning
-from .stack_schema import as_list, as_mapping, networks_of, pairs
+from .schema import as_list, as_mapping, networks_of, pairs
 
 # Entries of these lists have a key; a later entry replaces an earlier one with the same key.
 _KEYED = {"ports": "published", "volumes": "target", "secrets": "source", "configs": "source"}

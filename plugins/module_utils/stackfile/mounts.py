@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .text import sha256
+from ..model.text import sha256
 
 # This prefix and a volume's name form the label of the node that has the volume's data.
 PIN = "monsterstack.volume."

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from . import discovery
+from ..model import discovery
 
 POSTGRES = "postgres"  # the stack, its shared network and its node label
 MEMBER = "postgres_member"

@@ -15,13 +15,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from ..model.findings import error, notice, warning
 from . import compose
+from .conversion import StackFile
 from .dialect import ADVICE
-from .findings import error, notice, warning
 from .mounts import is_within
 from .objects import CONFIG_LIMIT, Content, content_of
-from .stack_file import StackFile
-from .stack_schema import as_list, as_mapping, source_of
+from .schema import as_list, as_mapping, source_of
 
 # These limits apply per stack. Managers keep the configs of every recorded release in memory, and
 # each task carries the list of its configs.

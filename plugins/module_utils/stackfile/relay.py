@@ -18,7 +18,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from . import compose, compose_values, discovery, pauses, routes
+from ..model import discovery
+from . import compose, compose_values, pauses, routes
 
 Document = Mapping[str, Any]
 Labels = Mapping[str, str]

@@ -16,9 +16,9 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from .addresses import network_of
-from .references import image_name
-from .route_targets import CHECK
+from ..model.addresses import network_of
+from ..model.references import image_name
+from ..model.route_targets import CHECK
 
 EDGE = "edge"  # the stack and the network
 ANY = "*."  # the prefix of a wildcard host

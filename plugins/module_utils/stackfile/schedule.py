@@ -10,10 +10,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, fields
 from typing import Any, NamedTuple
 
+from ..model.api import Api
+from ..model.references import image_name
+from ..model.run_labels import RUN_OF, labels_of
 from . import compose_values
-from .api import Api
-from .references import image_name
-from .run_labels import RUN_OF, labels_of
 
 LABEL = "monsterstack.swarm.schedule"  # on a scheduled service: its Schedule as JSON
 CRONJOB = "swarm.cronjob."  # the prefix of swarm-cronjob's labels

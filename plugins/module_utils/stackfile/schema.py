@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..model.findings import Finding, error
+from ..model.text import did_you_mean
 from . import go_templates, start_order
 from .dialect import ADVICE
-from .findings import Finding, error
-from .text import did_you_mean
 
 # PAIRS is a mapping or a list of NAME=VALUE. TEXT accepts numbers too. TIME is a string with a
 # unit. MODE is an octal file mode. A tuple lists the values that the engine accepts; it would

@@ -13,8 +13,8 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
 
-from .findings import Finding, error, notice, warning
-from .text import did_you_mean
+from ..model.findings import Finding, error, notice, warning
+from ..model.text import did_you_mean
 
 KEY = "x-monsterstack-depends-on"
 

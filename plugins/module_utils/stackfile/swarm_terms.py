@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..model.findings import Finding, notice, warning
 from . import compose
-from .findings import Finding, notice, warning
-from .stack_schema import as_list, as_mapping, networks_of, once, unique_lists
+from .schema import as_list, as_mapping, networks_of, once, unique_lists
 
 _BY_NAME = "Each task gets any free address: let clients use the service's name."
 _LABELS = "Label the folder for SELinux on the nodes."

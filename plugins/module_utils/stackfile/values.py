@@ -8,10 +8,10 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any
 
+from ..model.findings import Finding, error
 from .dialect import ADVICE
-from .findings import Finding, error
 from .interpolation import FormatError, Values, line_of
-from .stack_schema import (
+from .schema import (
     ANY,
     DEPENDS_ON,
     MODE,

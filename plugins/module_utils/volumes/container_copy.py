@@ -24,12 +24,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, cast
 
+from ..backup.node_program import BackupError
+from ..engine.client import Engine, EngineError, epoch
 from ..model.api import Api
-from ..model.mounts import is_within
+from ..stackfile.mounts import is_within
 from . import folders, import_source
-from .backups import BackupError
-from .client import Engine, EngineError, epoch
-from .volume_folders import command, is_plain
+from .data_folders import command, is_plain
 
 # This file lies beside the volume's data, so that it is removed with the volume.
 MARK = "kept.json"

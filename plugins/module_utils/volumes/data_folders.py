@@ -13,9 +13,11 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from ..backup import node_program
+from ..backup.node_program import BackupError
+from ..engine import commands
 from ..model.api import Api
-from . import backups, commands, folders
-from .backups import BackupError
+from . import folders
 
 # This file lies beside the volume's data, so that it is removed with the volume.
 MARK = "restored.json"
@@ -56,7 +58,7 @@ def opened(volume: Api) -> Iterator[Path]:
         lambda match: f"addr={socket.gethostbyname(match[1])}",
         options.get("o", "rw"),
     )
-    folder = tempfile.mkdtemp(prefix="swarm-restore.", dir=backups.LOCK.parent)
+    folder = tempfile.mkdtemp(prefix="swarm-restore.", dir=node_program.LOCK.parent)
     try:
         mount = ("mount", "-i", "-t", options["type"], "-o", flags, options["device"], folder)
         command("timeout", "-s", "KILL", STORAGE_SECONDS, *mount)

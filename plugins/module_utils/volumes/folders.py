@@ -10,9 +10,9 @@ import threading
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from ..model.mounts import NETWORK_TYPES, SHARED_ROOT
-from . import commands
-from .system import read
+from ..engine import commands
+from ..hosts.system import read
+from ..stackfile.mounts import NETWORK_TYPES, SHARED_ROOT
 
 T = TypeVar("T")
 

@@ -17,11 +17,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..model import mounts
+from ..backup.node_program import BackupError
+from ..engine.client import Engine
 from ..model.api import Api
-from .backups import BackupError
-from .client import Engine
-from .volume_folders import command, is_plain, need_space, opened
+from ..stackfile import mounts
+from .data_folders import command, is_plain, need_space, opened
 
 TAR = ("tar", "--numeric-owner", "--acls", "--xattrs")
 

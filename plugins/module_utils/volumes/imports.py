@@ -11,14 +11,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..engine.folders import SPARE_BYTES
-from ..engine.import_source import Contents, overlap
-from ..model import compose, compose_mounts, mounts
+from ..backup.restores import STACK, Plan
 from ..model.api import Api
+from ..model.codec import decode
 from ..model.text import did_you_mean
 from ..release import volumes
-from ..release.codec import decode
-from .restores import STACK, Plan
+from ..stackfile import compose, compose_mounts, mounts
+from .folders import SPARE_BYTES
+from .import_source import Contents, overlap
 
 
 class RejectedError(Exception):

@@ -10,13 +10,13 @@ import shutil
 import time
 from collections.abc import Iterator, Sequence
 
-from ..engine import container_copy, container_layers, folders, volume_folders
 from ..engine.client import Engine, epoch, short_name, stack_filter
-from ..engine.container_data import Written
-from ..engine.container_walk import SYSTEM, THROWAWAY
-from ..engine.container_writes import TASK, Scanner
 from ..model.api import Api
-from ..model.mounts import is_within
+from ..stackfile.mounts import is_within
+from . import container_copy, container_layers, data_folders, folders
+from .container_data import Written
+from .container_walk import SYSTEM, THROWAWAY
+from .container_writes import TASK, Scanner
 from .keep_plan import NEW_FOLDERS, Item, Node, RejectedError, Task
 
 SCAN_SECONDS = 60
@@ -108,6 +108,6 @@ def node_of(engine: Engine) -> Node:
     filled = {
         volume["Name"]: filling
         for volume in engine.get("/volumes")["Volumes"] or ()
-        if volume_folders.is_plain(volume) and (filling := container_copy.filling_of(volume))
+        if data_folders.is_plain(volume) and (filling := container_copy.filling_of(volume))
     }
     return Node(shutil.disk_usage(engine.get("/info")["DockerRootDir"]).free, filled)

@@ -9,12 +9,12 @@ import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ..engine.container_copy import Copy, Filling
-from ..engine.container_data import DISPOSABLE
-from ..engine.folders import SPARE_BYTES
-from ..model.dialect_mounts import volume_key
-from ..model.mounts import SYSTEM, Mount, is_within
+from ..dialect.mounts import volume_key
 from ..release.halt import COMMAND
+from ..stackfile.mounts import SYSTEM, Mount, is_within
+from .container_copy import Copy, Filling
+from .container_data import DISPOSABLE
+from .folders import SPARE_BYTES
 
 # The first of these folders that is free, or a volume, is advised for files among the sources.
 NEW_FOLDERS = ("/data", "/var/lib/app-data")

@@ -9,11 +9,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model import compose, compose_mounts, mounts
-from ..model.mounts import Mount
 from ..model.placement import Node, mebibytes, read_constraints, satisfies
 from ..release import volumes
 from ..release.volumes import Cluster, Running
+from ..stackfile import compose, compose_mounts, mounts
+from ..stackfile.mounts import Mount
 
 TO_SHARED = "shared"
 

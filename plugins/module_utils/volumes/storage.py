@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model.mounts import SHARED, SHARED_ROOT
 from ..model.text import sha256
+from ..stackfile.mounts import SHARED, SHARED_ROOT
 
 MOUNT = "/etc/systemd/system/mnt-shared.mount"
 AUTOMOUNT = "/etc/systemd/system/mnt-shared.automount"

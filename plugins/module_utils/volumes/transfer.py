@@ -14,7 +14,7 @@ import tarfile
 import tempfile
 from collections.abc import Mapping, Sequence
 
-from . import commands
+from ..engine import commands
 
 # The network, the image and the containers all have this name.
 NAME = "monsterstack-move"

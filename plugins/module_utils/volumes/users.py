@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ..model import mounts
-from .client import Engine
+from ..engine.client import Engine
+from ..stackfile import mounts
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 

@@ -8,10 +8,10 @@ import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
-from ..module_utils.model.stack_schema import pairs
-from .application_kinds import is_console, is_database
-from .application_model import Application, Service
-from .application_proxies import PROXIES
+from ...module_utils.stackfile.schema import pairs
+from .kinds import is_console, is_database
+from .model import Application, Service
+from .proxies import PROXIES
 
 # The value to write has this in place of the site's host. No value of a variable can contain it.
 SITE = "\0"

@@ -11,16 +11,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from ..module_utils.model.compose import Volume
-from ..module_utils.model.dialect_images import DATA_FOLDERS
-from ..module_utils.model.findings import Finding, notice, warning
-from ..module_utils.model.relative_mounts import DATA
-from ..module_utils.model.stack_schema import as_list
-from . import application_mounts
-from .application_kinds import is_database
-from .application_model import Application, Service
-from .application_sources import Sources
-from .application_uses import Mounted, Use, Used
+from ...module_utils.dialect.images import DATA_FOLDERS
+from ...module_utils.model.findings import Finding, notice, warning
+from ...module_utils.stackfile.compose import Volume
+from ...module_utils.stackfile.relative_mounts import DATA
+from ...module_utils.stackfile.schema import as_list
+from . import mounts as application_mounts
+from .kinds import is_database
+from .model import Application, Service
+from .sources import Sources
+from .uses import Mounted, Use, Used
 
 # `init` writes this file beside definition.yml.
 OVERRIDE = "compose.server.yml"

@@ -13,10 +13,10 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ..module_utils.model.findings import Finding, warning
-from ..module_utils.model.stack_schema import as_mapping
-from .application_model import Application, Service, place_in
-from .application_sources import Sources
+from ...module_utils.model.findings import Finding, warning
+from ...module_utils.stackfile.schema import as_mapping
+from .model import Application, Service, place_in
+from .sources import Sources
 
 RULE = "route-development"
 _SERVER = re.compile(

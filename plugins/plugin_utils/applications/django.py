@@ -12,9 +12,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from ..module_utils.model.findings import Finding, warning
-from .application_development import RULE, named_files
-from .application_model import Application, Service
+from ...module_utils.model.findings import Finding, warning
+from .development import RULE, named_files
+from .model import Application, Service
 
 _MODULE = "DJANGO_SETTINGS_MODULE"
 

@@ -10,12 +10,12 @@ import secrets
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from ..module_utils.model.findings import Finding, warning
-from ..module_utils.model.interpolation import line_of
-from ..module_utils.model.stack_schema import as_list, as_mapping
-from .application_model import Application, Service
-from .application_secrets import ISSUED, OFF, SECRET, example_of, holders
-from .env_files import is_kept_from_git
+from ...module_utils.model.findings import Finding, warning
+from ...module_utils.stackfile.interpolation import line_of
+from ...module_utils.stackfile.schema import as_list, as_mapping
+from ..stackfile.env_files import is_kept_from_git
+from .model import Application, Service
+from .secrets import ISSUED, OFF, SECRET, check_known, example_of, holders
 
 # The application chooses these secrets itself, in any format.
 _OWN = re.compile(r"(?i)(?:PASS(?:WORD|WD)?|SECRET(?:_KEY(?:_BASE)?)?)$")
@@ -77,6 +77,11 @@ def unread_above(application: Application, home: Path) -> Iterator[Finding]:
         if file not in read and any(line_of(text, name) for name in names for text in texts):
             remedy = f"To use it, link it as {home}/.env."
             yield warning(str(file), "it is not read", remedy, "env-unread")
+
+
+def known_passwords(application: Application) -> Iterator[Finding]:
+    """Report the secrets that others can know. Version 1.1 had this name here."""
+    return check_known(application, {})
 
 
 def built_in(application: Application) -> Iterator[Finding]:

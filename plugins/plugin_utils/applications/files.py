@@ -11,13 +11,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..module_utils.checks.stack_folders import is_override, stack_files_in
-from ..module_utils.model.dialect_service import names_host
-from ..module_utils.model.stack_definition import Definition
-from . import plain_stacks
-from .application_development import development_server
-from .application_kinds import is_console, is_database
-from .application_model import Application
+from ...module_utils.dialect.service import names_host
+from ...module_utils.preflight.stack_folders import is_override, stack_files_in
+from ...module_utils.stackfile.definition_data import Definition
+from ..stackfile import plain_stacks
+from .development import development_server
+from .kinds import is_console, is_database
+from .model import Application
 
 # Docker Compose prefers the names in this order.
 NAMES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")

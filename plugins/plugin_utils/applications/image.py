@@ -9,8 +9,8 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from ..module_utils.model.mounts import is_within
-from ..module_utils.release.dockerfile import _expanded, _instructions
+from ...module_utils.images.dockerfile import _expanded, _instructions
+from ...module_utils.stackfile.mounts import is_within
 
 
 @dataclass(frozen=True)

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import re
 
-from ..module_utils.model.compose import Port
-from ..module_utils.model.dialect_networks import DATABASE_PORTS
-from .application_model import Service
+from ...module_utils.dialect.networks import DATABASE_PORTS
+from ...module_utils.stackfile.compose import Port
+from .model import Service
 
 CONSOLES = re.compile(
     r"adminer|phpmyadmin|pgadmin4?|pgweb|mongo-express|redis-?(?:commander|insight)|flower|kibana"

@@ -10,29 +10,21 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ..module_utils.model.dialect_networks import DATABASE_PORTS
-from ..module_utils.model.findings import Finding, Level, warning
-from ..module_utils.model.routes import EDGE, full_name, rules_of
-from ..module_utils.model.site_variable import DOMAIN, site_variables
-from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_schema import as_mapping, networks_of
-from . import (
-    application_data,
-    application_development,
-    application_django,
-    application_mounts,
-    application_secrets,
-    application_trust,
-    example_env,
-)
-from .application_addresses import SITE, addresses_in, url_parts
-from .application_kinds import MQTT, is_console, is_database, is_private, lacks_login
-from .application_model import Application, Service, place_in
-from .application_proxies import PROXIES, Proxy, proxies_of
-from .application_sources import Sources, mounted_texts
-from .application_unset import unset_of
+from ...module_utils.dialect.networks import DATABASE_PORTS
+from ...module_utils.dialect.site_variable import DOMAIN, site_variables
+from ...module_utils.model.findings import Finding, Level, warning
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.routes import EDGE, full_name, rules_of
+from ...module_utils.stackfile.schema import as_mapping, networks_of
+from . import data, development, django, example_env, mounts, secrets, trust
+from .addresses import SITE, addresses_in, url_parts
+from .kinds import MQTT, is_console, is_database, is_private, lacks_login
+from .model import Application, Service, place_in
+from .proxies import PROXIES, Proxy, proxies_of
+from .sources import Sources, mounted_texts
+from .unset import unset_of
 
-OVERRIDE = application_data.OVERRIDE
+OVERRIDE = data.OVERRIDE
 # SSH, mail, DNS, MQTT and TLS cannot go through a route, and have logins of their own.
 _FOR_CLIENTS = (22, 2222, 25, 465, 587, 110, 143, 993, 995, 53, 443, 8443, *MQTT)
 
@@ -175,10 +167,10 @@ def _overridden(
     before: Application, after: Application, routed: Collection[str], proxies: Mapping[str, Proxy]
 ) -> Iterator[Finding]:
     """Report what the override file has taken away. `before` has only the user's files."""
-    yield from application_mounts.hidden(before, after)
-    yield from application_data.check_dropped(before, after)
-    for found in application_mounts.empty_images(before, after):
-        yield replace(found, level=Level.WARNING, rule=application_data.CERTAIN)
+    yield from mounts.hidden(before, after)
+    yield from data.check_dropped(before, after)
+    for found in mounts.empty_images(before, after):
+        yield replace(found, level=Level.WARNING, rule=data.CERTAIN)
     for name in sorted(before.services.keys() & set(routed)):
         service = before.services[name]
         has_tls = any(443 in (port.published, port.target) for port in service.ports)
@@ -212,7 +204,7 @@ def check(
     found = [
         finding
         for name in sorted(behind(application, proxies, public))
-        for rule in (application_development.check, application_django.check_debug)
+        for rule in (development.check, django.check_debug)
         for finding in rule(application, application.services[name])
     ]
     if not definition.is_compose:
@@ -222,16 +214,16 @@ def check(
     built = {name: Sources(top) for name in front if (top := application.services[name].context)}
     closed = [f"{one['service']}:{one.get('port')}" for one in routes if one.get("edge_only")]
     found += _consoles(application, closed, front)
-    found += application_data.check_databases(application)
-    found += application_secrets.check_known(application, built)
-    found += application_secrets.check_empty(application)
+    found += data.check_databases(application)
+    found += secrets.check_known(application, built)
+    found += secrets.check_empty(application)
     if domain:
         found += _addresses(application, front, domain)
         for name in front:
-            found += application_django.check_hosts(application, application.services[name], domain)
+            found += django.check_hosts(application, application.services[name], domain)
             found += _proxy(application, name, proxies[name], domain) if name in proxies else ()
         for name, sources in built.items():
-            found += application_trust.check(application.services[name], sources)
+            found += trust.check(application.services[name], sources)
     names = [path.name for path in paths]
     if OVERRIDE in names[1:]:
         count = names.index(OVERRIDE, 1)
@@ -242,5 +234,5 @@ def check(
         found += example_env.unread_above(application, paths[count].parent)
         found += example_env.built_in(application)
         for name in () if definition.hooks else front:  # a hook may migrate
-            found += application_django.check_migrations(application, application.services[name])
+            found += django.check_migrations(application, application.services[name])
     return list(dict.fromkeys(found))

@@ -12,17 +12,18 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model import builds, compose, includes, stack_yaml
-from ..module_utils.model.compose import Port, Volume
-from ..module_utils.model.dialect_files import Interpolation
-from ..module_utils.model.dotenv import read_dotenv, with_line_feeds
-from ..module_utils.model.references import image_name
-from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, pairs
-from ..module_utils.model.stack_values import profiles_of
-from ..module_utils.release.dockerignore import ignore_patterns, is_ignored
-from . import application_image
-from .application_image import Image
-from .stack_files import text_of
+from ...module_utils.dialect import includes
+from ...module_utils.dialect.files import Interpolation
+from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
+from ...module_utils.model.references import image_name
+from ...module_utils.stackfile import builds, compose, yaml_parser
+from ...module_utils.stackfile.compose import Port, Volume
+from ...module_utils.stackfile.dotenv import read_dotenv, with_line_feeds
+from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs
+from ...module_utils.stackfile.values import profiles_of
+from ..stackfile.selection import text_of
+from . import image
+from .image import Image
 
 _SECTIONS = ("services", "networks", "volumes", "configs")
 
@@ -130,7 +131,7 @@ class Application:
         if self.project.findings:
             raise ValueError("\n".join(map(str, self.project.findings)))
         self._written: dict[str, Any] = {}
-        self._trees: dict[str, stack_yaml.Node | None] = {}
+        self._trees: dict[str, yaml_parser.Node | None] = {}
         self._patterns: dict[Path, Sequence[str]] = {}
         self.document = self._merged()
         active = set(profiles or self.values.get("COMPOSE_PROFILES", "").replace(",", " ").split())
@@ -199,7 +200,7 @@ class Application:
         context = self.path(build["context"])
         file = context / build["dockerfile"]
         text = build.get("dockerfile_inline") or self.text(file)
-        built = application_image.read(text, build["target"], build["args"])
+        built = image.read(text, build["target"], build["args"])
         arguments = build["args"] if builder is body else {}
         service = replace(service, context=context, dockerfile=file, built=built)
         dotenv = context / ".env"
@@ -230,11 +231,11 @@ class Application:
             result = includes.extended(key, result, body.get(key))
         return result
 
-    def _nodes(self, *keys: str) -> Iterator[tuple[str, stack_yaml.Node]]:
+    def _nodes(self, *keys: str) -> Iterator[tuple[str, yaml_parser.Node]]:
         """Yield each file's node at a path, the file that wins first. A list has NAME=VALUE."""
         for path in dict.fromkeys([*reversed(self.project.documents), *self.project.texts]):
             if path not in self._trees:
-                self._trees[path] = stack_yaml.parse(self.project.texts[path])
+                self._trees[path] = yaml_parser.parse(self.project.texts[path])
             node = self._trees[path]
             for key in keys:
                 inner = node.value if node else {}

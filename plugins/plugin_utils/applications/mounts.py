@@ -11,14 +11,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from ..module_utils.checks.database_images import POSTGRES, POSTGRES_17
-from ..module_utils.model.compose import Volume
-from ..module_utils.model.findings import Finding, error, warning
-from ..module_utils.model.mounts import is_within
-from ..module_utils.model.references import parse_reference
-from ..module_utils.model.relative_mounts import DATA, READ
-from .application_kinds import is_console, is_database
-from .application_model import Application, Service
+from ...module_utils.lint.database_images import POSTGRES, POSTGRES_17
+from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.model.references import parse_reference
+from ...module_utils.stackfile.compose import Volume
+from ...module_utils.stackfile.mounts import is_within
+from ...module_utils.stackfile.relative_mounts import DATA, READ
+from .kinds import is_console, is_database
+from .model import Application, Service
 
 _CODE = re.compile(r"src|source|apps?|lib|server|client|backend|frontend|api|web|website")
 _CODE_FILE = re.compile(r".*\.(?:py|[cm]?[jt]sx?|rb|go|rs|java|exs?|cs)")

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 from itertools import islice
 from pathlib import Path
 
-from ..module_utils.model.dialect_files import Interpolation
-from ..module_utils.model.routes import rules_of
-from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, source_of
-from .application_kinds import is_console
-from .application_model import Application, Service, Target, place_in
+from ...module_utils.dialect.files import Interpolation
+from ...module_utils.stackfile.routes import rules_of
+from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, source_of
+from .kinds import is_console
+from .model import Application, Service, Target, place_in
 
 PROXIES = re.compile(r"nginx(?:-unprivileged|-proxy)?|openresty|caddy|traefik|haproxy|httpd")
 # These images only get certificates for a proxy.

@@ -10,11 +10,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..module_utils.model.findings import Finding, warning
-from ..module_utils.model.stack_schema import pairs
-from .application_kinds import is_database
-from .application_model import Application, Service, place_in
-from .application_sources import Sources, git_names, mounted_texts
+from ...module_utils.model.findings import Finding, warning
+from ...module_utils.stackfile.schema import pairs
+from .kinds import is_database
+from .model import Application, Service, place_in
+from .sources import Sources, git_names, mounted_texts
 
 SECRET = re.compile(
     r"(?i)(?!.*(?:PUBLI|SITE_?KEY))"

@@ -15,8 +15,8 @@ from functools import cached_property
 from itertools import islice
 from pathlib import Path
 
-from ..module_utils.model.relative_mounts import DATA
-from .application_model import Application, Service
+from ...module_utils.stackfile.relative_mounts import DATA
+from .model import Application, Service
 
 # A release's lint reads the folder too. The entries nearest to the top come first.
 MOST_ENTRIES, MOST_TEXTS, MOST_BYTES = 3000, 300, 64 * 1024

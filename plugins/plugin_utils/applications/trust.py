@@ -8,9 +8,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..module_utils.model.findings import Finding, warning
-from .application_model import Service
-from .application_sources import Sources
+from ...module_utils.model.findings import Finding, warning
+from .model import Service
+from .sources import Sources
 
 
 @dataclass(frozen=True)

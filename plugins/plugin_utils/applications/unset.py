@@ -8,9 +8,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..module_utils.model.stack_schema import pairs
-from .application_addresses import SITE, is_for_others, own_value
-from .application_model import Application, Service, place_in
+from ...module_utils.stackfile.schema import pairs
+from .addresses import SITE, is_for_others, own_value
+from .model import Application, Service, place_in
 
 # Each entry has a name, its value behind the edge, and whether that is certain. The uncertain ones
 # may also make a server listen with TLS.

@@ -14,12 +14,12 @@ from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
 
-from ..module_utils.model.compose import Volume
-from ..module_utils.model.mounts import is_within
-from .application_development import commands_of, named_files
-from .application_kinds import is_database
-from .application_model import Application, Service
-from .application_sources import CODE, PASSED_OVER, Sources, head_of
+from ...module_utils.stackfile.compose import Volume
+from ...module_utils.stackfile.mounts import is_within
+from .development import commands_of, named_files
+from .kinds import is_database
+from .model import Application, Service
+from .sources import CODE, PASSED_OVER, Sources, head_of
 
 # A module's name, such as django.db.backends.sqlite3, has more dots than a file's.
 _DATABASE = r"(?<![\w./-])(?:[\w./-]*/)?[\w-]+(?:\.(?!backends)[\w-]+)?\.(?:sqlite3?|db3?|duckdb)"

@@ -7,14 +7,14 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from ..module_utils.model.compose import Port
-from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_file import StackFile
-from ..module_utils.model.stack_schema import as_list
-from . import plain_stacks
-from .application_kinds import is_private, is_tool
-from .application_model import Application, Target
-from .application_proxies import PROXIES, Proxy, labelled_port
+from ...module_utils.stackfile.compose import Port
+from ...module_utils.stackfile.conversion import StackFile
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.schema import as_list
+from ..stackfile import plain_stacks
+from .kinds import is_private, is_tool
+from .model import Application, Target
+from .proxies import PROXIES, Proxy, labelled_port
 
 # These are the usual ports of SSH, mail, DNS, TLS, databases, queues and debuggers.
 NOT_HTTP = frozenset(

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from .backup_setup import AWS_GLOBAL, REGION, Settings, for_postgres
+from .setup import AWS_GLOBAL, REGION, Settings, for_postgres
 from .sftp_server import LIBSSH2_ORDER, Address, LoginError, Server
 
 Variable = Mapping[str, Mapping[str, str]]  # the result of for_postgres

@@ -9,8 +9,8 @@ from typing import Any
 
 from ansible.template import Templar
 
-from ..module_utils.cluster.recovery_plan import rehearsed
-from ..module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.recovery.plan import rehearsed
 
 
 def applied(templar: Templar, stack: str, env: Any) -> Any:

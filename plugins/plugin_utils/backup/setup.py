@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ..module_utils.engine.private_files import write
+from ...module_utils.engine.private_files import write
 
 PREFIX = "volume_backup_"
 FOR_POSTGRES = "postgres_default_repository"

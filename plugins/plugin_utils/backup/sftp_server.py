@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from ..module_utils.engine.private_files import write
+from ...module_utils.engine.private_files import write
 
 # pgBackRest's libssh2 takes the server's first key in this order, whichever keys it knows.
 LIBSSH2_ORDER = (

@@ -8,7 +8,7 @@ import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from ..module_utils.model import passwords
+from ...module_utils.model import passwords
 
 # The last word of a variable's name, or a key in a connection string, tells the part.
 _PARTS = {

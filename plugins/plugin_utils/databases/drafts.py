@@ -13,8 +13,8 @@ from typing import cast
 
 import yaml
 
-from ..module_utils.checks.stacks import LIST
-from .stack_files import PLANNED
+from ...module_utils.preflight.stacks import LIST
+from ..stackfile.selection import PLANNED
 
 
 @dataclass(frozen=True)

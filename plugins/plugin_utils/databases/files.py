@@ -13,16 +13,16 @@ from pathlib import Path
 
 import yaml
 
-from ..module_utils.checks.postgres import LABEL, REMEDY
-from ..module_utils.cluster.database_copy import BY_HAND, NO_MEMBER
-from ..module_utils.model.databases import has_member
-from ..module_utils.model.definition import VARIABLE
-from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, pairs
-from . import stack_list
-from .application_model import Application
-from .database_clients import Redirection
-from .plain_stacks import PlainStack
-from .server_override import PROFILE, Change, Override
+from ...module_utils.postgres.checks import LABEL, REMEDY
+from ...module_utils.postgres.database_copy import BY_HAND, NO_MEMBER
+from ...module_utils.stackfile.databases import has_member
+from ...module_utils.stackfile.definition import VARIABLE
+from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs
+from ..applications.model import Application
+from ..scaffold import stack_list
+from ..scaffold.server_override import PROFILE, Change, Override
+from ..stackfile.plain_stacks import PlainStack
+from .clients import Redirection
 
 HEADING = """\
 # On the server, a database of the stack postgres replaces the service {}.

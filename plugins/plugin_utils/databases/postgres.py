@@ -9,14 +9,16 @@ from typing import Any
 
 from ansible.template import Templar
 
-from ..module_utils.model import bundled, databases
-from ..module_utils.model.definition import VARIABLE
-from ..module_utils.model.findings import Finding, error
-from ..module_utils.model.postgres_proxy import POSTGRES, PROXY_IMAGE
-from ..module_utils.model.stack_definition import Definition
-from . import plain_stacks, rehearsal
-from .backup_setup import FOR_POSTGRES, with_default_repository
-from .stack_files import listed_stacks
+from ...module_utils.model import bundled
+from ...module_utils.model.findings import Finding, error
+from ...module_utils.stackfile import databases
+from ...module_utils.stackfile.definition import VARIABLE
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.postgres_proxy import POSTGRES, PROXY_IMAGE
+from ..backup import rehearsal
+from ..backup.setup import FOR_POSTGRES, with_default_repository
+from ..stackfile import plain_stacks
+from ..stackfile.selection import listed_stacks
 
 
 def is_cluster(inputs: Mapping[str, Any]) -> bool:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 
-from ..module_utils.cluster.database_copy import Database, Target
+from ...module_utils.postgres.database_copy import Database, Target
 
 # The extensions of the bundled image/packages.txt. A test compares them with the real image.
 VERSION, PACKAGE = 17, "postgresql-17-pgvector"

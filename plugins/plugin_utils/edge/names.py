@@ -10,16 +10,17 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
-from ..module_utils.cluster import certificates, edge_state
-from ..module_utils.cluster.certificates import RouteNames
-from ..module_utils.cluster.edge_state import CERTIFICATES, NAMES, EdgeState, covering
-from ..module_utils.model import objects
-from ..module_utils.model.findings import Finding, error
-from ..module_utils.model.routes import EDGE
-from ..module_utils.model.text import listed_in
-from ..module_utils.release.codec import decode
-from . import site_urls
-from .context import Context
+from ...module_utils.edge import certificates
+from ...module_utils.edge import state as edge_state
+from ...module_utils.edge.certificates import RouteNames
+from ...module_utils.edge.state import CERTIFICATES, NAMES, EdgeState, covering
+from ...module_utils.model.codec import decode
+from ...module_utils.model.findings import Finding, error
+from ...module_utils.model.text import listed_in
+from ...module_utils.stackfile import objects
+from ...module_utils.stackfile.routes import EDGE
+from ..preflight.context import Context
+from ..release import site_urls
 
 
 class EdgeNames:

@@ -1,16 +1,16 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Label the edge's secrets with their host names, which cluster/edge_state.py reads."""
+"""Label the edge's secrets with their host names, which edge/state.py reads."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..module_utils.cluster import certificates
-from ..module_utils.cluster.edge_state import CERTIFICATES, GIVEN, HOST_NAMES, NAMES
-from ..module_utils.model.objects import Content, labelled
-from ..module_utils.model.routes import EDGE
-from .release_inputs import RoleInputs
+from ...module_utils.edge import certificates
+from ...module_utils.edge.state import CERTIFICATES, GIVEN, HOST_NAMES, NAMES
+from ...module_utils.stackfile.objects import Content, labelled
+from ...module_utils.stackfile.routes import EDGE
+from ..release.inputs import RoleInputs
 
 
 def with_host_names(inputs: RoleInputs, secrets: Mapping[str, Content]) -> dict[str, Content]:

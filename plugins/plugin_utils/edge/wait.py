@@ -13,10 +13,11 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ..module_utils.engine.waiting import wait_until
-from ..module_utils.model.routes import EDGE
-from . import _compat, progress
-from .printing import run_file
+from ...module_utils.engine.waiting import wait_until
+from ...module_utils.stackfile.routes import EDGE
+from .. import _compat
+from ..output import progress
+from ..output.printing import run_file
 
 HOST = f"stack {EDGE}"  # as the lookup stack_host names it
 PENDING = "edge-pending"

@@ -10,13 +10,13 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..module_utils.model.definition import inventory_variable
-from ..module_utils.model.dotenv import Entry
-from ..module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
-from . import env_files, env_text
-from .env_files import EnvFile, Stored
-from .env_text import Format
-from .plain_stacks import PlainStack
+from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
+from ...module_utils.stackfile.definition import inventory_variable
+from ...module_utils.stackfile.dotenv import Entry
+from ..stackfile import env_files, env_text
+from ..stackfile.env_files import EnvFile, Stored
+from ..stackfile.env_text import Format
+from ..stackfile.plain_stacks import PlainStack
 
 Texts = Mapping[str, str]  # by the files' paths from the project's root
 _PROBE = "monsterstack-probe"

@@ -14,8 +14,8 @@ from typing import Any
 import yaml
 from ansible import constants
 
-from ..module_utils.checks.command_line import has_braces
-from . import _compat
+from ...module_utils.preflight.command_line import has_braces
+from .. import _compat
 
 
 class _Loader(yaml.SafeLoader):

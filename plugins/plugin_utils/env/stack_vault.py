@@ -11,11 +11,12 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from ..module_utils.engine import private_files
-from ..module_utils.model.definition import inventory_variable
-from . import encrypted_files, printing
-from .env_files import PART, Stored
-from .stack_files import bytes_of
+from ...module_utils.engine import private_files
+from ...module_utils.stackfile.definition import inventory_variable
+from ..output import printing
+from ..stackfile.env_files import PART, Stored
+from ..stackfile.selection import bytes_of
+from . import encrypted_files
 
 
 def with_texts(file: Path, stack: str, stored: Stored, new: Mapping[str, str]) -> str:

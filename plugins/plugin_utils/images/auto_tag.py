@@ -8,9 +8,9 @@ import hashlib
 import os
 from collections.abc import Mapping
 
-from ..module_utils.release.base_images import label, pins_of
-from ..module_utils.release.images import planned_builds, wanted_images
-from .resolved_stack import ResolvedStack
+from ...module_utils.images.base_images import label, pins_of
+from ...module_utils.images.resolution import planned_builds, wanted_images
+from ..release.resolved_stack import ResolvedStack
 
 # Automatic tags start with this. It also replaces the tag in build arguments while they are hashed.
 PREFIX = "auto"

@@ -19,13 +19,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO
 
-from ..module_utils.model.api import Api
-from ..module_utils.release import context_copy
-from ..module_utils.release.build_options import private_files
-from ..module_utils.release.context_copy import FILE, FOLDER, LINK, OTHER, Manifest, kind_of
-from ..module_utils.release.images import HASHES, sent_paths
-from ..module_utils.release.source_label import source_label
-from ..module_utils.release.supply_order import Attachment, Transfer
+from ...module_utils.images import context_copy
+from ...module_utils.images.build_options import private_files
+from ...module_utils.images.context_copy import FILE, FOLDER, LINK, OTHER, Manifest, kind_of
+from ...module_utils.images.resolution import HASHES, sent_paths
+from ...module_utils.images.source_label import source_label
+from ...module_utils.images.supply_order import Attachment, Transfer
+from ...module_utils.model.api import Api
 
 MEMORY_SECONDS = 30 * 86400
 

@@ -10,9 +10,9 @@ from typing import Any
 
 from ansible import constants
 
-from ..module_utils.model.run import RunContext, path_of
-from ..module_utils.release.context_secrets import within
-from . import _compat
+from ...module_utils.images.context_secrets import within
+from ...module_utils.model.run import RunContext, path_of
+from .. import _compat
 
 
 def paths(run: RunContext) -> list[str]:

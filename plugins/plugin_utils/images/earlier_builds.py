@@ -10,13 +10,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ..module_utils.model.api import Api
-from ..module_utils.model.references import parse_reference
-from ..module_utils.model.registries import image_in
-from ..module_utils.model.run import RunContext, flag
-from ..module_utils.release import base_images
-from ..module_utils.release.images import planned_builds, wanted_images
-from .resolved_stack import ResolvedStack
+from ...module_utils.images import base_images
+from ...module_utils.images.resolution import planned_builds, wanted_images
+from ...module_utils.model.api import Api
+from ...module_utils.model.references import parse_reference
+from ...module_utils.model.registries import image_in
+from ...module_utils.model.run import RunContext, flag
+from ..release.resolved_stack import ResolvedStack
 
 # The role release registers image_info's result for `unknown_bases` under this name.
 LOOKED_UP = "release_base_images"

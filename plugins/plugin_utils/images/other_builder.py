@@ -15,10 +15,10 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.api import Api
-from ..module_utils.model.references import ARCHITECTURES
-from ..module_utils.release.bake import source_tags
-from ..module_utils.release.supply_order import Order
+from ...module_utils.images.bake import source_tags
+from ...module_utils.images.supply_order import Order
+from ...module_utils.model.api import Api
+from ...module_utils.model.references import ARCHITECTURES
 
 CONTROLLER = "localhost"
 

@@ -12,10 +12,10 @@ from typing import Any
 
 from ansible.module_utils.common.text.formatters import human_to_bytes
 
-from ..module_utils.model.api import Api
-from ..module_utils.model.objects import content_bytes
-from ..module_utils.release import images
-from ..module_utils.release.supply_order import Attachment, Order
+from ...module_utils.images import resolution as images
+from ...module_utils.images.supply_order import Attachment, Order
+from ...module_utils.model.api import Api
+from ...module_utils.stackfile.objects import content_bytes
 from .build_sources import Sources
 
 

@@ -15,12 +15,12 @@ from typing import IO, Any
 
 from ansible import constants
 
-from ..module_utils.engine import envelope
-from ..module_utils.release.context_copy import Manifest
-from ..module_utils.release.supply_order import Order, Outcome
-from . import printing, progress
+from ...module_utils.engine import envelope
+from ...module_utils.images.context_copy import Manifest
+from ...module_utils.images.supply_order import Order, Outcome
+from ..output import printing, progress
+from ..release.stack_role import StackAction
 from .build_sources import Memory, Sources
-from .stack_role import StackAction
 
 MODULE = "monsterstack.swarm._images_supply"
 # Up to this many bytes travel with the module, even before it is known that they are needed.

@@ -10,10 +10,10 @@ from pathlib import Path
 
 from ansible import constants
 
-from . import _compat
+from .. import _compat
+from ..runtime.vocabulary import vocabulary
 from .subcommand_advice import reworded
 from .subcommands import STACK_VARIABLES, Invocation
-from .vocabulary import vocabulary
 
 COMMAND = re.compile(r"(?<=ansible-playbook )(?:playbooks/)?([a-z_]+)\.yml")
 

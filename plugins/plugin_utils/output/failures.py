@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..module_utils.model.text import as_lines
+from ...module_utils.model.text import as_lines
 from .heartbeat import on_hosts
 from .printing import UNPRINTED
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.findings import Level
+from ...module_utils.model.findings import Level
 from . import printing
 
 

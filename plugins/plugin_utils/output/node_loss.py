@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reports what stops if a node dies. watch/impact.py finds the causes, and this adds remedies."""
+"""Report what stops if a node dies. diagnostics/impact.py finds the causes; this adds remedies."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum
 
-from ..module_utils.model import bundled
-from ..module_utils.model.api import Api
-from ..module_utils.model.relay import RELAY
-from ..module_utils.watch.impact import Cause, Impact
+from ...module_utils.diagnostics.impact import Cause, Impact
+from ...module_utils.model import bundled
+from ...module_utils.model.api import Api
+from ...module_utils.stackfile.relay import RELAY
 
 
 class Outcome(Enum):

@@ -15,8 +15,8 @@ from urllib.error import HTTPError
 
 from ansible import constants
 
-from ..module_utils.engine.private_files import write
-from ..module_utils.watch.notifications import Receiver, request
+from ...module_utils.engine.private_files import write
+from ...module_utils.results.notifications import Receiver, request
 
 SECONDS = 10.0  # for all receivers together
 

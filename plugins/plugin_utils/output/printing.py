@@ -20,10 +20,10 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.plugins.action.normal import ActionModule as Normal
 
-from ..module_utils.model.text import as_lines, headline
-from . import _compat
+from ...module_utils.model.text import as_lines, headline
+from .. import _compat
+from ..runtime.left_out import Skipping
 from .advice import as_typed
-from .left_out import Skipping
 
 ONE_LINE = "The line above says why."
 UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback

@@ -22,7 +22,7 @@ from urllib.parse import quote
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.engine import progress as wire
+from ...module_utils.engine import progress as wire
 from . import printing
 
 # A callback imports this file when the run begins, and the tasks' processes inherit the value.

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ..module_utils.release.rendering import HEAD
+from ...module_utils.release.rendering import HEAD
 
 # How our own output begins, in every version, by the extra variable that names its file.
 OWN_OUTPUT = {

@@ -17,11 +17,13 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ..module_utils.model.text import as_lines
-from ..module_utils.watch import junit, notifications
-from ..module_utils.watch.run_result import RunResult
-from . import _compat, left_out, notifier, printing
-from ._compat import cli_option
+from ...module_utils.model.text import as_lines
+from ...module_utils.results import junit, notifications
+from ...module_utils.results.run_result import RunResult
+from .. import _compat
+from .._compat import cli_option
+from ..runtime import left_out
+from . import notifier, printing
 
 OURS = "monsterstack.swarm."
 

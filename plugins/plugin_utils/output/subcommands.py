@@ -16,7 +16,7 @@ from pathlib import Path
 
 import yaml
 
-from ..module_utils.checks.words import Word
+from ...module_utils.preflight.words import Word
 
 PROGRAM = "monsterstack"
 TABLE = "playbooks/vars/words.yml"
@@ -87,7 +87,7 @@ class Invocation:
 @cache
 def subcommands() -> dict[str, Subcommand]:
     """Return all subcommands by their playbooks' file names."""
-    text = (Path(__file__).parents[2] / TABLE).read_text("utf-8")
+    text = (Path(__file__).parents[3] / TABLE).read_text("utf-8")
     table = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     words = {name: Word(**word) for name, word in table["words"].items()}
     found = {}

@@ -12,22 +12,22 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.checks import container_data as checks
-from ..module_utils.checks.container_data import Loss, Task
-from ..module_utils.engine.client import Engine
-from ..module_utils.engine.container_data import LOST_LATER
-from ..module_utils.model import compose
-from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.check_names import VARIABLE
-from ..module_utils.model.findings import Finding, Level
-from ..module_utils.release import replaced_tasks
-from ..module_utils.release.comparison import Comparison
-from . import printing
-from .advice import as_typed
+from ...module_utils.engine.client import Engine
+from ...module_utils.lint import container_data as checks
+from ...module_utils.lint.container_data import Loss, Task
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.check_names import VARIABLE
+from ...module_utils.model.findings import Finding, Level
+from ...module_utils.release import replaced_tasks
+from ...module_utils.release.comparison import Comparison
+from ...module_utils.stackfile import compose
+from ...module_utils.volumes.container_data import LOST_LATER
+from ..output import printing
+from ..output.advice import as_typed
+from ..output.questions import is_declined
+from ..stackfile.selection import DefinitionError, defined
 from .context import Context
-from .questions import is_declined
 from .skip_checks import skip_checks
-from .stack_files import DefinitionError, defined
 
 RESULT = "container_data"  # the key of a task's result, and of result.json
 COPIED = "stack_copied_paths"

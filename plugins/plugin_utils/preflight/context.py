@@ -17,27 +17,16 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
 
-from ..module_utils.checks import definition_names
-from ..module_utils.checks.edge import check_edge_values
-from ..module_utils.cluster import backup
-from ..module_utils.cluster.context import (
-    ClusterContext,
-    Endpoint,
-    Hosts,
-    cluster_context,
-    endpoint,
-)
-from ..module_utils.model import databases
-from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.compose import parse
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.model.definition import VARIABLE, inventory_variable
-from ..module_utils.model.hosts import probe_origin
-from ..module_utils.model.references import parse_reference
-from ..module_utils.model.registries import OWN_PORT, image_in, read_logins
-from ..module_utils.model.relay import Edge
-from ..module_utils.model.routes import EDGE
-from ..module_utils.model.run import (
+from ...module_utils.backup import archive_plan
+from ...module_utils.images import promotion
+from ...module_utils.images.resolution import path_in_registry
+from ...module_utils.jobs.schedules import without_replicas
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.codec import decode, encode
+from ...module_utils.model.hosts import probe_origin
+from ...module_utils.model.references import parse_reference
+from ...module_utils.model.registries import OWN_PORT, image_in, read_logins
+from ...module_utils.model.run import (
     REGISTRY_HOST,
     RunContext,
     flag,
@@ -46,19 +35,33 @@ from ..module_utils.model.run import (
     run_context,
     whole,
 )
-from ..module_utils.model.stack_definition import CarriedKeys, Definition
-from ..module_utils.release import promotion
-from ..module_utils.release.codec import decode, encode
-from ..module_utils.release.config import StackConfig
-from ..module_utils.release.images import path_in_registry
-from ..module_utils.release.inputs import needs_login
-from ..module_utils.release.schedules import without_replicas
-from . import auto_tag, controller_secrets, plain_stacks, site_urls, stack_inputs, staging_lint
-from .documents import complete_stack, compose_document
-from .earlier_builds import EarlierBuilds
-from .resolved_stack import ResolvedStack
-from .stack_files import asked_stack, content_of, defined, listed_stacks
-from .variables import Variables
+from ...module_utils.preflight import definition_names
+from ...module_utils.preflight.context import (
+    ClusterContext,
+    Endpoint,
+    Hosts,
+    cluster_context,
+    endpoint,
+)
+from ...module_utils.preflight.edge import check_edge_values
+from ...module_utils.release.config import StackConfig
+from ...module_utils.release.inputs import needs_login
+from ...module_utils.stackfile import databases
+from ...module_utils.stackfile.compose import parse
+from ...module_utils.stackfile.compose_values import ComposeError
+from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
+from ...module_utils.stackfile.definition_data import CarriedKeys, Definition
+from ...module_utils.stackfile.relay import Edge
+from ...module_utils.stackfile.routes import EDGE
+from ..images import auto_tag, controller_secrets
+from ..images.earlier_builds import EarlierBuilds
+from ..release import site_urls, stack_inputs
+from ..release.resolved_stack import ResolvedStack
+from ..runtime.variables import Variables
+from ..stackfile import plain_stacks
+from ..stackfile.documents import complete_stack, compose_document
+from ..stackfile.selection import asked_stack, content_of, defined, listed_stacks
+from ..staging_env import lint as staging_lint
 
 DEFAULT_STACK = "monsterstack"
 OURS = "monsterstack.swarm."
@@ -270,7 +273,7 @@ class Context:
     def archived_volumes(self) -> list[Mapping[str, Any]]:
         """The stacks' volumes that backup.yml saves."""
         running = self.hosts.facts(self.hosts.primary).get("stacks") or {}
-        return backup.volumes_to_archive(self.stacks, running)
+        return archive_plan.volumes_to_archive(self.stacks, running)
 
     @property
     def urls(self) -> list[str]:

@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-FOLDER = Path(__file__).resolve().parents[2] / "roles/docker_engine/vars"
+FOLDER = Path(__file__).resolve().parents[3] / "roles/docker_engine/vars"
 # An unlisted system with its own engine gets its Python libraries like these distributions.
 _RELATIVES = {"apt": "debian", "dnf": "rocky"}
 

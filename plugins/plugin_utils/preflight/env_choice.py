@@ -11,13 +11,15 @@ from typing import Any
 from ansible.errors import AnsibleOptionsError, AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.utils.display import Display
 
-from ..module_utils.model.findings import Finding
-from ..module_utils.model.run import flag
-from . import env_files, env_vault, printing
+from ...module_utils.model.findings import Finding
+from ...module_utils.model.run import flag
+from ..env import stack_vault
+from ..output import printing
+from ..output.subcommands import Invocation
+from ..release.stack_inputs import stored_files
+from ..stackfile import env_files
+from ..stackfile.selection import bytes_of
 from .context import Context
-from .stack_files import bytes_of
-from .stack_inputs import stored_files
-from .subcommands import Invocation
 
 QUESTION = (
     "{where}: {problem}.\n"
@@ -74,8 +76,8 @@ def _store(context: Context, stack: Mapping[str, Any], keys: list[str]) -> Path:
     stored = stored_files(context.beside(stack=name).values.templar, stack)
     inventory = context.values.of_host(context.run.managers[0])["inventory_dir"]
     file, paths = env_files.vault_path(Path(inventory), name), {k: stored.root / k for k in keys}
-    with env_vault.locked(stored.root):
+    with stack_vault.locked(stored.root):
         texts = {key: bytes_of(path).decode() for key, path in paths.items()}
-        env_vault.write(file, env_vault.with_texts(file, name, stored, texts))
-    env_vault.note_for_this_run(name, paths)
+        stack_vault.write(file, stack_vault.with_texts(file, name, stored, texts))
+    stack_vault.note_for_this_run(name, paths)
     return file

@@ -7,11 +7,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..module_utils.checks.inventory import check_tags
-from ..module_utils.checks.variables import check_overrides, check_typed
-from ..module_utils.checks.words import Word, check_words
-from ..module_utils.model.findings import Finding
-from . import _compat
+from ...module_utils.lint.inventory import check_tags
+from ...module_utils.model.findings import Finding
+from ...module_utils.preflight.variables import check_overrides, check_typed
+from ...module_utils.preflight.words import Word, check_words
+from .. import _compat
 
 SPEC: dict[str, Any] = {
     "info_variable": {"type": "str"},

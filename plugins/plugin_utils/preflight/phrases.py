@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible.parsing.splitter import parse_kv
 
-from . import _compat
+from .. import _compat
 
 # Where Ansible puts what is no word.
 REST = "_raw_params"

@@ -8,19 +8,19 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
-from ..module_utils.checks import projects
-from ..module_utils.checks.projects import Ownership, Request
-from ..module_utils.cluster.backup_timers import outdated_commands
-from ..module_utils.cluster.credentials import in_use
-from ..module_utils.cluster.guest_commands import uneven
-from ..module_utils.engine.lock import config_name
-from ..module_utils.model.check_names import skipped
-from ..module_utils.model.findings import Finding
-from ..module_utils.model.routes import EDGE
-from ..module_utils.model.run import flag
+from ...module_utils.backup.guest_commands import uneven
+from ...module_utils.backup.timers import outdated_commands
+from ...module_utils.credential.plan import in_use
+from ...module_utils.engine.lock import config_name
+from ...module_utils.model.check_names import skipped
+from ...module_utils.model.findings import Finding
+from ...module_utils.model.run import flag
+from ...module_utils.preflight import projects
+from ...module_utils.preflight.projects import Ownership, Request
+from ...module_utils.stackfile.routes import EDGE
+from ..runtime.tags import selects
 from .context import Context
 from .skip_checks import skip_checks
-from .tags import selects
 
 
 class Projects:

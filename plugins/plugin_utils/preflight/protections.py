@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep an older checkout from ending or weakening a protection; see checks/protections.py."""
+"""Keep an older checkout from ending or weakening a protection; see protections/settings.py."""
 
 from __future__ import annotations
 
@@ -15,7 +15,12 @@ from typing import Any
 
 from ansible.parsing.dataloader import DataLoader
 
-from ..module_utils.checks.protections import (
+from ...module_utils.engine.private_files import ensure
+from ...module_utils.model import bundled
+from ...module_utils.model.check_names import skipped
+from ...module_utils.model.findings import Finding, notice
+from ...module_utils.model.run import flag
+from ...module_utils.protections.settings import (
     ALERTS,
     BACKUPS,
     PROTECTIONS,
@@ -23,23 +28,23 @@ from ..module_utils.checks.protections import (
     backup_commands,
     rejection,
 )
-from ..module_utils.engine.private_files import ensure
-from ..module_utils.model import bundled, objects
-from ..module_utils.model.check_names import skipped
-from ..module_utils.model.definition import FILE
-from ..module_utils.model.findings import Finding, notice
-from ..module_utils.model.run import flag
-from ..module_utils.model.stack_definition import Definition
-from . import _compat, plain_stacks, postgres, recoveries, stack_inputs
-from .backup_setup import FOR_POSTGRES
+from ...module_utils.stackfile import objects
+from ...module_utils.stackfile.definition import FILE
+from ...module_utils.stackfile.definition_data import Definition
+from .. import _compat
+from ..backup.setup import FOR_POSTGRES
+from ..databases import postgres
+from ..release import stack_inputs
+from ..runtime.tags import selects
+from ..runtime.variables import Variables
+from ..runtime.vocabulary import COLLECTION
+from ..stackfile import plain_stacks
+from ..stackfile.selection import content_of
+from . import recoveries
 from .context import Context
 from .projects import Projects
 from .setting_history import Keys, Setting, SettingHistory
 from .skip_checks import skip_checks
-from .stack_files import content_of
-from .tags import selects
-from .variables import Variables
-from .vocabulary import COLLECTION
 
 # The values of this checkout's last run, for settings that git never had. No clone gets the file.
 LAST_VALUES = "artifacts/.protections.json"

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-from ..module_utils.cluster.recovery_plan import COMMAND, LIMITS, PLACEHOLDERS, Swarm
-from ..module_utils.model.check_names import skipped
-from ..module_utils.model.findings import Finding, error, warning
-from ..module_utils.model.run import flag
+from ...module_utils.model.check_names import skipped
+from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.model.run import flag
+from ...module_utils.recovery.plan import COMMAND, LIMITS, PLACEHOLDERS, Swarm
+from ..runtime.tags import selects
 from .context import Context
 from .skip_checks import skip_checks
-from .tags import selects
 
 CHECK = "stack-recovery"
 

@@ -19,7 +19,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from . import git
+from ..runtime import git
 
 MOST_COMMITS = 200
 VARIABLES = ("group_vars", "host_vars")

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..module_utils.model.check_names import VARIABLE
-from ..module_utils.model.run import names_in
-from ..module_utils.model.text import listed_in
+from ...module_utils.model.check_names import VARIABLE
+from ...module_utils.model.run import names_in
+from ...module_utils.model.text import listed_in
 
 
 def skip_checks(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:

@@ -15,9 +15,9 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..module_utils.watch import filtered
-from ..module_utils.watch.secure import Ways
-from . import printing
+from ...module_utils.engine.secure import Ways
+from ...module_utils.probe import filtered
+from ..output import printing
 
 
 def scan_here(options: Mapping[str, Any]) -> dict[str, str]:

@@ -15,8 +15,8 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.engine.waiting import wait_until
-from ..module_utils.watch.probe_files import ProbeFolder, alive, identity, this_process
+from ...module_utils.engine.waiting import wait_until
+from ...module_utils.probe.files import ProbeFolder, alive, identity, this_process
 
 # How often the samples are fetched within a lease: every 5 s of 60.
 FETCHES = 12

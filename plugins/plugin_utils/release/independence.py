@@ -13,9 +13,10 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..module_utils.model import bundled, compose, relay, start_order
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.model.routes import EDGE, full_name, hosts_of, in_edge, rules_of
+from ...module_utils.model import bundled
+from ...module_utils.stackfile import compose, relay, start_order
+from ...module_utils.stackfile.compose_values import ComposeError
+from ...module_utils.stackfile.routes import EDGE, full_name, hosts_of, in_edge, rules_of
 
 
 @dataclass(frozen=True)

@@ -13,8 +13,8 @@ from ansible.errors import AnsibleActionFail
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar, trust_as_template
 
-from ..module_utils.release.codec import decode
-from ..module_utils.release.config import StackConfig
+from ...module_utils.model.codec import decode
+from ...module_utils.release.config import StackConfig
 
 PREFIX = "stack_"
 RESOLVED = "stack_resolved_config"

@@ -9,20 +9,23 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..module_utils.checks import cluster_lint, comparison, database_images, hidden_code
-from ..module_utils.engine import observation
-from ..module_utils.engine.client import Engine, stack_filter
-from ..module_utils.engine.manager_tools import Tools
-from ..module_utils.model import compose, dialect
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.model.references import REFERENCE
-from ..module_utils.model.schedule import Schedule, ScheduleError, is_cronjob
-from ..module_utils.release import database_move, image_configs, move_record, outage, pipelines
-from ..module_utils.release.codec import decode
-from ..module_utils.release.comparison import Comparison
-from ..module_utils.release.config import Purpose, ReleaseRequest
-from ..module_utils.release.isolation import DigestOf, Move
-from ..module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
+from ...module_utils.edge.isolation import DigestOf, Move
+from ...module_utils.engine import observation
+from ...module_utils.engine.client import Engine, stack_filter
+from ...module_utils.engine.manager_tools import Tools
+from ...module_utils.images import configs as image_configs
+from ...module_utils.lint import cluster as cluster_lint
+from ...module_utils.lint import comparison, database_images, hidden_code
+from ...module_utils.model.codec import decode
+from ...module_utils.model.references import REFERENCE
+from ...module_utils.records import pipelines
+from ...module_utils.release import database_move, move_record, outage
+from ...module_utils.release.comparison import Comparison
+from ...module_utils.release.config import Purpose, ReleaseRequest
+from ...module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
+from ...module_utils.stackfile import compose, dialect
+from ...module_utils.stackfile.compose_values import ComposeError
+from ...module_utils.stackfile.schedule import Schedule, ScheduleError, is_cronjob
 from .remote_manager import RemoteManager, image_request
 
 

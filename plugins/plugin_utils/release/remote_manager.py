@@ -12,9 +12,9 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..module_utils.engine.manager_tools import Tools
-from ..module_utils.engine.observation import RecordedEngine, request
-from ..module_utils.release.manager_calls import Observation, ObserveCall
+from ...module_utils.engine.manager_tools import Tools
+from ...module_utils.engine.observation import RecordedEngine, request
+from ...module_utils.release.manager_calls import Observation, ObserveCall
 
 
 def image_request(reference: str) -> str:

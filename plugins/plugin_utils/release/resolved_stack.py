@@ -8,9 +8,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..module_utils.model.stack_definition import CarriedKeys
-from ..module_utils.release.codec import decode
-from ..module_utils.release.inputs import Inputs
+from ...module_utils.model.codec import decode
+from ...module_utils.release.inputs import Inputs
+from ...module_utils.stackfile.definition_data import CarriedKeys
 
 
 @dataclass(frozen=True)

@@ -22,11 +22,11 @@ from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.engine import lock
-from ..module_utils.engine.daemon import detach
-from . import node_cache
-from ._compat import cli_option, controller_pid, detach_display
-from .printing import told
+from ...module_utils.engine import lock
+from ...module_utils.engine.daemon import detach
+from .._compat import cli_option, controller_pid, detach_display
+from ..output.printing import told
+from ..runtime import node_cache
 
 LOOK_SECONDS = 0.5
 # Without O_NOCTTY the terminal could become this process's own, and end it when it closes.

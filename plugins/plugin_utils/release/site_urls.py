@@ -7,9 +7,9 @@ from __future__ import annotations
 import socket
 from collections.abc import Iterable, Sequence
 
-from ..module_utils.cluster.context import Hosts
-from ..module_utils.model.addresses import is_ip, own_addresses, reached_at
-from ..module_utils.model.routes import ANY, typed
+from ...module_utils.model.addresses import is_ip, own_addresses, reached_at
+from ...module_utils.preflight.context import Hosts
+from ...module_utils.stackfile.routes import ANY, typed
 
 
 def resolve(name: str) -> set[str]:

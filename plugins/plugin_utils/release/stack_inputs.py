@@ -14,27 +14,21 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ..module_utils.checks import database_images, definition_names
-from ..module_utils.checks.definition_keys import check_evaluated
-from ..module_utils.checks.edge import check_edge_values
-from ..module_utils.checks.inventory import check_tags
-from ..module_utils.checks.refusals import typed_replicas
-from ..module_utils.checks.stacks import check_pins
-from ..module_utils.checks.variables import check_overrides, check_services
-from ..module_utils.model import bundled, databases, loopback
-from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.compose import WITHHELD, parse
-from ..module_utils.model.compose_values import ComposeError
-from ..module_utils.model.definition import FILE, VARIABLE, inventory_variable
-from ..module_utils.model.findings import Finding, error
-from ..module_utils.model.postgres_proxy import PROXY
-from ..module_utils.model.routes import EDGE
-from ..module_utils.model.stack_definition import ENV, ENV_KEYS, SECRET_KEYS, Definition
-from ..module_utils.model.stack_file import TEMPLATE
-from ..module_utils.release import schedules
-from ..module_utils.release.codec import encode
-from ..module_utils.release.from_record import from_record
-from ..module_utils.release.inputs import (
+from ...module_utils.jobs import schedules
+from ...module_utils.lint import database_images
+from ...module_utils.lint.inventory import check_tags
+from ...module_utils.model import bundled
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.codec import encode
+from ...module_utils.model.findings import Finding, error
+from ...module_utils.preflight import definition_names
+from ...module_utils.preflight.definition_keys import check_evaluated
+from ...module_utils.preflight.edge import check_edge_values
+from ...module_utils.preflight.refusals import typed_replicas
+from ...module_utils.preflight.stacks import check_pins
+from ...module_utils.preflight.variables import check_overrides, check_services
+from ...module_utils.release.from_record import from_record
+from ...module_utils.release.inputs import (
     Asked,
     definition_of,
     former_defaults,
@@ -44,20 +38,22 @@ from ..module_utils.release.inputs import (
     stack_inputs,
     variable_tag,
 )
-from . import (
-    _compat,
-    application_lint,
-    as_typed,
-    env_files,
-    env_vault,
-    instances,
-    plain_stacks,
-    postgres,
-    printing,
-    rehearsal,
-)
-from .resolved_stack import ResolvedStack
-from .stack_files import (
+from ...module_utils.stackfile import databases, loopback
+from ...module_utils.stackfile.compose import WITHHELD, parse
+from ...module_utils.stackfile.compose_values import ComposeError
+from ...module_utils.stackfile.conversion import TEMPLATE
+from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
+from ...module_utils.stackfile.definition_data import ENV, ENV_KEYS, SECRET_KEYS, Definition
+from ...module_utils.stackfile.postgres_proxy import PROXY
+from ...module_utils.stackfile.routes import EDGE
+from .. import _compat
+from ..applications import lint as application_lint
+from ..backup import rehearsal
+from ..databases import postgres
+from ..env import stack_vault
+from ..output import printing
+from ..stackfile import as_typed, env_files, instances, plain_stacks
+from ..stackfile.selection import (
     NO_DEFINITION,
     content_of,
     defined,
@@ -65,6 +61,7 @@ from .stack_files import (
     listed_stacks,
     shared_networks,
 )
+from .resolved_stack import ResolvedStack
 
 # The keys that an inventory can override, as NAME_settings and so on.
 OVERRIDES = ("settings", "images", "build_args")
@@ -462,7 +459,7 @@ def of_inventory(
             text = f"it cannot be evaluated: {problem.message}"
             findings.append(error(variable, text, "Correct it, or define what it needs."))
     if isinstance(given.get(env_files.PART), Mapping):
-        given[env_files.PART] = {**given[env_files.PART], **env_vault.stored_in_this_run(name)}
+        given[env_files.PART] = {**given[env_files.PART], **stack_vault.stored_in_this_run(name)}
     if "env" in parts:
         own = next((one.env for one in listed_stacks(variables, templar) if one.name == name), {})
         if own and isinstance(given.get("env", {}), Mapping):

@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ..module_utils.model.definition import VARIABLE, inventory_variable
-from ..module_utils.model.stack_definition import COMPOSE_KEYS, STACK_FILE_KEYS, Definition
-from . import instances, plain_stacks
-from .stack_files import content_of, defined, entry_of
+from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
+from ...module_utils.stackfile.definition_data import COMPOSE_KEYS, STACK_FILE_KEYS, Definition
+from ..stackfile import instances, plain_stacks
+from ..stackfile.selection import content_of, defined, entry_of
 from .stack_inputs import stored_files, with_env
 
 

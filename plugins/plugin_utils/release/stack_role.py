@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from . import node_cache
+from ..runtime import node_cache
 
 
 class StackAction(ActionBase):

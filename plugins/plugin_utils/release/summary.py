@@ -8,9 +8,9 @@ import os
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..module_utils.cluster.credentials import file_of
-from ..module_utils.model.definition import inventory_variable
-from ..module_utils.release.summary import release_summary
+from ...module_utils.credential.plan import file_of
+from ...module_utils.release.summary import release_summary
+from ...module_utils.stackfile.definition import inventory_variable
 
 
 def summary(

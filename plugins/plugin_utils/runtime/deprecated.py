@@ -12,8 +12,8 @@ from ansible.module_utils.datatag import deprecate_value, deprecator_from_collec
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..module_utils.model.addresses import HOST_INFO
-from ..module_utils.model.deprecation import COLLECTION, REMOVAL
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.deprecation import COLLECTION, REMOVAL
 
 HELP = "docs/upgrading.md of monsterstack.swarm lists the replacements."
 # Ansible cannot tell the collection of code in plugin_utils.

@@ -12,7 +12,8 @@ from contextlib import suppress
 
 from ansible.plugins.loader import filter_loader, lookup_loader
 
-from . import _compat, vocabulary
+from .. import _compat
+from . import vocabulary
 
 
 def load_once(reads_certificates: bool) -> None:

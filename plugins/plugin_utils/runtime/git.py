@@ -8,7 +8,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from ..module_utils.model.findings import Finding, warning
+from ...module_utils.model.findings import Finding, warning
 from .vocabulary import COLLECTION
 
 

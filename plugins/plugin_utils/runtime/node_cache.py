@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 
 ROOT = "/var/cache/monsterstack-swarm/python"
-SOURCE = Path(__file__).with_name("bytecode.py").read_text(encoding="utf-8")
+SOURCE = (Path(__file__).parents[1] / "bytecode.py").read_text(encoding="utf-8")
 FOLDER = f"{ROOT}/{hashlib.sha256(SOURCE.encode()).hexdigest()[:16]}"
 ENVIRONMENT = {"PYTHONPATH": FOLDER}
 

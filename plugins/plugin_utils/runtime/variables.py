@@ -10,8 +10,8 @@ from typing import Any
 from ansible.errors import AnsibleOptionsError, AnsibleUndefinedVariable
 from ansible.template import Templar
 
-from ..module_utils.checks.variables import is_result
-from . import _compat
+from ...module_utils.preflight.variables import is_result
+from .. import _compat
 
 # Large, and without templates: evaluating them would only copy them.
 PLAIN = ("groups", "hostvars")

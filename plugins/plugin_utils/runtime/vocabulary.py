@@ -15,11 +15,11 @@ from typing import Any
 
 import yaml
 
-from ..module_utils.checks.variables import INVENTORY_VARIABLES, stack_variables
-from ..module_utils.checks.words import Word
-from .controller_cache import users_cache
+from ...module_utils.preflight.variables import INVENTORY_VARIABLES, stack_variables
+from ...module_utils.preflight.words import Word
+from ..controller_cache import users_cache
 
-COLLECTION = Path(__file__).resolve().parents[2]
+COLLECTION = Path(__file__).resolve().parents[3]
 WORDS = COLLECTION / "playbooks/vars/words.yml"
 # Only playbooks set these roles' inputs, so such a name in an inventory is not meant for them.
 OPERATIONS = ("archive", "guard", "node_turn", "recovery", "release", "survey")

@@ -11,18 +11,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ..module_utils.model.definition import FILE
-from ..module_utils.model.routes import EDGE
-from . import (
-    application,
-    application_files,
-    application_project,
-    encrypted_files,
-    project,
-    stack_list,
-)
-from .application_project import HOSTS, SETTINGS, Layout, Options, Plan
+from ...module_utils.stackfile.definition import FILE
+from ...module_utils.stackfile.routes import EDGE
+from ..applications import files as application_files
+from ..applications import web_service
+from ..env import encrypted_files
+from . import compose_project, project, stack_list
 from .cluster_access import Access
+from .compose_project import HOSTS, SETTINGS, Layout, Options, Plan
 from .project import File, text_or_empty
 
 CLUSTER = "inventory/group_vars/all/00-cluster.yml"
@@ -81,16 +77,16 @@ class Home:
 
 
 def in_project(
-    home: Home, source: Path, stack: str, options: Options, ask: application.Ask
+    home: Home, source: Path, stack: str, options: Options, ask: web_service.Ask
 ) -> Plan:
     """Plan a further stack of this project. Raises OSError and ValueError."""
-    domain = application_project.validated_host("new_domain", options.domain)
+    domain = compose_project.validated_host("new_domain", options.domain)
     home.check_new(stack, domain)
     folder = home.root / "stacks" / stack
     paths = _compose_files(source, options)
-    if application_project.listed_files(folder / FILE)[: len(paths)] == paths:
+    if compose_project.listed_files(folder / FILE)[: len(paths)] == paths:
         if domain not in home.stacks.get(stack, [domain]):
-            raise ValueError(application_project.OTHER_SETTINGS.format(home.root, folder / FILE))
+            raise ValueError(compose_project.OTHER_SETTINGS.format(home.root, folder / FILE))
         plan = Plan({}, lines=[f"The stack {stack} has its files already."], linted=stack)
     elif stack in home.stacks or (folder / FILE).exists():
         raise ValueError(f"stack: this project has a stack {stack}. Name another: -e stack=NAME")
@@ -98,17 +94,17 @@ def in_project(
         settings = os.path.relpath(home.inventory / f"group_vars/all/{stack}.yml", home.root)
 
         def texts(own: Mapping[str, str]) -> dict[str, str]:
-            line = application_project.env_line(stack, own, domain)
+            line = compose_project.env_line(stack, own, domain)
             return {settings: f"---\n{line}"} if line else {}
 
         layout = Layout(source, domain, texts, settings, home.is_trusted, f"'{domain}'")
-        plan = application_project.around(home.root, stack, layout, options, ask)
+        plan = compose_project.around(home.root, stack, layout, options, ask)
     replaced = {} if stack in home.stacks else home.listing(stack)
     return replace(plan, replaced=replaced, command=f"{DEPLOY} -e stack={stack}")
 
 
 def as_project(
-    home: Home, folder: Path, stack: str, options: Options, access: Access, ask: application.Ask
+    home: Home, folder: Path, stack: str, options: Options, access: Access, ask: web_service.Ask
 ) -> Plan:
     """Plan a project that releases to this cluster, or renew its access.
 
@@ -123,7 +119,7 @@ def as_project(
     else:
         replaced = _renewed_hosts(folder, access, hosts)
         if options.domain and options.domain.lower() not in text_or_empty(folder / SETTINGS):
-            raise ValueError(application_project.OTHER_SETTINGS.format(folder, SETTINGS))
+            raise ValueError(compose_project.OTHER_SETTINGS.format(folder, SETTINGS))
         encrypted_files.check_place(folder / CLUSTER)
         if (folder / CLUSTER).exists() and encrypted_files.read(folder / CLUSTER, folder) != secret:
             replaced[CLUSTER] = vault
@@ -136,9 +132,9 @@ def as_project(
 
 
 def _new_project(
-    home: Home, folder: Path, stack: str, options: Options, hosts: str, ask: application.Ask
+    home: Home, folder: Path, stack: str, options: Options, hosts: str, ask: web_service.Ask
 ) -> Plan:
-    domain = application_project.validated_host("new_domain", options.domain)
+    domain = compose_project.validated_host("new_domain", options.domain)
     home.check_new("", domain)
     if stack in home.stacks:
         raise ValueError(f"stack: this cluster has a stack {stack}. Name another: -e stack=NAME")
@@ -147,7 +143,7 @@ def _new_project(
     def texts(own: Mapping[str, str]) -> dict[str, str]:
         settings = OWN_SETTINGS.format(
             domain=json.dumps(domain),
-            env=application_project.env_line(stack, own),
+            env=compose_project.env_line(stack, own),
             stack=stack,
             name=json.dumps(f"{stack}@{domain}"),
         )
@@ -155,7 +151,7 @@ def _new_project(
         return {"ansible.cfg": config, HOSTS: hosts, SETTINGS: settings}
 
     layout = Layout(folder, domain, texts, SETTINGS, home.is_trusted)
-    return application_project.around(folder, stack, layout, options, ask)
+    return compose_project.around(folder, stack, layout, options, ask)
 
 
 def _renewed_hosts(folder: Path, access: Access, hosts: str) -> dict[str, File]:

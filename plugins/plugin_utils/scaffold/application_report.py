@@ -12,13 +12,13 @@ from pathlib import Path
 
 from ansible import constants
 
-from .application_model import Application
-from .subcommands import Invocation
+from ..applications.model import Application
+from ..output.subcommands import Invocation
 
 
 def offline_lint(folder: Path, stack: str) -> tuple[bool, list[str]]:
     """Run lint.yml as the user would in the project. Return whether it passed, and its output."""
-    collections = [str(Path(__file__).parents[5]), *constants.COLLECTIONS_PATHS]
+    collections = [str(Path(__file__).parents[6]), *constants.COLLECTIONS_PATHS]
     variables = {
         "PWD": str(folder),
         "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),

@@ -11,12 +11,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.definition import FILE
-from ..module_utils.model.stack_schema import as_mapping
-from ..module_utils.release.dockerignore import ignore_patterns, is_ignored
-from . import application_image, env_files
-from .env_files import Stored
-from .plain_stacks import PlainStack
+from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
+from ...module_utils.stackfile.definition import FILE
+from ...module_utils.stackfile.schema import as_mapping
+from ..applications import image as application_image
+from ..stackfile import env_files
+from ..stackfile.env_files import Stored
+from ..stackfile.plain_stacks import PlainStack
 from .project import text_or_empty
 
 # From this number on, a folder stands for its files.

@@ -14,8 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.cluster import credentials, export
-from ..module_utils.model.routes import EDGE
+from ...module_utils.credential import export
+from ...module_utils.credential import plan as credentials
+from ...module_utils.stackfile.routes import EDGE
 
 GROUPS = ("managers", "workers", EDGE)
 ROLES = ("docker_engine_", "registry_", "shared_storage_", "swarm_", "virtual_address_")

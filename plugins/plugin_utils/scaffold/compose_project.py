@@ -17,35 +17,32 @@ from typing import Any
 
 import yaml
 
-from ..module_utils.checks import build_contexts
-from ..module_utils.checks.projects import VARIABLE as PROJECT_NAME
-from ..module_utils.checks.stack_folders import is_override
-from ..module_utils.model.addresses import is_ip
-from ..module_utils.model.definition import FILE, VARIABLE, inventory_variable
-from ..module_utils.model.findings import Finding, Level
-from ..module_utils.model.rules import raised
-from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_schema import as_list, as_mapping
-from . import (
-    application,
-    application_data,
-    application_files,
-    application_lint,
-    example_env,
-    plain_stacks,
-    project,
-    server_override,
-)
-from .application_addresses import SITE, own_value
-from .application_files import Choice
-from .application_lint import OVERRIDE
-from .application_model import Application
-from .application_proxies import proxies_of
+from ...module_utils.images import build_contexts
+from ...module_utils.model.addresses import is_ip
+from ...module_utils.model.findings import Finding, Level
+from ...module_utils.model.lint_rules import raised
+from ...module_utils.preflight.projects import VARIABLE as PROJECT_NAME
+from ...module_utils.preflight.stack_folders import is_override
+from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.schema import as_list, as_mapping
+from ..applications import data as application_data
+from ..applications import example_env, web_service
+from ..applications import files as application_files
+from ..applications import lint as application_lint
+from ..applications.addresses import SITE, own_value
+from ..applications.files import Choice
+from ..applications.lint import OVERRIDE
+from ..applications.model import Application
+from ..applications.proxies import proxies_of
+from ..output.subcommands import PROGRAM, Invocation, option_name
+from ..stackfile import plain_stacks
+from . import application_servers, project, server_override
 from .application_report import public_ports
 from .application_servers import Server, hosts_text, is_address
 from .project import File, text_or_empty
-from .subcommands import PROGRAM, Invocation, option_name
 
+SERVER = application_servers.SERVER  # Version 1.1 had this name here.
 HOSTS, SETTINGS = "inventory/hosts.yml", "inventory/group_vars/all/cluster.yml"
 # Runs read or write these folders, so they cannot be the application's too.
 FOLDERS = ("inventory", "credentials", "backups", "artifacts")
@@ -144,7 +141,7 @@ def existing_stack(folder: Path) -> str | None:
     return None
 
 
-def new(folder: Path, stack: str, options: Options, ask: application.Ask) -> Plan:
+def new(folder: Path, stack: str, options: Options, ask: web_service.Ask) -> Plan:
     """Plan a project without a pipeline. Raises ValueError and OSError."""
     servers = [Server.parse(text) for text in options.host]
     domain = _validated_domain(options, servers)
@@ -165,7 +162,7 @@ def new(folder: Path, stack: str, options: Options, ask: application.Ask) -> Pla
 
 
 def around(
-    folder: Path, stack: str, layout: Layout, options: Options, ask: application.Ask
+    folder: Path, stack: str, layout: Layout, options: Options, ask: web_service.Ask
 ) -> Plan:
     """Plan an application's stack in the project `folder`. Raises ValueError and OSError."""
     choice = _chosen(layout.source, stack, options, ask)
@@ -178,7 +175,7 @@ def around(
 
 
 def _around(
-    folder: Path, stack: str, layout: Layout, choice: Choice, options: Options, ask: application.Ask
+    folder: Path, stack: str, layout: Layout, choice: Choice, options: Options, ask: web_service.Ask
 ) -> Plan:
     home, source, domain = folder / "stacks" / stack, layout.source, layout.domain
     paths, first = list(choice.paths), Application(choice.paths)
@@ -189,7 +186,7 @@ def _around(
     given = {name: value.replace(SITE, domain) for name, value in own.items()}
     app = Application(paths, given, planned)
     proxies = proxies_of(app)
-    target = application.web_target(app, proxies, options.service, options.port, ask)
+    target = web_service.web_target(app, proxies, options.service, options.port, ask)
     override = server_override.plan(app, proxies, target, domain, folder)
     listed = [os.path.relpath(path, home) for path in (*paths, home / OVERRIDE)]
     texts = {
@@ -253,7 +250,7 @@ def existing(folder: Path, stack: str) -> Plan:
         route = as_mapping(next(iter(as_list(_definition(home / FILE).get("routes"))), None))
         proxies, port = proxies_of(app), str(route.get("port"))
         service, number = str(route.get("service") or ""), int(port) if port.isdecimal() else 0
-        target = application.web_target(app, proxies, service, number, lambda _question: "")
+        target = web_service.web_target(app, proxies, service, number, lambda _question: "")
         override = server_override.plan(app, proxies, target, domain[1], folder)
         files[f"stacks/{stack}/{OVERRIDE}"] = File(override.text().encode)
         lines, findings = _changes(stack, override), override.findings
@@ -280,7 +277,7 @@ def state(folder: Path, stack: str) -> list[str]:
     return []
 
 
-def _chosen(folder: Path, stack: str, options: Options, ask: application.Ask) -> Choice:
+def _chosen(folder: Path, stack: str, options: Options, ask: web_service.Ask) -> Choice:
     """Return the Compose files. Raises ValueError with a command for each choice."""
     choices = application_files.choices(folder, options.compose_file)
     if len(choices) == 1:
@@ -317,7 +314,7 @@ def _validate(home: Path, paths: Sequence[Path], override: str, given: Mapping[s
     with tempfile.TemporaryDirectory() as scratch:
         Path(scratch, OVERRIDE).write_text(override, "utf-8")
         try:
-            application.read(home, [*paths, Path(scratch, OVERRIDE)], given)
+            web_service.read(home, [*paths, Path(scratch, OVERRIDE)], given)
         except ValueError as problem:
             if not is_override(paths[-1].name):
                 raise
@@ -386,7 +383,7 @@ def with_pipeline(plan: Plan, folder: Path, stack: str, url: str | None) -> Plan
     # Only the inventory may have a variable's value, so the files' errors do not count here.
     builds = any(re.search(r"\bbuild\"? *:", text_or_empty(path)) for path in paths)
     with suppress(ValueError):
-        builds = bool(application.read(definition.parent, paths).builds)
+        builds = bool(web_service.read(definition.parent, paths).builds)
     domain = re.search(DOMAIN_LINE, text_of(SETTINGS))
     files = dict(plan.files)
     for name, file in project.files(folder, stack, url).items():

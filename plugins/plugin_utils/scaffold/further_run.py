@@ -11,7 +11,8 @@ import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
 
-from . import _compat, progress
+from .. import _compat
+from ..output import progress
 
 # The output has only the outer run's clock and recap.
 _CLOCK = re.compile(r"^ ?\d+:\d\d  ")

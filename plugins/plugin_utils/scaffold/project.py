@@ -22,8 +22,8 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from ..module_utils.checks.variables import check_stack_names, stack_names
-from .vocabulary import COLLECTION, role_variables
+from ...module_utils.preflight.variables import check_stack_names, stack_names
+from ..runtime.vocabulary import COLLECTION, role_variables
 
 EXAMPLE = COLLECTION / "examples/project"
 EXAMPLE_NAME = re.compile(r"\bshop\b")

@@ -13,16 +13,16 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.checks.database_images import POSTGRES
-from ..module_utils.model.compose import Volume
-from ..module_utils.model.objects import CONFIG_LIMIT
-from ..module_utils.model.relative_mounts import DATA, READ
-from ..module_utils.model.stack_schema import as_list
-from . import application_mounts
-from .application_data import dropped_folders
-from .application_kinds import is_database
-from .application_model import Application, Service, mount_of
-from .application_uses import Mounted, Use
+from ...module_utils.lint.database_images import POSTGRES
+from ...module_utils.stackfile.compose import Volume
+from ...module_utils.stackfile.objects import CONFIG_LIMIT
+from ...module_utils.stackfile.relative_mounts import DATA, READ
+from ...module_utils.stackfile.schema import as_list
+from ..applications import mounts as application_mounts
+from ..applications.data import dropped_folders
+from ..applications.kinds import is_database
+from ..applications.model import Application, Service, mount_of
+from ..applications.uses import Mounted, Use
 
 # A folder with more files belongs into the image.
 MOST_CARRIED = 50

@@ -11,18 +11,19 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.compose import Port
-from ..module_utils.model.findings import Finding, error
-from ..module_utils.model.routes import full_name, rules_of
-from ..module_utils.model.site_variable import DOMAIN
-from ..module_utils.model.stack_schema import as_list, networks_of, pairs
-from . import application_development, application_mounts
-from .application_addresses import SITE, addresses_in, url_parts
-from .application_kinds import is_console, is_database, is_private, lacks_login
-from .application_lint import behind
-from .application_model import Application, Service, Target, mount_of, ports_of
-from .application_proxies import COMPANIONS, PROXIES, Proxy, labelled_port
-from .application_unset import unset_of
+from ...module_utils.dialect.site_variable import DOMAIN
+from ...module_utils.model.findings import Finding, error
+from ...module_utils.stackfile.compose import Port
+from ...module_utils.stackfile.routes import full_name, rules_of
+from ...module_utils.stackfile.schema import as_list, networks_of, pairs
+from ..applications import development as application_development
+from ..applications import mounts as application_mounts
+from ..applications.addresses import SITE, addresses_in, url_parts
+from ..applications.kinds import is_console, is_database, is_private, lacks_login
+from ..applications.lint import behind
+from ..applications.model import Application, Service, Target, mount_of, ports_of
+from ..applications.proxies import COMPANIONS, PROXIES, Proxy, labelled_port
+from ..applications.unset import unset_of
 from .server_mounts import MountPlan, Mounts, owner_job, user_of
 
 HEADING = f"""\

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import yaml
 
-from ..module_utils.checks.stacks import LIST
+from ...module_utils.preflight.stacks import LIST
 
 Entry = str | list[str] | Mapping[str, "Entry"]
 

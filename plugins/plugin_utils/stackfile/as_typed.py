@@ -16,11 +16,11 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from ..module_utils.checks.stacks import LIST
-from ..module_utils.model import stack_yaml
-from ..module_utils.model.definition import SCHEMA, VARIABLE, Key, inventory_variable
-from ..module_utils.model.findings import Finding, error
-from ..module_utils.model.stack_yaml import Node
+from ...module_utils.model.findings import Finding, error
+from ...module_utils.preflight.stacks import LIST
+from ...module_utils.stackfile import yaml_parser
+from ...module_utils.stackfile.definition import SCHEMA, VARIABLE, Key, inventory_variable
+from ...module_utils.stackfile.yaml_parser import Node
 
 ENDINGS = ("", ".yml", ".yaml")
 
@@ -34,11 +34,11 @@ def check_inventory(
     variable = inventory_variable(stack, part)
     findings = []
     for file in _inventory_files(variables):
-        with contextlib.suppress(AnsibleError, OSError, stack_yaml.YamlError):
+        with contextlib.suppress(AnsibleError, OSError, yaml_parser.YamlError):
             text = loader.get_text_file_contents(str(file))
             if variable not in text and LIST not in text:
                 continue
-            root = stack_yaml.parse(str(text))
+            root = yaml_parser.parse(str(text))
             for name, node in _entries(root, variable, stack, part):
                 value = _changed(node)
                 # The type too: False equals 0. Another value is one that something else overrides.

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..module_utils.model import relative_mounts
-from ..module_utils.model.stack_file import StackFile
+from ...module_utils.stackfile import relative_mounts
+from ...module_utils.stackfile.conversion import StackFile
 from .env_files import NONE_STORED, Stored
 
 

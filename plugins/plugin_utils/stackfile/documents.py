@@ -9,8 +9,9 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.model import compose, networks, stack_file
-from ..module_utils.model.compose_values import ComposeError
+from ...module_utils.model import networks
+from ...module_utils.stackfile import compose, conversion
+from ...module_utils.stackfile.compose_values import ComposeError
 
 
 def compose_document(text: str) -> dict[str, Any]:
@@ -32,7 +33,7 @@ def complete_stack(
     encryption: bool = True,
 ) -> dict[str, Any] | str:
     """Fill a release's values into a stack file; `as_text` returns YAML for Docker's client."""
-    result = stack_file.completed(
+    result = conversion.completed(
         document, images or {}, settings or {}, secrets or {}, configs or {}, routes
     )
     result = result if encryption else networks.unencrypted(result)

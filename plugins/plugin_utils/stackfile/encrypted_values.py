@@ -13,7 +13,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from . import _compat
+from .. import _compat
 
 VAULT = b"$ANSIBLE_VAULT;"
 

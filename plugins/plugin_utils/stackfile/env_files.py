@@ -18,13 +18,13 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.model.dialect_files import Interpolation
-from ..module_utils.model.findings import Finding, error, warning
-from ..module_utils.model.includes import Project
-from ..module_utils.model.stack_schema import as_list, as_mapping
+from ...module_utils.dialect.files import Interpolation
+from ...module_utils.dialect.includes import Project
+from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.stackfile.schema import as_list, as_mapping
 from . import env_text
 from .env_text import Format
-from .stack_files import bytes_of
+from .selection import bytes_of
 
 PART = "env_files"
 DIFFERS = "env-vault"

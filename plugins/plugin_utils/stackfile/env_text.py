@@ -12,9 +12,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from enum import Enum, auto
 
-from ..module_utils.model import dotenv
-from ..module_utils.model.dotenv import Entry
-from ..module_utils.model.interpolation import read_env_file
+from ...module_utils.stackfile import dotenv
+from ...module_utils.stackfile.dotenv import Entry
+from ...module_utils.stackfile.interpolation import read_env_file
 
 _UNQUOTED = re.compile(r"[\w@%+=:,./*-]*")
 _RAW_LINE = re.compile(r"^\ufeff?[^\S\n]*([^\s=#\ufeff][^\s=]*)(?:=(.*?))?\r?$", re.MULTILINE)

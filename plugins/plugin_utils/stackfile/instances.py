@@ -8,12 +8,12 @@ import os
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ..module_utils.checks.stacks import Listed
-from ..module_utils.model import compose, mounts
-from ..module_utils.model.findings import Finding, error, warning
-from ..module_utils.model.routes import ANY
-from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_schema import as_mapping
+from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.preflight.stacks import Listed
+from ...module_utils.stackfile import compose, mounts
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.routes import ANY
+from ...module_utils.stackfile.schema import as_mapping
 from .env_files import Stored
 from .plain_stacks import PlainStack
 

@@ -12,31 +12,23 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.checks import lint_dialect
-from ..module_utils.checks.stack_folders import is_override, stack_files_in
-from ..module_utils.model import (
-    compose,
-    database_variables,
-    databases,
-    dialect,
-    includes,
-    stack_file,
-    supplied,
-    translation,
-)
-from ..module_utils.model.definition import FILE, FORMER_FILE, VARIABLE
-from ..module_utils.model.dialect_files import SHELL, Files, Interpolation
-from ..module_utils.model.dotenv import DotEnv, read_dotenv
-from ..module_utils.model.findings import Finding, error, notice, warning
-from ..module_utils.model.interpolation import line_of
-from ..module_utils.model.site_variable import site_variables
-from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_schema import as_list, as_mapping
-from ..module_utils.release import build_options
+from ...module_utils.dialect import includes, supplied, translation
+from ...module_utils.dialect.files import SHELL, Files, Interpolation
+from ...module_utils.dialect.site_variable import site_variables
+from ...module_utils.images import build_options
+from ...module_utils.lint import dialect as lint_dialect
+from ...module_utils.model.findings import Finding, error, notice, warning
+from ...module_utils.preflight.stack_folders import is_override, stack_files_in
+from ...module_utils.stackfile import compose, conversion, database_variables, databases, dialect
+from ...module_utils.stackfile.definition import FILE, FORMER_FILE, VARIABLE
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.dotenv import DotEnv, read_dotenv
+from ...module_utils.stackfile.interpolation import line_of
+from ...module_utils.stackfile.schema import as_list, as_mapping
 from . import carried, env_files
 from .env_files import NONE_STORED, EnvFile, Stored
 from .env_text import Format
-from .stack_files import bytes_of, has_definition, text_of
+from .selection import bytes_of, has_definition, text_of
 
 VALUES = ".env"
 TAG_VARIABLE = "TAG"
@@ -56,7 +48,7 @@ class PlainStack:
     for `include`.
     """
 
-    read: stack_file.StackFile
+    read: conversion.StackFile
     beside: Path
     files: list[str] = field(default_factory=list)
     passed_over: list[str] = field(default_factory=list)
@@ -78,7 +70,7 @@ class PlainStack:
 
 
 def is_plain(folder: str | Path) -> bool:
-    return not os.path.isfile(os.path.join(folder, stack_file.TEMPLATE))
+    return not os.path.isfile(os.path.join(folder, conversion.TEMPLATE))
 
 
 def files_of(folder: Path) -> list[str]:
@@ -88,7 +80,7 @@ def files_of(folder: Path) -> list[str]:
     """
     return [
         name
-        for name in stack_file.names(folder.name)
+        for name in conversion.names(folder.name)
         if os.path.lexists(folder / name)
         and not (folder / name).is_dir()
         and not (name == FORMER_FILE and has_definition(folder / name))
@@ -159,7 +151,7 @@ class _Variables:
             self.values = found.values  # an unset variable is empty
         self.values |= given
 
-    def judge(self, texts: Mapping[str, str], stack: stack_file.StackFile) -> None:
+    def judge(self, texts: Mapping[str, str], stack: conversion.StackFile) -> None:
         """Report incomplete values: errors if a stack file uses them, otherwise warnings."""
         stack.findings += self.findings
         for name, line in self.incomplete.items():
@@ -231,7 +223,7 @@ def read(
 def _read_files(
     folder: Path, definition: Definition, given: Mapping[str, str], stack_name: str, stored: Stored
 ) -> PlainStack:
-    result = PlainStack(stack_file.StackFile(), _base_folder(folder, definition))
+    result = PlainStack(conversion.StackFile(), _base_folder(folder, definition))
     variables = _Variables(folder, definition, given, stored)
     result.env_files = [EnvFile(Path(os.path.normpath(variables.file)), Format.DOTENV)]
     values = {PWD: variables.pwd, **variables.values}
@@ -289,7 +281,7 @@ def _read_files(
         translated = translation.translate(project, interpolation, settings, files)
         stack = _read_translation(translated, paths[0], values, files, profiles)
     else:
-        stack = stack_file.read(project.texts, values, content, profiles, loaded=project.documents)
+        stack = conversion.read(project.texts, values, content, profiles, loaded=project.documents)
         if not stack.findings:
             stack.remarks += lint_dialect.other_environments(project, stack.document, values, files)
             if Path(paths[0]).name.startswith(COMPOSE_STEMS):
@@ -322,7 +314,7 @@ def _compose_files(folder: Path, values: Mapping[str, str]) -> list[str]:
     if listed := values.get("COMPOSE_FILE"):
         return listed.split(values.get("COMPOSE_PATH_SEPARATOR") or ":")
     first = [name for name in files_of(folder)[:1] if Path(name).stem in COMPOSE_STEMS]
-    overrides = (f"{stem}.override{end}" for stem in COMPOSE_STEMS for end in stack_file.ENDINGS)
+    overrides = (f"{stem}.override{end}" for stem in COMPOSE_STEMS for end in conversion.ENDINGS)
     return first and first + [name for name in overrides if (folder / name).is_file()][:1]
 
 
@@ -332,12 +324,12 @@ def _read_translation(
     values: Mapping[str, str],
     files: Files,
     profiles: list[str],
-) -> stack_file.StackFile:
+) -> conversion.StackFile:
     """Read a translated Compose file as any other stack file."""
     if translated.errors:
-        return stack_file.StackFile(findings=translated.errors, remarks=translated.remarks)
+        return conversion.StackFile(findings=translated.errors, remarks=translated.remarks)
     loaded = {path: compose.escaped(translated.document)}
-    stack = stack_file.read(
+    stack = conversion.read(
         {path: ""}, values, files.read, profiles or translated.profiles, loaded=loaded
     )
     stack.document = dialect.with_notes(stack.document, translated.notes)
@@ -352,7 +344,7 @@ def _choose(result: PlainStack, folder: Path, named: list[str]) -> None:
         others = stack_files_in(folder)
         result.files = [name for name in others if not is_override(name)] or others
         if len(result.files) != 1:
-            usual = ", ".join(stack_file.names(folder.name)[::2])
+            usual = ", ".join(conversion.names(folder.name)[::2])
             text = "it has no stack file"
             if others:
                 text = (
@@ -361,7 +353,7 @@ def _choose(result: PlainStack, folder: Path, named: list[str]) -> None:
             remedy = f"Name yours under `files` in {FILE}, or call it one of {usual}."
             result.read.findings.append(error(str(folder), text, remedy))
     for name in [name for name in result.files if name.endswith(".j2")]:
-        text = f"a stack is plain files or one template, and that is called {stack_file.TEMPLATE}"
+        text = f"a stack is plain files or one template, and that is called {conversion.TEMPLATE}"
         result.read.findings.append(error(str(folder / name), text, "Take it out of `files`."))
 
 
@@ -371,7 +363,7 @@ def _note_unread(result: PlainStack, folder: Path, project: includes.Project, ch
     overrides = [
         name
         for stem in dict.fromkeys((first.stem, *COMPOSE_STEMS))
-        for ending in stack_file.ENDINGS
+        for ending in conversion.ENDINGS
         if (folder / (name := f"{stem}.override{ending}")).is_file()
     ]
     unread = [one for one in files_of(folder) + overrides if str(folder / one) not in project.texts]
@@ -390,7 +382,7 @@ def _note_unread(result: PlainStack, folder: Path, project: includes.Project, ch
 
 def beside_template(folder: str | Path) -> list[Finding]:
     """Return a notice for each stack file with a standard name that a template hides."""
-    text = f"it is not read: the stack file is {stack_file.TEMPLATE}. Remove one of the two"
+    text = f"it is not read: the stack file is {conversion.TEMPLATE}. Remove one of the two"
     return [notice(str(Path(folder, name)), text, "file-unread") for name in files_of(Path(folder))]
 
 
@@ -441,7 +433,7 @@ def _check_build(
     return []
 
 
-def _mount_folder(stack: stack_file.StackFile, own: Path, wanted: Mapping[str, Any]) -> None:
+def _mount_folder(stack: conversion.StackFile, own: Path, wanted: Mapping[str, Any]) -> None:
     """Mount one entry of `config_folders`. Hidden files and subfolders are left out."""
     if not wanted["folder"]:
         return
@@ -464,4 +456,4 @@ def _mount_folder(stack: stack_file.StackFile, own: Path, wanted: Mapping[str, A
         except OSError as problem:
             text = f"it cannot be read: {problem.strerror or problem}"
             stack.findings.append(error(str(path), text, "Correct that, or remove it."))
-    stack_file.mount_files(stack, files, wanted["services"], str(wanted["target"]))
+    conversion.mount_files(stack, files, wanted["services"], str(wanted["target"]))

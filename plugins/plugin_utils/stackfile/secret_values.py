@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.model import objects
+from ...module_utils.stackfile import objects
 
 # 2**10, the least that OWASP's password storage cheat sheet asks for: the registry computes it
 # again with every request, and one pull makes many.

@@ -21,13 +21,13 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from jinja2 import nodes
 
-from ..module_utils.checks.command_line import check_typed_words
-from ..module_utils.checks.stacks import LIST, Listed, read_stacks, without_edge
-from ..module_utils.checks.words import Word
-from ..module_utils.model import stack_yaml
-from ..module_utils.model.definition import FILE, FORMER_FILE, VARIABLE, is_stack_file
+from ...module_utils.preflight.command_line import check_typed_words
+from ...module_utils.preflight.stacks import LIST, Listed, read_stacks, without_edge
+from ...module_utils.preflight.words import Word
+from ...module_utils.stackfile import yaml_parser
+from ...module_utils.stackfile.definition import FILE, FORMER_FILE, VARIABLE, is_stack_file
 
-NO_DEFINITION = Path(__file__).resolve().parents[2] / "playbooks/vars/no_definition.yml"
+NO_DEFINITION = Path(__file__).resolve().parents[3] / "playbooks/vars/no_definition.yml"
 # A dry run names the definitions that it would write in this environment variable: {path: draft}.
 PLANNED = "MONSTERSTACK_PLANNED_DEFINITIONS"
 WORD = {"stack": Word("name")}
@@ -127,9 +127,9 @@ def bytes_of(file: Path) -> bytes:
     if "\0" in str(file):
         raise OSError(errno.EINVAL, "its name has a null character")
     with file.open("rb") as opened:
-        content = opened.read(stack_yaml.MAX_BYTES + 1)
-    if len(content) > stack_yaml.MAX_BYTES:
-        limit = f"it is larger than the limit of {stack_yaml.MAX_BYTES // 2**20} MiB"
+        content = opened.read(yaml_parser.MAX_BYTES + 1)
+    if len(content) > yaml_parser.MAX_BYTES:
+        limit = f"it is larger than the limit of {yaml_parser.MAX_BYTES // 2**20} MiB"
         raise OSError(errno.EFBIG, limit)
     return content
 
@@ -142,11 +142,11 @@ def text_of(file: Path) -> str:
     return content.decode("utf-16" if wide and file.suffix in (".yml", ".yaml") else "utf-8")
 
 
-def nodes_of(file: Path) -> stack_yaml.Node | None:
+def nodes_of(file: Path) -> yaml_parser.Node | None:
     """Parse a definition.yml. Raises AnsibleOptionsError, also for limits and duplicate keys."""
     try:
-        return stack_yaml.parse(text_of(file))
-    except stack_yaml.YamlError as problem:
+        return yaml_parser.parse(text_of(file))
+    except yaml_parser.YamlError as problem:
         text = f"{file}, {problem}"
     except OSError as problem:
         broken = file.is_symlink() and isinstance(problem, FileNotFoundError)

@@ -11,17 +11,18 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
 
-from ..module_utils.model import routes
-from ..module_utils.model.dotenv import read_dotenv
-from ..module_utils.model.passwords import PLACEHOLDER
-from ..module_utils.model.postgres_proxy import MEMBERS_NETWORK, PROXY
-from ..module_utils.model.stack_schema import as_list, as_mapping, networks_of, pairs, source_of
-from . import env_files, value_marks
-from .env_files import Stored
-from .env_text import Format
-from .plain_stacks import PlainStack
-from .staging_values import UNSET
+from ...module_utils.model.passwords import PLACEHOLDER
+from ...module_utils.stackfile import routes
+from ...module_utils.stackfile.dotenv import read_dotenv
+from ...module_utils.stackfile.postgres_proxy import MEMBERS_NETWORK, PROXY
+from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs, source_of
+from ..stackfile import env_files
+from ..stackfile.env_files import Stored
+from ..stackfile.env_text import Format
+from ..stackfile.plain_stacks import PlainStack
+from . import value_marks
 from .value_marks import Marks
+from .values import UNSET
 
 # A shorter secret, such as "postgres", also occurs in other values by chance.
 SHORTEST_INSIDE = 12

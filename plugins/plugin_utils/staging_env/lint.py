@@ -12,18 +12,18 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ..module_utils.checks.stacks import LIST, Listed
-from ..module_utils.model import bundled
-from ..module_utils.model.definition import VARIABLE, inventory_variable
-from ..module_utils.model.findings import Finding, warning
-from ..module_utils.model.stack_definition import Definition
-from ..module_utils.model.stack_schema import as_mapping
-from . import env_text, instances
-from .resolved_stack import ResolvedStack
-from .stack_files import content_of, defined, entry_of, listed_stacks
-from .stack_inputs import as_data, stored_files, with_env
-from .stack_reader import read_stack
-from .staging_comparison import Kind, Rendered, compare
+from ...module_utils.model import bundled
+from ...module_utils.model.findings import Finding, warning
+from ...module_utils.preflight.stacks import LIST, Listed
+from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.schema import as_mapping
+from ..release.resolved_stack import ResolvedStack
+from ..release.stack_inputs import as_data, stored_files, with_env
+from ..release.stack_reader import read_stack
+from ..stackfile import env_text, instances
+from ..stackfile.selection import content_of, defined, entry_of, listed_stacks
+from .comparison import Kind, Rendered, compare
 
 RULE = "staging-equal"
 OWN_VALUE = "Give it its own with `monsterstack env set --stack {}`; a fixed one needs a variable."

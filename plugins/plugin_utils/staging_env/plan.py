@@ -11,20 +11,23 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..module_utils.checks.stacks import Listed
-from ..module_utils.model.definition import FILE, inventory_variable
-from ..module_utils.model.dotenv import read_dotenv
-from ..module_utils.model.findings import Finding, warning
-from ..module_utils.model.interpolation import read_env_file
-from . import encrypted_files, env_files, project, staging_lint
-from .addition import DEPLOY, Home
-from .application_model import Application
-from .application_project import Plan, listed_files, validated_host
-from .env_files import EnvFile, Stored
-from .env_text import Format
-from .plain_stacks import PlainStack
-from .project import File
-from .staging_values import UNSET, Deriver, Origin, as_dotenv
+from ...module_utils.model.findings import Finding, warning
+from ...module_utils.preflight.stacks import Listed
+from ...module_utils.stackfile.definition import FILE, inventory_variable
+from ...module_utils.stackfile.dotenv import read_dotenv
+from ...module_utils.stackfile.interpolation import read_env_file
+from ..applications.model import Application
+from ..env import encrypted_files
+from ..scaffold import project
+from ..scaffold.addition import DEPLOY, Home
+from ..scaffold.compose_project import Plan, listed_files, validated_host
+from ..scaffold.project import File
+from ..stackfile import env_files
+from ..stackfile.env_files import EnvFile, Stored
+from ..stackfile.env_text import Format
+from ..stackfile.plain_stacks import PlainStack
+from . import lint
+from .values import UNSET, Deriver, Origin, as_dotenv
 
 
 @dataclass(frozen=True)
@@ -62,7 +65,7 @@ def plan(home: Home, production: Production, name: str, domain: str, listed: Lis
     replaced = {path: vault} if texts and file.exists() else {}
     if not listed:
         entry = {"name": name, "from": production.name, **({"domain": domain} if domain else {})}
-        replaced |= home.listing({**entry, "lint": {"errors": [staging_lint.RULE]}})
+        replaced |= home.listing({**entry, "lint": {"errors": [lint.RULE]}})
     lines = [f"The stack {name} has the files of {production.name}, and values of its own."]
     for origin in Origin:
         if names := [one for one, found in deriver.origins.items() if found is origin]:

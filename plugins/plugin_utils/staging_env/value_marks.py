@@ -9,7 +9,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 
-from ..module_utils.model.passwords import PLACEHOLDER
+from ...module_utils.model.passwords import PLACEHOLDER
 
 _SECRET_NAME = re.compile(
     r"(?:PASS(?:WORD|WD|PHRASE)?|(?:^|_)PW|PWD|SECRET|[^_]_?KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK"

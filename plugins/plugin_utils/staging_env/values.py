@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive a staging instance's values from production's, without its secrets and its other systems.
 
-Names and shapes decide, and in doubt a value is left empty. staging_lint.py judges the result.
+Names and shapes decide, and in doubt a value is left empty. lint.py judges the result.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
 ---
-# What is done on this host (module_utils/engine/engine_plan.py).
+# What is done on this host (module_utils/hosts/engine_plan.py).
 __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(inventory_hostname,
   packages=docker_engine_packages, python_packages=docker_engine_python_packages,
   settings={'config': docker_engine_config, 'mirrors': docker_engine_registry_mirrors, 'insecure': docker_engine_insecure_registries,

@@ -1,5 +1,5 @@
 ---
-# plugin_utils/image_request.py and module_utils/release/supply.py decide.
+# plugin_utils/images/request.py and module_utils/images/supply.py decide.
 - name: Resolve | Resolve and build the images
   monsterstack.swarm._images_supply:
   register: images_supplied

@@ -35,7 +35,7 @@ __registry_archive: /root/monsterstack-registry.tar
 registry_needs: "{{ {'work': __registry_plan.certificate or __registry_plan.changes or __registry_plan.parts | length > 0,
   'lock': __registry_plan.changes and registry_host_info.swarm.control_available} }}"
 
-# What is done on this host (module_utils/cluster/registry.py). Its inputs are rendered one by one, and only
+# What is done on this host (module_utils/registry/plan.py). Its inputs are rendered one by one, and only
 # those that it asks for.
 __registry_plan: "{{ __registry_given | monsterstack.swarm.registry_plan }}"
 __registry_given:

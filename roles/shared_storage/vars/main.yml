@@ -2,7 +2,7 @@
 __shared_storage_servers: "{{ [shared_storage_servers] | flatten | select | map('string') | list }}"
 # Servers that are in the inventory, by the address that Ansible reaches them at. A node's own address counts more.
 __shared_storage_hosts: "{{ __shared_storage_servers | select('in', groups['all']) | list }}"
-# module_utils/cluster/storage.py
+# module_utils/volumes/storage.py
 __shared_storage_plan: "{{ shared_storage_host_info | monsterstack.swarm._storage_plan(inventory_hostname,
   {'kind': shared_storage_type, 'servers': __shared_storage_servers, 'path': shared_storage_path, 'volume': shared_storage_volume,
   'options': shared_storage_options, 'nodes': shared_storage_nodes, 'force': shared_storage_force | bool,

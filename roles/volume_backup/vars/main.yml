@@ -32,7 +32,7 @@ __volume_backup_wanted:
   stacks: "{{ volume_backup_stacks }}"
   sources: "{{ query('ansible.builtin.file', *(__volume_backup_package
     + query('ansible.builtin.fileglob', role_path ~ '/templates/*', role_path ~ '/files/*.py'))) }}"
-# module_utils/cluster/backup_timers.py
+# module_utils/backup/timers.py
 __volume_backup_plan: "{{ volume_backup_host_info.files | monsterstack.swarm._backup_timers(inventory_hostname, __volume_backup_wanted,
   volume_backup_host_info.stopped_units | default([])) }}"
 

@@ -7,11 +7,14 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import application_lint, env_text
-from tests.unit.test_application_project import plan
-from tests.unit.test_compose_cases import INIT, command
-from tests.unit.test_init_for_servers import DB, WEB, Site, compose
-from tests.unit.test_init_keeps_data import CASES, IMAGE
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    lint as application_lint,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import env_text
+from tests.unit.applications.test_init_for_servers import DB, WEB, Site, compose
+from tests.unit.applications.test_init_keeps_data import CASES, IMAGE
+from tests.unit.dialect.test_compose_cases import INIT, command
+from tests.unit.scaffold.test_compose_project import plan
 
 BUILT = {"build": ".", "ports": ["3000:8000"]}
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.unit.plugins.oracles import needs_compose
-from tests.unit.test_init_for_servers import OVERRIDE, WEB, Site, compose
+from tests.unit.applications.test_init_for_servers import OVERRIDE, WEB, Site, compose
+from tests.unit.oracles import needs_compose
 
 BUILT = {"build": ".", "ports": ["3000:8000"]}
 

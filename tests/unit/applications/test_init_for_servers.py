@@ -8,23 +8,27 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import build_contexts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import build_contexts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    application_files,
-    application_lint,
-    application_project,
-    plain_stacks,
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    files as application_files,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    lint as application_lint,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import (
+    compose_project,
     project,
 )
-from tests.unit.plugins import compose_judge
-from tests.unit.plugins.oracles import needs_compose
-from tests.unit.test_application_project import CLONE, COMMAND, plan
-from tests.unit.test_project import contents, run
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from tests.unit import compose_judge
+from tests.unit.oracles import needs_compose
+from tests.unit.scaffold.test_compose_project import CLONE, COMMAND, plan
+from tests.unit.scaffold.test_project import contents, run
 
-CASES = Path(__file__).parent / "init_cases"
+CASES = Path(__file__).parents[1] / "init_cases"
 OVERRIDE = "stacks/blog/compose.server.yml"
 INIT = ("init", ".", "--stack=blog", "--host=root@192.0.2.11", "--domain=blog.test")
 WEB = {"image": "web:1", "ports": ["3000:8000"]}
@@ -178,7 +182,7 @@ def test_an_allowed_host_stays_for_the_health_check(tmp_path):
 def test_only_the_unset_variables_of_the_site_follow_the_domain(tmp_path):
     web = {**WEB, "environment": ["A=${DOMAIN:?}", "B=${AUTH0_DOMAIN}", "C=${OPENAI_BASE_URL}"]}
     Site(tmp_path, {"compose.yml": compose(web=web)})
-    settings = yaml.safe_load((tmp_path / application_project.SETTINGS).read_text())
+    settings = yaml.safe_load((tmp_path / compose_project.SETTINGS).read_text())
     assert settings["blog_env"] == {"DOMAIN": "{{ domain }}"}
 
 
@@ -261,7 +265,7 @@ def test_a_console_that_stays_public_gets_a_warning(tmp_path):
     assert site.warnings() == []
     (tmp_path / OVERRIDE).write_text("services: {}")
     assert site.warnings() == [("port-console", "service adminer")]
-    assert "8080 (adminer)" in application_project.state(tmp_path, "blog")[0]
+    assert "8080 (adminer)" in compose_project.state(tmp_path, "blog")[0]
 
 
 NGINX = """
@@ -415,7 +419,7 @@ def test_the_doctor_names_the_missing_lines_until_init_adds_them(tmp_path):
         return [one.remedy.split()[-1] for one in found]
 
     assert remedies() == ["/.vault-password"]
-    for file, lines in application_project.existing(tmp_path, "blog").docker_ignored.items():
+    for file, lines in compose_project.existing(tmp_path, "blog").docker_ignored.items():
         project.append(file, lines, dry=False)
     assert remedies() == []
     assert (tmp_path / ".dockerignore").read_text().startswith(".git\n")
@@ -424,7 +428,7 @@ def test_the_doctor_names_the_missing_lines_until_init_adds_them(tmp_path):
 def test_a_further_run_keeps_edits_and_writes_only_a_deleted_override(tmp_path):
     site = Site(tmp_path, "own-tls")
     first = (tmp_path / OVERRIDE).read_bytes()
-    for name in (OVERRIDE, "stacks/blog/definition.yml", application_project.SETTINGS):
+    for name in (OVERRIDE, "stacks/blog/definition.yml", compose_project.SETTINGS):
         (tmp_path / name).write_text(f"{(tmp_path / name).read_text()}# mine\n")
     assert plan(tmp_path, {}, domain="blog.test").files == {}
     (site.home / "compose.server.yml").unlink()

@@ -8,12 +8,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import inventory, lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import parse
-from tests.unit.plugins.oracles import needs_compose
-from tests.unit.test_init_for_servers import DB, OVERRIDE, WEB, Site, compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import inventory
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose import parse
+from tests.unit.applications.test_init_for_servers import DB, OVERRIDE, WEB, Site, compose
+from tests.unit.oracles import needs_compose
 
-CASES = Path(__file__).parent / "project_cases"
+CASES = Path(__file__).parents[1] / "project_cases"
 IMAGE = 'FROM python\nWORKDIR /app\nCOPY . .\nCMD ["python", "main.py"]\n'
 BUILT = {"build": ".", "ports": ["81:81"], "volumes": [".:/app"]}
 RULES = ("mount-data", "mount-dropped")

@@ -7,13 +7,13 @@ import subprocess
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import backup_setup
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import KEYS, Settings
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import report as backups
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import restores
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import setup as backup_setup
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.setup import KEYS, Settings
+from tests.unit.backup.test_archives import DECIDED, INFO
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.stand_ins import OURS, Stage
-from tests.unit.test_archives import DECIDED, INFO
 
 LOGIN = dict(zip(KEYS, ("id", "secret"), strict=True))
 

@@ -13,7 +13,7 @@ from typing import Any
 import pyrage
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.age import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.age import (
     MAGIC,
     Reader,
     SealedError,

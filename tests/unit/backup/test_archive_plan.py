@@ -7,13 +7,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive_plan import (
     outdated,
     plan_backup,
     volumes_to_archive,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restore_plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.restore_plan import (
     Archive,
     RestorePlan,
     plan_restore,
@@ -22,7 +21,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
     bound_labels,
     summarise_services,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Host
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 
 
 def node(name: str, *, leader: bool = False, reachable: bool = True) -> dict[str, Any]:

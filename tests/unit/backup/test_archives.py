@@ -9,15 +9,12 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import age
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import (
-    Keys,
-    read,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import age
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive import Keys, read
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import (
     summarise_services,
 )
-from tests.unit.plugins.test_backup import DATA, mounting
+from tests.unit.backup.test_archive_plan import DATA, mounting
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
 
 HOSTS = {name: {"ansible_host": f"192.0.2.{at}"} for at, name in enumerate(("m1", "m2", "w1"), 1)}

@@ -8,15 +8,22 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.backup import plan_backup
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups, volume_users
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups as watch
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    node_program,
+    restores,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import report as watch
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive_plan import (
+    plan_backup,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import (
+    users as volume_users,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_restore as volume_restore
 from roles.volume_backup.files.swarm_backup.volumes import SYSTEM
-from tests.unit.plugins import test_backup
-from tests.unit.plugins.test_volume_restore import DAY, NAMES, Engine, facts, names
+from tests.unit.backup import test_archive_plan
+from tests.unit.backup.test_volume_restore import DAY, NAMES, Engine, facts, names
 
 UP = "/srv/app/uploads"
 OWN = restores.Source("aaaaaaaa", UP, "w1", 1, 1, stack="shop", path=UP)
@@ -160,8 +167,8 @@ class Host:
         for one, name in ((self.path, "now"), (self.saved, "then")):
             one.mkdir(parents=True)
             (one / name).write_text(name)
-        monkeypatch.setattr(backups, "STATE", folder / "state")
-        monkeypatch.setattr(backups, "program", self.fetch)
+        monkeypatch.setattr(node_program, "STATE", folder / "state")
+        monkeypatch.setattr(node_program, "program", self.fetch)
 
     def fetch(self, _command, _snapshot, folder):
         volume_restore.command("cp", "-a", str(self.saved), f"{folder}/data")
@@ -199,7 +206,7 @@ def test_a_folder_is_replaced_and_keeps_its_sockets(host):
     assert [(host.path / name).stat().st_ino for name in (".", "run/php", "pipe")] == inodes
     assert (host.path / "pipe").is_fifo()
     assert host.path.stat().st_mode & 0o777 == 0o750
-    assert backups.state_file("restored", str(host.path)).exists()
+    assert node_program.state_file("restored", str(host.path)).exists()
 
 
 def test_a_deleted_folder_comes_back(host):
@@ -228,7 +235,7 @@ def test_a_link_in_the_backup_removes_nothing_elsewhere(host, tmp_path):
     os.mkfifo(host.path / "run/pipe")
     (tmp_path / "pipe").write_text("unrelated")
     (host.saved / "run").symlink_to(tmp_path)
-    with pytest.raises(backups.BackupError):
+    with pytest.raises(node_program.BackupError):
         host.restore()
     assert (names(host.path), (tmp_path / "pipe").read_text()) == (["now", "run"], "unrelated")
 
@@ -251,14 +258,14 @@ def test_a_path_that_must_not_be_replaced_is_rejected_before_services_stop(
     monkeypatch.setattr(volume_restore, "MOUNTS", tmp_path / "mounts")
     host.path = tmp_path / "link"
     host.path.symlink_to(target)
-    with pytest.raises(backups.BackupError, match=reason):
+    with pytest.raises(node_program.BackupError, match=reason):
         host.stage()
 
 
 def test_a_folder_in_use_is_not_touched(host):
     mount = {"Type": "bind", "Source": str(host.path.parent), "RW": True}
     host.engine.users = [{"Names": ["/job"], "State": "running", "Mounts": [mount]}]
-    with pytest.raises(backups.BackupError, match="job still uses it"):
+    with pytest.raises(node_program.BackupError, match="job still uses it"):
         host.restore()
     assert names(host.path) == ["now"]
 
@@ -292,5 +299,7 @@ def test_an_archive_names_all_that_it_lacks():
     lacking = [UP, "shop_nfs", "shop_web:/var/lib/mysql"]
     assert [one["name"] for one in written] == lacking
     for stack, expected in (("shop", lacking), ("blog", [])):
-        plan = plan_backup(test_backup.ALL, {"m1": {"written": written}}, [], "now", stack=stack)
+        plan = plan_backup(
+            test_archive_plan.ALL, {"m1": {"written": written}}, [], "now", stack=stack
+        )
         assert [name for name in lacking if name in " ".join(plan.notices)] == expected

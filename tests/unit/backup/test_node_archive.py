@@ -12,20 +12,17 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    downtime,
-    tar_files,
-    waiting,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
-    Engine,
-    EngineError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.tar_files import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import downtime, tar_files
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.tar_files import (
     ArchiveError,
     pack,
     size_of,
     unpack,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
 )
 from ansible_collections.monsterstack.swarm.plugins.modules import node_archive
 from ansible_collections.monsterstack.swarm.plugins.modules.node_archive import (

@@ -6,11 +6,13 @@ import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import backup_setup
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup_setup import KEYS, Settings
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.postgres_repository import derive
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import setup as backup_setup
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.postgres_repository import (
+    derive,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.setup import KEYS, Settings
 from tests.machines import sftp
-from tests.unit.test_add_backups import staged
+from tests.unit.backup.test_add_backups import staged
 
 # Each row has restic's host and the shell's region, and then pgBackRest's host and region.
 HOSTS = [

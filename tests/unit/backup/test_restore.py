@@ -13,13 +13,13 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import age
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import age
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive import (
     names_in,
     seal,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.earlier_archives import EARLIER
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.tests.unit.earlier_archives import EARLIER
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 from tests.unit.playing import PROJECT, ansible_playbook
 
 IDENTITY = age.make_identity()

@@ -7,9 +7,9 @@ import re
 import pytest
 import yaml
 
+from tests.unit.backup.test_archives import DECIDED, INFO
 from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import OURS, Stage, role
-from tests.unit.test_archives import DECIDED, INFO
 
 GOOD = {"volume_backup_repository": "/srv/backups", "volume_backup_password": "x"}
 HOOKS = [{"name": "shop_data", "service": "shop_db"}]

@@ -8,9 +8,9 @@ from collections.abc import Callable
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import sealed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.age import SealedError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.sealed import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import sealed
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.age import SealedError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.sealed import (
     MAGIC,
     PIECE,
     SALT,

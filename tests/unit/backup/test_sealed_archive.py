@@ -9,15 +9,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    age,
-    sealed,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    archive as archives,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.age import SealedError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import age, sealed
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import archive as archives
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.age import SealedError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive import (
     ArchiveError,
     Kept,
     Keys,
@@ -31,7 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.archive
     seal,
     unseal,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.earlier_archives import EARLIER
+from ansible_collections.monsterstack.swarm.tests.unit.earlier_archives import EARLIER
 
 MINE, OTHER = age.make_identity(), age.make_identity()
 

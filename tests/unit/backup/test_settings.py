@@ -7,8 +7,8 @@ import tarfile
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.backups import check_backup
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import age, archive
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import age, archive
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.checks import check_backup
 
 IDENTITY = age.make_identity()
 KEY = str(IDENTITY.to_public())

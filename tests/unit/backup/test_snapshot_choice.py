@@ -6,11 +6,14 @@ from datetime import datetime
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import postgres, refusals
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import report as watch
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import restores
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import (
+    report as scheduled_jobs,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import times
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups as watch
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import scheduled_jobs
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import checks as postgres
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
 
 DAY = 86400
 JOINED = {"": 0, "lost": 10, "own": 100, "later": 500}

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import node_program
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_backup as module
 
 # The node's access, take_over and check mode. Then the call, whether it changed, and the warnings.
@@ -28,7 +28,7 @@ def test_only_a_confirmed_run_takes_over(tmp_path, monkeypatch, access, take_ove
         f"""[ $1 = claim ] || echo '{{"access": "OWNER", "problem": ""}}' >{state}\n"""
     )
     program.chmod(0o700)
-    monkeypatch.setattr(backups, "STATE", tmp_path)
-    monkeypatch.setattr(backups, "PROGRAM", str(program))
+    monkeypatch.setattr(node_program, "STATE", tmp_path)
+    monkeypatch.setattr(node_program, "PROGRAM", str(program))
     changed, gaps = module.claim(take_over, dry)
     assert (calls.read_text(), changed, len(gaps)) == expected

@@ -5,7 +5,9 @@ import json
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import backup_timers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    timers as backup_timers,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
 from tests.unit.playing import PROJECT
 

@@ -5,15 +5,17 @@ import tarfile
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    node_program,
+    restores,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import report as watch
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.restores import (
     Node,
     Request,
     Source,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import backups
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import backups as watch
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_restore as volume_restore
 
 DAY = 86400
@@ -188,7 +190,7 @@ WANTED = {"name": "data", "source": "a.cluster", "file": "x", "aside": "aside", 
 @pytest.fixture(params=["local", "bound"])
 def staged(request, tmp_path, monkeypatch):
     """An engine, and the folder of a volume that has the file `now`; `then` is staged for it."""
-    monkeypatch.setattr(backups, "STATE", tmp_path / "state")
+    monkeypatch.setattr(node_program, "STATE", tmp_path / "state")
     engine, then = Engine(tmp_path / "volumes"), tmp_path / "then"
     data = tmp_path / "volumes/data/_data" if request.param == "local" else tmp_path / "share"
     options = {"o": "bind", "device": str(data)} if request.param == "bound" else None
@@ -219,7 +221,7 @@ def test_the_present_data_is_kept_aside(staged, tmp_path):
 def test_a_volume_in_use_is_not_touched(staged):
     engine, data = staged
     engine.users = [{"Names": ["/shop_job.1"]}]
-    with pytest.raises(backups.BackupError, match=r"shop_job\.1 still uses it"):
+    with pytest.raises(node_program.BackupError, match=r"shop_job\.1 still uses it"):
         volume_restore.replace(engine, WANTED)
     assert names(data) == ["now"]
 
@@ -227,7 +229,7 @@ def test_a_volume_in_use_is_not_touched(staged):
 def test_a_failure_half_way_loses_nothing_and_a_second_run_finishes(staged, tmp_path):
     engine, data = staged
     shutil.rmtree(tmp_path / "volumes/data.restoring/_data/root")
-    with pytest.raises((backups.BackupError, OSError)):
+    with pytest.raises((node_program.BackupError, OSError)):
         volume_restore.replace(engine, WANTED)
     assert names(tmp_path / "state/restoring") == ["data"]
     volume_restore.stage(engine, WANTED, tmp_path)
@@ -237,7 +239,7 @@ def test_a_failure_half_way_loses_nothing_and_a_second_run_finishes(staged, tmp_
 
 def test_a_restore_never_fills_the_disk(staged, tmp_path, monkeypatch):
     monkeypatch.setattr(volume_restore.folders, "SPARE_BYTES", shutil.disk_usage(tmp_path).total)
-    with pytest.raises(backups.BackupError, match="free space there"):
+    with pytest.raises(node_program.BackupError, match="free space there"):
         volume_restore.stage(staged[0], WANTED, tmp_path)
 
 

@@ -7,9 +7,11 @@ import subprocess
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.application_project import SETTINGS
-from tests.unit.test_addition import rendered, run
-from tests.unit.test_application_project import CLONE, COMMAND, plan, write
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.compose_project import (
+    SETTINGS,
+)
+from tests.unit.scaffold.test_addition import rendered, run
+from tests.unit.scaffold.test_compose_project import CLONE, COMMAND, plan, write
 
 OLD, NEW = "the-leaked-key", "it's {{ new }} $HOME\n{# 2 #}"
 DOTENV = f"# Payments\nAPI_KEY={OLD}  # live\nTITLE=Blog\n"

@@ -28,11 +28,11 @@ from monsterstack.live.remote import HEADER
 from monsterstack.live.resolve.action_plugins.connection_settings import is_static
 from monsterstack.live.ssh import Host, LoginError, Session
 from monsterstack.project import Project
-from tests.unit import test_cli
-from tests.unit.test_cli import write
-from tests.unit.test_cli_terminal import MAIN, PATIENCE, ROOT
+from tests.unit.cli import test_main
+from tests.unit.cli.test_main import write
+from tests.unit.cli.test_terminal import MAIN, PATIENCE, ROOT
 
-project = test_cli.project  # an autouse fixture
+project = test_main.project  # an autouse fixture
 
 SSH = """#!/bin/sh
 while [ "$1" != -- ]; do shift; done

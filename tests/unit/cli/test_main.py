@@ -16,7 +16,7 @@ from ansible.parsing.splitter import parse_kv
 from click.shell_completion import ShellComplete
 from click.testing import CliRunner
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import refusals
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
 from monsterstack.collection import (
     BUNDLED,
     COLLECTION,

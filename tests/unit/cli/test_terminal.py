@@ -10,7 +10,7 @@ import termios
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 MAIN = (
     f"import sys; sys.path[:0] = {[str(ROOT / 'cli'), str(ROOT / 'collections')]}; "
     "from monsterstack.main import main; main()"

@@ -7,7 +7,7 @@ import subprocess
 import tarfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 NEEDED = ("README.md", "examples", "inventory/example", "meta", "playbooks", "plugins", "roles")
 BUNDLED = ("edge", "map", "monitoring", "monsterstack", "portainer", "postgres")
 PRIVATE = {

@@ -8,21 +8,23 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import audit, cis
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     changes,
     deferred,
     inputs,
     jobs,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import audit, cis
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.documents import complete_stack
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cis import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.documents import (
+    complete_stack,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_cis import (
     container,
     facts,
     task_of,

@@ -15,7 +15,7 @@ import pytest
 from tests.unit.interface.record import KINDS, documentation, interface
 from tests.unit.playing import PROJECT
 
-RECORDS = sorted(Path(__file__).with_name("interface").glob("format-*.json"))
+RECORDS = sorted((Path(__file__).parents[1] / "interface").glob("format-*.json"))
 
 
 def broken(name, old, new):

@@ -12,12 +12,16 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    backup,
-    credentials,
-    plan_types,
-    recovery,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    archive_plan,
     restore_plan,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.credential import (
+    plan as credentials,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import (
+    plan_types,
+    quorum_recovery,
 )
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -95,8 +99,8 @@ def test_what_is_set_for_the_engine_reaches_every_module_that_asks_it(
 
 
 RESULTS: dict[str, tuple[list[type], set[str]]] = {
-    "backup_plan": ([backup.BackupPlan, restore_plan.RestorePlan], set()),
-    "cluster_plan": ([plan_types.Plan, recovery.Recovery], set()),
+    "backup_plan": ([archive_plan.BackupPlan, restore_plan.RestorePlan], set()),
+    "cluster_plan": ([plan_types.Plan, quorum_recovery.Recovery], set()),
     "credentials_plan": ([credentials.Plan], {"folder", "hosts", "withheld"}),
 }
 

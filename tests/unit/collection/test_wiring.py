@@ -15,7 +15,7 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host_parsers import (
     parse_hosts,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage, role
 
 STACK_FILES = ["vars/common.yml"]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import export
+from ansible_collections.monsterstack.swarm.plugins.module_utils.credential import export
 
 SECRETS = {"my-shop": {"db": "my-shop.db", "salt": "salt"}}
 FILES = {"secret_key": "k\n", "edge_ca.pem": "a\nb\n", "my-shop.db": "d\n", "salt": "s"}

@@ -18,12 +18,14 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.action.renewed_secrets import renew
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    certificates,
-    credentials,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.credential import (
+    plan as credentials,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.secret_values import htpasswd
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.secret_values import (
+    htpasswd,
+)
 from tests.unit.playing import PROJECT, ansible_playbook
 
 CLUSTER = "p1vvc7w5hfcbwoqaqb3lnwvon"

@@ -3,18 +3,22 @@
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import database_copy
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import database_copy
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import database_move
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    application_model,
-    database_clients,
-    database_files,
-    plain_stacks,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    model as application_model,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases import (
+    clients as database_clients,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases import (
+    files as database_files,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 
 SERVER = {"POSTGRES_USER": "shop", "POSTGRES_PASSWORD": "p@ss/w0rd", "POSTGRES_DB": "shop"}
 LOGIN = "{USER}:{PASSWORD}@{HOST}:{PORT}/{NAME}"

@@ -6,16 +6,16 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    database_copy,
-    guest_commands,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import guest_commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.replaced import LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import database_copy
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import move_record
 from ansible_collections.monsterstack.swarm.plugins.modules import _guest_commands, stack_absent
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import database_target
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases import (
+    target as database_target,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import PROJECT, Stage
 
 PACKAGES = (PROJECT / "stacks/postgres/image/packages.txt").read_text()

@@ -5,27 +5,27 @@ import json
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    databases,
-    objects,
-    passwords,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
-    ComposeError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import passwords
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     changes,
     deferred,
     deployable,
     spec_diff,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from tests.unit import test_release_role as role
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    databases,
+    objects,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
+    ComposeError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from tests.unit.playing import needs_client
+from tests.unit.release import test_role as role
 
 HELD = passwords.placeholder("main")
 PASSWORD = databases.password("shop_main", "k")

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import audit, cis
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import audit, cis
 
 STATUS = "Name:\tpython\nUid:\t10001\t10001\t10001\t10001\nCapEff:\t0000000000000000\n"
 STATUS += "NoNewPrivs:\t1\nSeccomp:\t2\n"

@@ -10,14 +10,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.job_state import Job
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    diagnosis,
-    diagnosis_network,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
+    doctor,
+    doctor_network,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis_case import Case
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.doctor_case import Case
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs.state import Job
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 
 NOW = 1795560000.0  # 2026-11-24T22:40:00Z
 ADDRESSES = {"m1": "198.18.7.11", "w1": "198.18.7.21", "w2": "198.18.7.22"}
@@ -596,7 +596,7 @@ def test_findings(spoil: Spoil, expected: list[tuple[str, list[str]]]) -> None:
     spoil(cluster)
     findings = [
         finding
-        for finding in diagnosis.diagnose(cluster.case())
+        for finding in doctor.diagnose(cluster.case())
         if "one manager: without it" not in str(finding)
     ]
     said = [f"{finding.level}: {finding}" for finding in findings]
@@ -620,9 +620,7 @@ def test_lost_dnsrr_endpoints_are_found_while_another_node_is_down(lost: int) ->
     del view["services"]["shop_page"]["tasks"]["shop_page.1.t1"]
     if lost == 2:
         view["services"].clear()
-    (found,) = (
-        one for one in diagnosis.diagnose(cluster.case()) if one.rule == "service-discovery"
-    )
+    (found,) = (one for one in doctor.diagnose(cluster.case()) if one.rule == "service-discovery")
     assert (found.level, found.where) == ("error", "service shop_page")
     assert "swarm_repair_endpoints: true" in found.remedy
 
@@ -630,7 +628,7 @@ def test_lost_dnsrr_endpoints_are_found_while_another_node_is_down(lost: int) ->
 def test_raft() -> None:
     cluster = Cluster()
     third_manager(cluster)
-    said = [str(finding) for finding in diagnosis.diagnose(cluster.case())]
+    said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     assert any(
         "2 of 3 managers take part (w2 not), the quorum is 2: one more loss" in one for one in said
     )
@@ -641,7 +639,7 @@ def test_without_quorum_everything_else_is_still_told() -> None:
     cluster.status = {"answers": False, "error": "no leader", "nodes": []}
     cluster.infos["m1"]["swarm"] |= {"nodes": [], "error": "The swarm does not have a leader."}
     cluster.checkups["w2"]["disks"][0]["free"] = 0
-    said = [str(finding) for finding in diagnosis.diagnose(cluster.case())]
+    said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     assert any("has no quorum" in one for one in said)
     assert any("w2: / has 0 MiB left" in one for one in said)
 
@@ -654,7 +652,7 @@ def test_before_there_is_a_cluster() -> None:
         for seen in cluster.checkups[name]["peers"].values():
             seen.update(gossip=0, tcp=dict.fromkeys(seen["tcp"], "closed"))
     cluster.status = {"answers": False, "error": "no manager", "nodes": []}
-    said = [str(finding) for finding in diagnosis.diagnose(cluster.case())]
+    said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     assert said == ["swarm: there is none yet. Run site.yml."]
 
 
@@ -668,7 +666,7 @@ ISLANDS: dict[str, tuple[list[tuple[str, str]], list[set[str]]]] = {
 
 @pytest.mark.parametrize(("joined", "expected"), ISLANDS.values(), ids=ISLANDS)
 def test_islands(joined: list[tuple[str, str]], expected: list[set[str]]) -> None:
-    assert diagnosis_network.partitions("abcd", joined) == expected
+    assert doctor_network.partitions("abcd", joined) == expected
 
 
 WORDS: dict[str, tuple[set[tuple[str, str]], list[tuple[str, str]]]] = {
@@ -688,18 +686,18 @@ WORDS: dict[str, tuple[set[tuple[str, str]], list[tuple[str, str]]]] = {
 
 @pytest.mark.parametrize(("pairs", "expected"), WORDS.values(), ids=WORDS)
 def test_pairs_in_words(pairs: set[tuple[str, str]], expected: list[tuple[str, str]]) -> None:
-    assert diagnosis_network.describe_pairs(pairs) == expected
+    assert doctor_network.describe_pairs(pairs) == expected
 
 
 def test_the_report_is_json_and_counts() -> None:
     cluster = Cluster()
     stopped(cluster)
     case = cluster.case()
-    findings = diagnosis.diagnose(case)
-    report = json.loads(json.dumps(diagnosis.report(case, findings)))
+    findings = doctor.diagnose(case)
+    report = json.loads(json.dumps(doctor.report(case, findings)))
     assert report["counts"]["error"] == 1
     assert report["when"] == "2026-11-24T22:40:00Z"
-    assert diagnosis.lines(case, findings)[-1].startswith(
+    assert doctor.lines(case, findings)[-1].startswith(
         "3 of 3 nodes checked, 6 paths between them: 1 error"
     )
 
@@ -712,7 +710,7 @@ def test_only_a_scheduled_run_may_end_during_the_checkup(job: str, errors: int) 
     tasks = {f"{run}.1.t9": {"address": "10.0.1.9", "host": ADDRESSES["w1"]}}
     view["services"][run] = {"vip": "", "published": [], "tasks": tasks}
     view["names"][run], view["reached"]["10.0.1.9"] = "no such name", "silent"
-    found = [one.where for one in diagnosis.diagnose(cluster.case()) if one.level == "error"]
+    found = [one.where for one in doctor.diagnose(cluster.case()) if one.level == "error"]
     assert found == [f"w1/{run}"] * errors
 
 
@@ -722,7 +720,7 @@ def test_a_node_outside_the_swarm_is_one_finding() -> None:
     cluster.infos["w2"].update(machine("w2"))
     del cluster.status["nodes"][2]
     cluster.checkups["w2"]["registries"]["registry:5443"]["error"] = "Connection refused"
-    said = [str(finding) for finding in diagnosis.diagnose(cluster.case())]
+    said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     about = [one for one in said if "w2" in one and one.startswith(("error", "w2", "registry"))]
     assert any("it is not in the Swarm" in one for one in about), said
     assert any("take it out of the inventory" in one for one in about), said
@@ -739,6 +737,6 @@ def test_an_address_that_moves_is_on_one_node(on: list[str], said: str) -> None:
     for name in on:
         cluster.infos[name]["addresses"].append({"address": "198.18.7.9"})
     case = dataclasses.replace(cluster.case(), shared=["198.18.7.9"])
-    found = [str(one) for one in diagnosis.diagnose(case) if one.where.startswith("address")]
+    found = [str(one) for one in doctor.diagnose(case) if one.where.startswith("address")]
     assert len(found) == bool(said)
     assert said in "".join(found)

@@ -11,6 +11,10 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.action import _preflight_report, _survey_steps
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import doctor
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.from_preflight import (
+    added,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
     CHECKS,
@@ -21,9 +25,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     notice,
     warning,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.from_preflight import added
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import (
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import (
     ADDRESSES,
     Cluster,
 )
@@ -70,7 +72,7 @@ def test_the_pool_is_checked_without_the_inventory_too():
     cluster = Cluster()
     cluster.infos["m1"]["swarm"]["address_pool"] = ["10.201.0.0/16"]
     cluster.infos["w1"]["routes"] = [ROUTE]
-    found = [one for one in diagnosis.diagnose(cluster.case()) if one.where != "raft"]
+    found = [one for one in doctor.diagnose(cluster.case()) if one.where != "raft"]
     assert [(one.level, one.where, one.rule) for one in found] == [
         ("warning", "w1", "address-pool")
     ]

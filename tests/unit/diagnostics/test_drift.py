@@ -11,24 +11,26 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import restores
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts, relay, stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
-    IMAGE_LABEL,
-    read_records,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    diagnosis,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import restores
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
+    doctor,
     drift,
     status_page,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import status_sample, test_isolation
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import NOW, Cluster
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
+    IMAGE_LABEL,
+    read_records,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results.run_result import RunResult
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts, relay
+from ansible_collections.monsterstack.swarm.tests.unit import status_sample
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import NOW, Cluster
+from ansible_collections.monsterstack.swarm.tests.unit.edge import test_isolation
 
-HERE = Path(__file__).parent
+HERE = Path(__file__).parents[1]
 RECORDED = json.loads((HERE / "recorded/releases.json").read_text())
 WRITTEN = json.loads((HERE / "recorded/deployed.json").read_text())
 EARLIER_VERSION = json.loads((HERE / "records/1c642f1.json").read_text())
@@ -321,14 +323,14 @@ def test_doctor_status_and_result_json_have_it():
 
     cluster = Cluster()
     cluster.status["drift"] = entries
-    found = [one for one in diagnosis.diagnose(cluster.case()) if one.where != "raft"]
+    found = [one for one in doctor.diagnose(cluster.case()) if one.where != "raft"]
     assert [(one.level, one.where, one.rule) for one in found] == [
         ("warning", "service monsterstack_redis", "service-drift")
     ]
 
     view = status_page.make_view(status_sample.well() | {"drift": entries}, "m1", NOW)
     assert (view["level"], view["drift"]) == ("warn", entries)
-    template = (HERE.parents[2] / "playbooks/templates/status.html.j2").read_text("utf-8")
+    template = (HERE.parents[1] / "playbooks/templates/status.html.j2").read_text("utf-8")
     for text in (status_page.table(view), status_page.render(view, template)):
         assert "environment TOKEN" in text
 

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import sysctl
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
     audit,
     cis,
-    diagnosis,
+    doctor,
     status,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cis import container, facts
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import Cluster
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import sysctl
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import routes
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_cis import container, facts
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import Cluster
 
 KERNEL = {
     "as written": ("vm.swappiness", 10, "10\n", True),
@@ -38,7 +38,7 @@ def test_only_registries_in_use_have_to_respond(name, reported):
     (page,) = cluster.status["services"]
     cluster.status["services"].append({**page, "full_name": "registry", "image": "registry"})
     cluster.checkups["w1"]["registries"] = {name: {"not_after": None, "error": "timed out"}}
-    places = [one.where for one in diagnosis.diagnose(cluster.case())]
+    places = [one.where for one in doctor.diagnose(cluster.case())]
     assert (f"registry {name}" in places) is reported
 
 

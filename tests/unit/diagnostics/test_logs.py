@@ -8,12 +8,14 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.filter.merged_logs import merged_logs
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import logs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import (
     demultiplex,
     frames,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import logs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import Invocation
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
+    Invocation,
+)
 
 
 def frame(stream: int, text: bytes) -> bytes:

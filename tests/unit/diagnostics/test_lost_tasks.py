@@ -7,7 +7,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis, status_page
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
+    doctor,
+    status_page,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import swarm_info
 
 
@@ -44,8 +47,8 @@ def test_a_task_runs_only_on_a_live_node(
     assert [task["state"] for task in found["tasks"]] == shown
     [service] = status_page.make_view(found, "m1", 0)["stacks"][0]["services"]
     assert (service["running"], service["level"]) == (running, "good" if running else "bad")
-    case = diagnosis.Case([], {}, {"m1": {**found, "answers": True}}, 0)
-    findings = diagnosis.check_services(case, diagnosis.Explained())
+    case = doctor.Case([], {}, {"m1": {**found, "answers": True}}, 0)
+    findings = doctor.check_services(case, doctor.Explained())
     assert [one.where for one in findings] == ([] if running else ["service shop_db"])
 
 

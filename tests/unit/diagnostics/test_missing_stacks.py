@@ -2,9 +2,12 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis, status_page
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis_case import Case
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import status_sample
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
+    doctor,
+    status_page,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.doctor_case import Case
+from ansible_collections.monsterstack.swarm.tests.unit import status_sample
 
 
 @pytest.mark.parametrize(
@@ -20,5 +23,5 @@ def test_status_is_healthy_only_with_every_listed_stack(listed, level):
 )
 def test_the_doctor_names_a_missing_stack_if_a_manager_responds(statuses, missing):
     case = Case([], {}, statuses, status_sample.NOW, stacks=["shop", "blog"])
-    found = diagnosis.diagnose(case)
+    found = doctor.diagnose(case)
     assert [one.where for one in found if one.rule == "stack-missing"] == missing

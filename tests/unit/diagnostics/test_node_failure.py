@@ -5,14 +5,15 @@ import random
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, mounts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import standby
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import topology
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import node_loss
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import topology
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import standby
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import node_loss
 from stacks.map.swarmwatch import impact, model
-from tests.unit.plugins.test_preflight import info
+from tests.unit.collection.test_wiring import play
+from tests.unit.preflight.test_checks import info
 from tests.unit.stand_ins import OURS, Stage
-from tests.unit.test_wiring import play
 
 
 def node(name, state="ready", availability="active"):

@@ -7,7 +7,7 @@ import struct
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.packets import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.packets import (
     ESP_FILTER,
     Peer,
     Probe,

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import status_sample
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cis import change, facts
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import cis
+from ansible_collections.monsterstack.swarm.tests.unit import status_sample
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_cis import change, facts
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import (
     ADDRESSES,
     Cluster,
 )

@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, networks
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, restarts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    diagnosis,
-    diagnosis_discovery,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
+    doctor,
+    doctor_discovery,
     status,
     status_page,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import NOW, Cluster
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, networks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, restarts
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import NOW, Cluster
 
-RECORDED = json.loads((Path(__file__).parent / "recorded/service_forms.json").read_text())
+RECORDED = json.loads((Path(__file__).parents[1] / "recorded/service_forms.json").read_text())
 HEALTHY = [
     *("dnsrr", "hostport", "host", "udp", "zero", "job", "global-job"),
     *("once", "retried", "everywhere", "hourly", "hourly-global", "updated"),
@@ -55,7 +55,7 @@ def cluster_with(form, change=lambda _service, _tasks: None):
 
 def diagnosed(cluster):
     """Without the notice that the cluster has one manager."""
-    return [one for one in diagnosis.diagnose(cluster.case()) if one.where != "raft"]
+    return [one for one in doctor.diagnose(cluster.case()) if one.where != "raft"]
 
 
 def findings(cluster):
@@ -154,7 +154,7 @@ def test_a_port_with_a_listener_that_responds_nowhere_is_the_meshs_fault():
 )
 def test_a_truncated_dns_response_may_have_only_some_tasks(answer, right):
     tasks = [f"10.0.1.{number}" for number in range(100, 140)]
-    assert (diagnosis_discovery._check_name("w1/web", "web", "net", answer, [tasks]) == []) is right
+    assert (doctor_discovery._check_name("w1/web", "web", "net", answer, [tasks]) == []) is right
 
 
 @pytest.mark.parametrize(("labels", "missing"), [({}, 0), ({status.STACK_LABEL: "shop"}, 1)])

@@ -10,12 +10,14 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import stats
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import stats
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     _task_stats_info as task_stats_info,
 )
 
-RECORDED = json.loads((Path(__file__).parent / "recorded/stats.json").read_text(encoding="utf-8"))
+RECORDED = json.loads(
+    (Path(__file__).parents[1] / "recorded/stats.json").read_text(encoding="utf-8")
+)
 FIRST, LIMITS = RECORDED["stats"], RECORDED["HostConfig"]
 # Two seconds later, after half a second of CPU time.
 SECOND = copy.deepcopy(FIRST) | {"read": FIRST["read"].replace(":52.", ":54.")}

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_stats import task
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_stats import task
 from tests.unit.stand_ins import OURS, Answers, Stage
 
 

@@ -10,10 +10,13 @@ from typing import Any
 import jinja2
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
+    status,
+    status_page,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import status, status_page
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import status_sample
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.status_sample import NOW
+from ansible_collections.monsterstack.swarm.tests.unit import status_sample
+from ansible_collections.monsterstack.swarm.tests.unit.status_sample import NOW
 
 TEMPLATE = Path(__file__).parents[3] / "playbooks/templates/status.html.j2"
 

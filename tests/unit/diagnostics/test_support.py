@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import registry
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import support
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import (
     parse_reference,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import support
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry import plan as registry
 
 STACKS = Path(__file__).resolve().parents[3] / "stacks"
 # The day on which the defaults were last compared with their projects' policies.

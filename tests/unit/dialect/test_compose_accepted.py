@@ -5,20 +5,20 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs, sequence
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import compose_judge as judge
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.oracles import needs_compose
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, dialect
+from ansible_collections.monsterstack.swarm.tests.unit import compose_judge as judge
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_safe_stacks import CASES
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_translation import (
     MAIN,
     read,
     service,
     web,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_safe_stacks import CASES
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import (
+from ansible_collections.monsterstack.swarm.tests.unit.oracles import needs_compose
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import (
     DONE,
     HEALTHY,
     app,

@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 
+from tests.unit.applications.test_init_for_servers import Site, compose
 from tests.unit.playing import PROJECT
-from tests.unit.test_application_project import CLONE, COMMAND
-from tests.unit.test_init_for_servers import Site, compose
+from tests.unit.scaffold.test_compose_project import CLONE, COMMAND
 
 INIT = ("init", ".", "--domain", "app.example.com", "--host")
 

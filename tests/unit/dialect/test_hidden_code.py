@@ -7,23 +7,28 @@ import tarfile
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import hidden_code, lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts import volume_key
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import image_files
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import hidden_code
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
+    conversion,
     dialect,
     routes,
-    stack_file,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dialect_mounts import (
-    volume_key,
+from ansible_collections.monsterstack.swarm.tests.unit.dialect import test_images
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_translation import (
+    ROUTES,
+    read,
+    web,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import test_dialect_images
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import ROUTES, read, web
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import needs_client
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import (
+    needs_client,
+)
 
-manager = test_dialect_images.manager
+manager = test_images.manager
 NEXT = "/app/.next"
 KEY = volume_key("web", NEXT)
 BUILT = {"build": ".", "volumes": [NEXT]}
@@ -44,7 +49,7 @@ def sources(document):
 def plan(manager, files, definition=None, **options):
     document = translated(manager.folder, files, routes=ROUTES, **definition or {})
     labels = routes.labels_of("shop", ROUTES)
-    given = stack_file.completed(document, {}, {}, {}, {}, labels)
+    given = conversion.completed(document, {}, {}, {}, {}, labels)
     return manager.compare(given, pulls=True, volumes={}, **options)
 
 

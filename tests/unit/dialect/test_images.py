@@ -7,25 +7,31 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect import (
+    images as dialect_images,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    dialect,
-    dialect_images,
-    routes,
-    stack_file,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
+    configs as image_configs,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    conversion,
+    dialect,
+    routes,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
     ComposeError,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    image_configs,
-    waiting,
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_translation import (
+    ROUTES,
+    read,
+    web,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import ROUTES, read, web
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import (
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import (
     Cluster,
     needs_client,
 )
@@ -78,7 +84,7 @@ class Manager(Cluster):
         document = read(self.folder, web(image=image, **body), routes=ROUTES).document
         labels = routes.labels_of("shop", ROUTES)
         return self.compare(
-            stack_file.completed(document, {}, {}, {}, {}, labels),
+            conversion.completed(document, {}, {}, {}, {}, labels),
             pulls=pulls,
             volumes={},
             defer=defer,

@@ -10,29 +10,24 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
-    cluster_lint,
-    lint,
-    lint_ports,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import from_preflight
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, loopback, run
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import ports as lint_ports
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import run
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import Asked
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, loopback
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    history,
-    images,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import Asked
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import from_preflight
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    controller_secrets,
-    plain_stacks,
-    stack_inputs,
-)
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_stack_folders import write
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images import controller_secrets
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import stack_inputs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_stack_folders import write
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import (
     Cluster,
     needs_client,
 )

@@ -4,15 +4,17 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lost_variables import lost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.supplied import Supplied
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.lost_variables import lost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import rendering
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.supplied import Supplied
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import rendering
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.documents import complete_stack
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.documents import (
+    complete_stack,
+)
 
 
 def read(folder, body, dotenv, dialect="compose"):

@@ -8,25 +8,28 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, lint_dialect
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import dialect as lint_dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
+    conversion,
     dialect,
     routes,
-    stack_file,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.tests.unit.plugins import compose_judge as judge
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.oracles import needs_compose
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_safe_stacks import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.tests.unit import compose_judge as judge
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_safe_stacks import (
     CASES,
     describe,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_stack_folders import write
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import needs_client
+from ansible_collections.monsterstack.swarm.tests.unit.oracles import needs_compose
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_stack_folders import write
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import (
+    needs_client,
+)
 
 MAIN = "compose.yml"
 ROUTES = [{"host": "shop.example.com", "service": "web", "port": 80}]
@@ -211,7 +214,7 @@ def test_an_invalid_value_is_rejected_and_not_printed(tmp_path, text):
 
 
 def test_a_template_rejects_the_dialect(tmp_path):
-    write(tmp_path, {stack_file.TEMPLATE: ""})
+    write(tmp_path, {conversion.TEMPLATE: ""})
     (found,) = describe(tmp_path, {"dialect": "compose"}).findings
     assert found.where.endswith(".dialect")
 
@@ -299,7 +302,7 @@ def test_the_advised_monitor_suits_every_service_of_the_line(tmp_path):
 @pytest.mark.parametrize(("edge_only", "errors"), [(False, ["port-taken"]), (True, [])])
 def test_a_port_of_the_edge_is_taken_until_the_route_is_edge_only(edge_only, errors):
     labels = routes.labels_of("shop", [{**ROUTES[0], "edge_only": edge_only}])
-    document = stack_file.completed(FILES["edge-port"][MAIN], {}, {}, {}, {}, labels)
+    document = conversion.completed(FILES["edge-port"][MAIN], {}, {}, {}, {}, labels)
     found = lint.lint(compose.parse(document), "shop", lint.Swarm(stacks=frozenset({"edge"})))
     assert [item.rule for item in found if "edge_only" in item.remedy] == errors
 

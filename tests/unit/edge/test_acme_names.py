@@ -4,7 +4,7 @@ import datetime
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certificates import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.certificates import (
     acme_names,
     issue,
     make_ca,

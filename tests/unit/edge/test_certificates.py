@@ -15,14 +15,14 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certificates import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.certificates import (
     CertificateError,
     Pair,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe import Shot
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.sender import Shot
 from tests.unit.playing import ansible_playbook
 
 NOW = datetime.datetime.now(datetime.UTC)

@@ -10,8 +10,10 @@ from contextlib import suppress
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import first_certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import (
+    certificates,
+    first_certificates,
+)
 
 SHOP, BLOG = "shop.example.com", "blog.example.com"
 REFUSAL = f"{BLOG}: no certificate: NXDOMAIN\n"

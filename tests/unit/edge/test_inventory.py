@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.edge import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.edge import (
     check_edge_nodes,
     check_edge_values,
     check_led,
     check_shared_address,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
 
 M1 = InventoryHost(name="m1", group="managers", address="192.0.2.11")
 W1 = InventoryHost(name="w1", group="workers", address="192.0.2.21", labels={"edge": "true"})

@@ -6,17 +6,20 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import isolation
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.isolation import Current, Move
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, relay, routes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.relay import RELAY, Listener
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deployable,
-    isolation,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import swarmkit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    relay,
+    routes,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.isolation import (
-    Current,
-    Move,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.relay import (
+    RELAY,
+    Listener,
 )
 
 EDGE = relay.Edge("haproxy:3.2", "node.role == manager", 5, 0.5, 65536, True)

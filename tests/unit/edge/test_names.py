@@ -6,12 +6,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.edge_state import EdgeState
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.state import EdgeState
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import staging
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge_names import EdgeNames
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge_secrets import with_host_names
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects, routes
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge.names import EdgeNames
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge.secrets import with_host_names
 
 NOW = datetime.datetime.now(datetime.UTC)
 CA = certificates.make_ca("CA", NOW)

@@ -6,8 +6,8 @@ from functools import partial
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.edge_state import EdgeState
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.state import EdgeState
+from tests.unit.release import test_recordings as recordings
 
 PEERS = "edge_peers_0123456789ab"
 OLD = "edge_certificates_0123456789ab"

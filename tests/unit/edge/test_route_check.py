@@ -8,37 +8,37 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relay, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import (
+    route_status,
+    route_watch,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_site import STACK, Site
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_sockets import (
+    socket_problem,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec import encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.route_targets import (
     Route,
     routes_of,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import route_verdict
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.codec import encode
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.convergence import (
-    Result,
-    Verdict,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
     ReleaseOutcome,
     TaskResults,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.route_result import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results.run_result import Release
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import route_verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.convergence import (
+    Result,
+    Verdict,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_result import (
     Certificate,
     RouteResult,
     State,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.snapshot import Snapshot
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    route_status,
-    route_watch,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.route_site import STACK, Site
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.route_sockets import (
-    socket_problem,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import Release
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_release_outcome import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.snapshot import Snapshot
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import relay, routes
+from ansible_collections.monsterstack.swarm.tests.unit.release.test_outcome import (
     COMPARISON,
     planned,
 )

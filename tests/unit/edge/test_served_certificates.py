@@ -13,8 +13,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import edge, status
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import status
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import (
+    certificates,
+    served_certificates,
+)
 
 DAY = datetime.timedelta(days=1)
 NOW = datetime.datetime.now(datetime.UTC)
@@ -65,7 +68,7 @@ def test_what_a_visitor_is_shown(
     tmp_path: Path, names: list[str], made: datetime.datetime, expected: str | None
 ) -> None:
     with server(tmp_path, names, made) as port:
-        found = edge.shown("127.0.0.1", HOST, port)
+        found = served_certificates.shown("127.0.0.1", HOST, port)
     end = made - certificates.BEHIND + certificates.LIFE
     assert found["not_after"] == f"{end:%Y-%m-%dT%H:%M:%SZ}"
     assert (found["error"] or "").startswith(expected or "")
@@ -75,7 +78,7 @@ def test_what_a_visitor_is_shown(
 def test_nobody_there() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
-    found = edge.shown("127.0.0.1", HOST, port)
+    found = served_certificates.shown("127.0.0.1", HOST, port)
     assert found["not_after"] is None
     assert "refused" in (found["error"] or "")
 
@@ -111,7 +114,7 @@ JUDGED: dict[str, tuple[list[dict[str, Any]], list[tuple[list[str], str]]]] = {
 
 @pytest.mark.parametrize(("shown", "expected"), JUDGED.values(), ids=JUDGED)
 def test_judged(shown: list[dict[str, Any]], expected: list[tuple[list[str], str]]) -> None:
-    found = edge.judge(shown, NOW.timestamp())
+    found = served_certificates.judge(shown, NOW.timestamp())
     assert [(one["nodes"], one["problem"]) for one in found] == expected
     # What an authority said once is no news where all is well.
     assert all(bool(one["refused"]) == bool(one["problem"]) for one in found)
@@ -126,9 +129,9 @@ def test_who_is_asked() -> None:
     service = status.summarise_service({"ID": "x", "Spec": {"Name": "shop_web", "Labels": labels}})
     assert service["hosts"] == [HOST]
     tasks = [
-        {"service": edge.PROXY, "node": "1", "state": "running"},
-        {"service": edge.PROXY, "node": "2", "state": "failed"},
+        {"service": served_certificates.PROXY, "node": "1", "state": "running"},
+        {"service": served_certificates.PROXY, "node": "2", "state": "failed"},
         {"service": "shop_web", "node": "3", "state": "running"},
     ]
     nodes = [{"id": n, "hostname": f"m{n}", "addr": f"192.0.2.{n}"} for n in "123"]
-    assert edge.proxies({"tasks": tasks, "nodes": nodes}) == {"m1": "192.0.2.1"}
+    assert served_certificates.proxies({"tasks": tasks, "nodes": nodes}) == {"m1": "192.0.2.1"}

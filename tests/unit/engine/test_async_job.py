@@ -1,4 +1,4 @@
-"""Results files of background jobs. tests/unit/test_wiring.py collects one that Ansible wrote."""
+"""Results files of background jobs. test_wiring.py collects one that Ansible wrote."""
 
 from __future__ import annotations
 

@@ -7,13 +7,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, host_parsers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     dockerd,
-    host,
-    host_parsers,
     node_certificate,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import is_supported
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.distributions import (
+    is_supported,
+)
 
 # A public certificate made for this test; its issuer is O=issuer, CN=swarm-ca.
 CERTIFICATE = """\

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import inside
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import inside
 
 QUERY = inside.dns_query("redis", 7)
 NAME = b"\x05redis\0"

@@ -26,7 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.action.stack_lock import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_lock
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import RunLocks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.run_locks import RunLocks
 
 ANN = lock.Owner("ann", "desk", 100, "boot1 pid:[1]", "555", 1000.0, "machine1")
 BOB = dataclasses.replace(ANN, user="bob", pid=200)
@@ -411,7 +411,7 @@ def test_a_lock_of_an_older_version_is_replaced_when_its_owner_is_gone(swarm: Sw
 # What the managers of a real swarm said of a lock made by the version before leases (ID, name and
 # owner as they were).
 RECORDED: dict[str, Any] = json.loads(
-    (Path(__file__).parent / "recorded" / "lock_without_lease.json").read_text()
+    (Path(__file__).parents[1] / "recorded" / "lock_without_lease.json").read_text()
 )
 
 

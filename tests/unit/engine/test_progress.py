@@ -13,10 +13,13 @@ import pytest
 from ansible import constants
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress as wire
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe import Sample
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing, progress
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.failures import HIDDEN, Failures
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.heartbeat import Heartbeat
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.sender import Sample
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import printing, progress
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.failures import (
+    HIDDEN,
+    Failures,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.heartbeat import Heartbeat
 
 
 @pytest.fixture(autouse=True)

@@ -11,12 +11,14 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     client,
-    dockerd,
     host,
     host_parsers,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
+    dockerd,
     node_certificate,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import RECORDED, machine
+from ansible_collections.monsterstack.swarm.tests.unit.machines import RECORDED, machine
 
 STATES = {
     "stopped": "stopped",

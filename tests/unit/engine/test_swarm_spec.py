@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, swarm_spec
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Host
 from ansible_collections.monsterstack.swarm.plugins.modules import swarm_ca, swarm_settings
 
 # GET /swarm of Docker 26.1.5 after `docker swarm init`, and after autolock was switched by the tag

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import RunLocks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.run_locks import RunLocks
 
 pytestmark = pytest.mark.skipif(not shutil.which("ps"), reason="needs ps (Debian: procps)")
 

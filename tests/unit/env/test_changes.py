@@ -4,12 +4,12 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_changes import Values
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_files import Stored
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.changes import Values
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 
 SECRET = "the-old-password"
 FILES = {

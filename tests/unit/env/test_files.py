@@ -5,15 +5,15 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    clone_needs,
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import clone_needs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
     env_files,
     plain_stacks,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_files import Stored
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 
 COMPOSE = """
 services:

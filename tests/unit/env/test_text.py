@@ -2,12 +2,12 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.interpolation import (
     read_env_file,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import env_text
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_text import Format
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import env_text
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_text import Format
 
 DOTENV, RAW = Format.DOTENV, Format.RAW
 PEM = 'PEM="one\nA=inside\n"\n'

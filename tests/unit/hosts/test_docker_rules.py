@@ -9,13 +9,15 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import refusals, servers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import docker_rules
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_diagnosis import NET, Cluster
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import doctor
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import docker_rules
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals, servers
+from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import NET, Cluster
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 
-LINES = json.loads((Path(__file__).parent / "recorded/service_forms.json").read_text())["iptables"]
+LINES = json.loads((Path(__file__).parents[1] / "recorded/service_forms.json").read_text())[
+    "iptables"
+]
 WHOLE = "\n".join(LINES)
 
 
@@ -85,7 +87,7 @@ def flushed(*names):
 
 @pytest.mark.parametrize("names", [["w2"], ["m1", "w1"]], ids=["one node", "two nodes"])
 def test_the_doctor_names_the_cause_and_no_symptom(names):
-    (found,) = [one for one in diagnosis.diagnose(flushed(*names)) if one.where != "raft"]
+    (found,) = [one for one in doctor.diagnose(flushed(*names)) if one.where != "raft"]
     assert (found.level, found.where) == ("error", ", ".join(names))
     typed = dict(re.findall(r"-e (\w+)=(\S+)", found.remedy))
     assert typed["node"].split(",") == names

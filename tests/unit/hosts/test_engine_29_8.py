@@ -8,14 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.node_ports import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import docker_rules
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.node_ports import (
     check_node_ports,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import docker_rules
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 
-RECORDED = json.loads((Path(__file__).parent / "recorded/engine_29_8.json").read_text("utf-8"))
+RECORDED = json.loads((Path(__file__).parents[1] / "recorded/engine_29_8.json").read_text("utf-8"))
 HOSTS = [
     InventoryHost(name, "managers" if name == "m1" else "workers", info=info)
     for name, info in RECORDED["host_info"].items()

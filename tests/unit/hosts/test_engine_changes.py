@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.unit.machines import machine
 from tests.unit.playing import PROJECT, ansible_playbook
-from tests.unit.plugins.machines import machine
 from tests.unit.stand_ins import OURS as COLLECTION
 from tests.unit.stand_ins import Stage, role
 

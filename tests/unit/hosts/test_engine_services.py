@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     engine_plan,
     idle,
     metrics_timer,

@@ -4,7 +4,8 @@ import re
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands, unit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import unit
 from tests.unit.playing import PROJECT
 
 

@@ -10,10 +10,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    firewall,
-    host_parsers,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host_parsers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import firewall
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.ports import DATA_PORT
 
 RULES: dict[str, tuple[dict[str, Any], list[str], list[str]]] = {

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.firewall import REMOVAL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts.firewall import REMOVAL
 from ansible_collections.monsterstack.swarm.plugins.modules import host_firewall
 
 

@@ -11,8 +11,8 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.filter.engine_plan import engine_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import idle
-from tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import idle
+from tests.unit.machines import machine
 
 FILE = Path(__file__).resolve().parents[3] / "roles/docker_engine/files/idle_timeout.py"
 

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import workarounds
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import workarounds
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import sha256
 
 TABLE = """IP Virtual Server version 1.2.1 (size=4096)
@@ -24,7 +24,7 @@ BOTH, HELD = {"old": 1, "new": 1}, {"old": 0, "new": 1}
 
 @pytest.fixture
 def program(monkeypatch):
-    monkeypatch.syspath_prepend(Path(__file__).resolve().parents[2] / "roles/docker_engine/files")
+    monkeypatch.syspath_prepend(Path(__file__).resolve().parents[3] / "roles/docker_engine/files")
     return importlib.import_module("missed_stops")
 
 

@@ -11,13 +11,13 @@ from socketserver import BaseRequestHandler, TCPServer
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     metrics_timer,
     node_metrics,
     workarounds,
 )
-from tests.unit.plugins.machines import machine
+from tests.unit.machines import machine
 from tests.unit.stand_ins import Stage, role
 
 FILES = metrics_timer.plan({"metrics_timer": False, "files": {}}).files

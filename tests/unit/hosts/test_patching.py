@@ -8,11 +8,14 @@ from dataclasses import asdict
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import auto_updates, patches
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import updates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
+    auto_updates,
+    patches,
+    updates,
+)
 from tests.machines.packages import ENGINE, HELD, ORDINARY, repository_script
-from tests.unit.plugins import status_sample
-from tests.unit.plugins.machines import machine
+from tests.unit import status_sample
+from tests.unit.machines import machine
 from tests.unit.stand_ins import OURS, Stage, role
 
 NIGHTLY = {"modes": ["nightly"], "installed": True, "scheduled": True}

@@ -4,28 +4,31 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import check_hosts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    host,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     packages,
     peer_rules,
     sysctl,
     system,
     versions,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.settings import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts.settings import (
     engine_refusals,
     engine_settings,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, networks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import networks
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
     InventoryHost,
     swarm_mtu,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.distributions import distribution
-from tests.unit.plugins.machines import machine
-from tests.unit.plugins.test_preflight import info
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import servers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import check_hosts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.distributions import (
+    distribution,
+)
+from tests.unit.machines import machine
+from tests.unit.preflight.test_checks import info
 
 DOCKER = ["docker-ce", "docker-ce-cli", "containerd.io", "docker-buildx-plugin"]
 DEBIAN = ["docker.io", "docker-cli", "docker-buildx"]

@@ -6,12 +6,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.settings import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts.settings import (
     engine_refusals,
     engine_settings,
 )
-
-from .machines import machine
+from tests.unit.machines import machine
 
 DEFAULTS = {
     "no-new-privileges": True,

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.bake import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.bake import (
     DAY,
     PREFIX,
     remove_left,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.build_cache import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.build_cache import (
     Record,
     excess,
 )

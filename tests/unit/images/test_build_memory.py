@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.build_memory import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.build_memory import (
     LEAST,
     Guard,
     limit_of,

@@ -4,12 +4,12 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import builds
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import images
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.source_label import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.source_label import (
     LABEL,
     repository_url,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import builds
 from tests.unit.fake_builder import received
 
 PAGE = "https://github.com/Acme/shop"

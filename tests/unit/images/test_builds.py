@@ -16,13 +16,13 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import sources_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import definition_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import images
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import definition_of
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from tests.unit.fake_builder import received
 
 DIGEST = "sha256:" + "ab" * 32

@@ -7,30 +7,25 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts import volume_key
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import data_images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
     comparison,
     database_images,
-    lint,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint_facts import Image
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, dialect
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dialect_mounts import (
-    volume_key,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    data_images,
-    history,
-    records,
-    rollback,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.facts import Image
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history, rollback
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     stack_inputs,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import Cluster
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import Cluster
 
 DB1, DB2 = (f"db:8@sha256:{digit * 64}" for digit in "12")
 DATA = {"type": "volume", "source": "data", "target": "/data"}

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.dockerfile import read
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.dockerfile import read
 
 BASES: dict[str, tuple[str, dict[str, str], list[str]]] = {
     "plain": ("FROM python:3.13", {}, ["python:3.13"]),

@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     stack_inputs,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
 )
 
 FILE = Path(__file__).resolve().parents[3] / "stacks/monsterstack/definition.yml"

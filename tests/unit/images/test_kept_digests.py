@@ -7,23 +7,25 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import newer_images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec import encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import BASES
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import images
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.codec import encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     stack_inputs,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import newer_images
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import auto_tag
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.earlier_builds import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images import auto_tag
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.earlier_builds import (
     LOOKED_UP,
     EarlierBuilds,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.resolved_stack import ResolvedStack
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.resolved_stack import (
+    ResolvedStack,
+)
 
 OLD, NEW, OWN = (f"sha256:{digit * 64}" for digit in "123")
 RUN = {"image_prefix": "reg.test", "services": [], "force": False, "managed_registry": True}

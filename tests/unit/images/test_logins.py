@@ -6,9 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.logins import (
-    at_registries,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.logins import at_registries
 
 REGISTRY = "registry.swarm.internal:5443"
 DIGEST = "@sha256:" + "ab" * 32

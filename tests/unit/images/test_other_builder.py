@@ -6,9 +6,13 @@ import tarfile
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import image_archive
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.supply_order import Order
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.other_builder import Handover
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
+    archive as image_archive,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import Order
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.other_builder import (
+    Handover,
+)
 
 
 def save(path, *images):

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.dockerignore import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.dockerignore import (
     ignore_patterns,
     is_ignored,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.images import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.resolution import (
     identified_builds,
     image_references,
     kept_images,

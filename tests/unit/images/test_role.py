@@ -12,7 +12,7 @@ from urllib.parse import unquote
 
 import pytest
 
-from tests.unit.plugins.test_other_builder import save
+from tests.unit.images.test_other_builder import save
 from tests.unit.stand_ins import OURS, Stage, role
 
 CLIENT = """#!/bin/sh

@@ -10,17 +10,17 @@ import tracemalloc
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     context_copy,
     context_store,
     supply,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.build_sources import Memory
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.image_request import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.build_sources import Memory
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.request import (
     ImageInputs,
     ImageRequest,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.supply_calls import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.supply_calls import (
     SupplyError,
     exchange,
 )

@@ -15,13 +15,16 @@ from typing import Any
 import docker
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    host,
-    image_lookup,
-    image_removal,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pipelines, records
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
+    lookup as image_lookup,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
+    removal as image_removal,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import pipelines
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     _standby_images,
     registry_login_info,

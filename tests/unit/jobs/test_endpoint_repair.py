@@ -6,16 +6,18 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import (
     endpoint_calls,
     endpoint_node,
     endpoint_repair,
+    endpoint_report,
     endpoint_state,
-    postgres_quorum,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import repairs
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import (
+    quorum as postgres_quorum,
+)
 
 NODES = ("n1", "n2", "n3")
 EARLIER = "2020-01-01T00:00:00Z"
@@ -278,8 +280,10 @@ def test_the_status_shows_repairs_and_postponed_ones(swarm):
     swarm.check(times=6)
     record = endpoint_state.read_record(swarm).to_json()
     status = {"endpoints": record, "tasks": [{"id": "n3", "state": "running"}]}
-    assert [(one["repair"], one["level"]) for one in repairs.events(status)] == [("n2", "bad")]
-    assert [one.where for one in repairs.postponed(status)] == ["service web"]
+    assert [(one["repair"], one["level"]) for one in endpoint_report.events(status)] == [
+        ("n2", "bad")
+    ]
+    assert [one.where for one in endpoint_report.postponed(status)] == ["service web"]
 
 
 MEMBERS = {

@@ -11,25 +11,26 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    drain,
-    job_runner,
-    job_runs,
-    job_state,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.schedule import (
-    LABEL,
-    Schedule,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import (
+    report as scheduled_jobs,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, records
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import runner as job_runner
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import runs as job_runs
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import state as job_state
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import drain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
     current_record,
     read_records,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import scheduled_jobs
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.schedule import (
+    LABEL,
+    Schedule,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import _scheduled_jobs
 from tests.unit.playing import PROJECT
 
@@ -288,8 +289,28 @@ def test_the_role_installs_all_that_the_program_imports(tmp_path):
     for name in variables["__scheduled_jobs_sources"]:
         (tmp_path / "swarm_jobs" / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(PROJECT / "plugins/module_utils" / name, tmp_path / "swarm_jobs" / name)
-    command = [sys.executable, "-ESc", "import swarm_jobs.cluster.job_runner"]
+    command = [sys.executable, "-ESc", "import swarm_jobs.jobs.runner"]
     subprocess.run(command, cwd=tmp_path, check=True)
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "program"),
+    [
+        ("job_runner", "runner"),
+        ("endpoint_repair", "endpoint_repair"),
+        ("endpoint_node", "endpoint_node"),
+    ],
+)
+def test_a_released_entry_point_starts_its_program(tmp_path, entry_point, program):
+    role, package = PROJECT / "roles/scheduled_jobs", tmp_path / "swarm_jobs"
+    variables = yaml.safe_load((role / "vars/main.yml").read_text())
+    assert f"cluster/{entry_point}.py" in variables["__scheduled_jobs_entry_points"]
+    assert f"jobs/{program}.py" in variables["__scheduled_jobs_sources"]
+    shutil.copytree(role / "files/cluster", package / "cluster")
+    (package / "jobs").mkdir()
+    (package / f"jobs/{program}.py").write_text("import sys; print(__name__, *sys.argv[1:])")
+    command = [sys.executable, "-ESm", f"swarm_jobs.cluster.{entry_point}", "order"]
+    assert subprocess.check_output(command, cwd=tmp_path, text=True) == "__main__ order\n"
 
 
 @pytest.mark.parametrize(

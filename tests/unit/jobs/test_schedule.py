@@ -8,16 +8,18 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison, refusals
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.next_run import next_run
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import schedules
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
     ComposeError,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.schedule import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.schedule import (
     LABEL,
     Schedule,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, schedules
 from tests.unit.playing import ansible_playbook, needs_client
 
 pytestmark = pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd")

@@ -6,18 +6,16 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint, swarmkit
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import swarmkit
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.definition_keys import (
     check_definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    routes,
-    stack_file,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import jobs, sequence
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion, routes
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/common-applications.md").read_text("utf-8")
+PAGE = (Path(__file__).resolve().parents[3] / "docs/common-applications.md").read_text("utf-8")
 BLOCKS = {
     title: dict(re.findall(r"```yaml\n# (?:added to )?(\S+)\n(.*?)```", text, re.S))
     for title, text in re.findall(r"^## (.*?)\n(.*?)(?=^## |\Z)", PAGE, re.S | re.M)
@@ -42,15 +40,15 @@ def test_every_example_is_tested():
 @pytest.mark.parametrize(("title", "order"), SECTIONS.items())
 def test_an_example(title, order):
     files = {one: BLOCKS[one]["docker-compose.yml"] for one in (BASE, title)}
-    stack = stack_file.read(files, {"DB_PASSWORD": "new", "OLD_DB_PASSWORD": "old"}, str)
+    stack = conversion.read(files, {"DB_PASSWORD": "new", "OLD_DB_PASSWORD": "old"}, str)
     assert stack.findings + stack.remarks == []
     defined = yaml.safe_load({**BLOCKS[BASE], **BLOCKS[title]}["definition.yml"])
     assert check_definition("definition.yml", defined) == []
     labels = routes.labels_of("shop", defined["stack_definition"]["routes"])
     assert labels.keys() <= stack.document["services"].keys()
 
-    document = stack_file.completed(stack.document, {}, {}, {}, {}, labels)
-    assert list(stack_file.mistakes(document, "file")) == []
+    document = conversion.completed(stack.document, {}, {}, {}, {}, labels)
+    assert list(conversion.mistakes(document, "file")) == []
     swarm = lint.Swarm(free=NODES, stacks=frozenset({"shop", "edge"}))
     found = lint.planned_findings("shop", document, swarm, {}, ())
     found += swarmkit.check("shop", document, NODES)

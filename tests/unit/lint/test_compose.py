@@ -7,13 +7,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint import (
-    Swarm,
-    lint,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint_facts import Image
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.facts import Image
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.runner import Swarm, lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 
 GOOD: dict[str, Any] = {
     "image": "shop/web:1",

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import labels
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import labels
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, routes
 
 EDGE_FILE = Path(__file__).resolve().parents[3] / "stacks/edge/docker-stack.yml"
 BOTH = ("edge", "monitoring")

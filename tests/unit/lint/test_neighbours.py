@@ -2,8 +2,8 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import neighbours
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relay
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import neighbours
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import relay
 
 NAMES = ("edge", "monitoring", "app_default", "prod_default", "dev_default", "app_inner")
 NETWORKS = [{"Id": f"id-{n}", "Name": n, "Internal": n.endswith("inner")} for n in NAMES]

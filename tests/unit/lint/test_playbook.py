@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import rendering
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts
 from tests.unit.stand_ins import OURS, Answers, Stage
 
 # Addresses of a range for documentation: whoever asks these hosts learns that there are none.

@@ -8,16 +8,6 @@ from typing import Any, ClassVar
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import cluster_lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint import (
-    Swarm,
-    judge,
-    lint,
-    outcome,
-    planned,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.lint_facts import Image
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import image_lookup
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
     Engine,
     EngineError,
@@ -25,17 +15,29 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.stack_client import (
     CLIENT_WARNING,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
+    lookup as image_lookup,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.facts import Image
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.runner import (
+    Swarm,
+    judge,
+    lint,
+    outcome,
+    planned,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import (
     Finding,
     Level,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import (
     RULES,
     excused,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 from tests.unit.playing import PROJECT
 
 GIB = 2**30

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.swarmkit import check
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.swarmkit import check
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
     node_from_api,
 )

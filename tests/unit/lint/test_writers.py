@@ -2,10 +2,10 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.writers import LABEL
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.writers import LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 
 SWARM = lint.Swarm(free=[Node(name, "worker", 2, 2**30) for name in ("w1", "w2")])
 UPDATE = {"update_config": {"order": "start-first"}}

@@ -3,13 +3,10 @@
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgres import VOLUME
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    bundled,
-    mounts,
-    subnets,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.postgres_proxy import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import bundled, subnets
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres.creation import VOLUME
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.postgres_proxy import (
     ETCD,
     MEMBER,
 )

@@ -2,13 +2,13 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import (
-    _check_swarm_address,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
     check_addresses,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import addresses, hosts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import (
+    _check_swarm_address,
+)
 
 TUNNEL = {"ansible_host": "127.0.0.1", "ansible_port": 2222}
 ROUTER = {"ansible_host": "192.0.2.1", "ansible_port": 2222}

@@ -12,7 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stopped i
     started,
     stopped,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 
 
 def spec(mode: dict[str, Any], **placement: Any) -> dict[str, Any]:

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import cluster_lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import subnets
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.subnets import (
     LARGE,

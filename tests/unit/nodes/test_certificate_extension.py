@@ -9,18 +9,18 @@ from pathlib import Path
 import pytest
 from cryptography import x509
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.expired_nodes import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import (
+    certificate_extension as extension,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.expired import (
     Extension,
     expiry_error,
     plan_extension,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.quorum_recovery import (
     plan_recovery,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    certificate_extension as extension,
 )
 
 PLAIN, LOCKED = "plain-26.1", "locked-29.8"
@@ -30,7 +30,7 @@ WRONG_KEYS = ["no key", "SWMKEY-1-" + "A" * 43]
 
 def unpack(name, folder):
     """Return the node's certificate."""
-    with tarfile.open(Path(__file__).with_name("swarm_states") / f"{name}.tar.gz") as tar:
+    with tarfile.open((Path(__file__).parents[1] / "swarm_states") / f"{name}.tar.gz") as tar:
         tar.extractall(folder, filter="data")
     return (folder / extension.CERTIFICATE).read_text()
 

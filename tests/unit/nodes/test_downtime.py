@@ -8,12 +8,14 @@ from dataclasses import asdict
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.single_points import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.single_points import (
     Interruption,
     find,
     stopped_by,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import Invocation
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
+    Invocation,
+)
 from tests.unit.stand_ins import PROJECT
 
 NODES = [

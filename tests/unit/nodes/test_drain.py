@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import drain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import Snapshot
 
 MIB = 2**20
 
@@ -119,7 +119,7 @@ def test_moves(one: dict[str, Any], its_tasks: list[Any], how: str | None) -> No
 
 def test_which_tasks_are_forgotten() -> None:
     """The manager is not in the network of Redis, so its silence about that one says nothing."""
-    seen = json.loads((Path(__file__).parent / "recorded" / "networks.json").read_text())
+    seen = json.loads((Path(__file__).parents[1] / "recorded" / "networks.json").read_text())
     assert drain.forgotten(seen["tasks"], seen["whole"]) == set()
     assert drain.forgotten(seen["tasks"], seen["forgotten"]) == {
         "qf0l9iay5aasemj2x6wwrnfzt",

@@ -11,7 +11,8 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, services
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import services
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     job_absent,
     node_drain,

@@ -2,19 +2,19 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import (
-    _check_swarm_address,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import (
-    Wishes,
-    inventory_hosts,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
     inventory_host,
     node_addresses,
 )
-from tests.unit.plugins.test_cluster import M1, M2, M3, W1, host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import (
+    Wishes,
+    inventory_hosts,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import (
+    _check_swarm_address,
+)
+from tests.unit.nodes.test_plan import M1, M2, M3, W1, host
 
 OLD, NEW = "192.0.2.1", "192.0.2.9"
 

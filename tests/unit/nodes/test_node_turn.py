@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import refusals
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
 from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import OURS, Answers, Played, Stage
 

@@ -10,18 +10,20 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import check_pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.pins import doubled_pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.capacity import check_pins
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import nodes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import (
     Host,
     Plan,
     Wishes,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import nodes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import stack_files
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.pins import doubled_pins
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
+    selection as stack_files,
+)
 
 ON_REDIS = "node.labels.monsterstack.redis == true"
 DATA = {"Type": "volume", "Source": "monsterstack_redis_data", "Target": "/data"}

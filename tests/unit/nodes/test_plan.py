@@ -7,16 +7,16 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import (
-    Host,
-    Wishes,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import (
     swarm_address,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import (
+    Host,
+    Wishes,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 
 
 def node(

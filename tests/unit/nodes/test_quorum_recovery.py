@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Host
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.quorum_recovery import (
     plan_recovery,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 
 LEADERLESS = "rpc error: code = Unknown desc = The swarm does not have a leader."
 

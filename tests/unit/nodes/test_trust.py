@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import trust
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import trust
 
 
 def node(name: str, root: str | None = "old", state: str = "ready") -> dict[str, Any]:

@@ -8,15 +8,15 @@ from xml.etree import ElementTree
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import outage, smoke
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import outage, smoke
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.tags import selects
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cluster import node
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.tags import selects
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
+from ansible_collections.monsterstack.swarm.tests.unit.nodes.test_plan import node
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.collection.test_wiring import play
 from tests.unit.playing import CONCISE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
-from tests.unit.test_wiring import play
 
 MODULE = """
 from ansible.module_utils.basic import AnsibleModule

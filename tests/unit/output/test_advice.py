@@ -10,8 +10,8 @@ from ansible import constants, context
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.advice import as_typed
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.advice import as_typed
 
 START = "Start it first: ansible-playbook playbooks/start.yml"
 SHOP = ("stack=shop", "tag=2")

@@ -11,8 +11,10 @@ import subprocess
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phases import Phases
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands import Invocation
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.phases import Phases
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
+    Invocation,
+)
 from tests.unit.playing import CONCISE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-PROJECT = Path(__file__).resolve().parents[2]
+PROJECT = Path(__file__).resolve().parents[3]
 REFUSALS = {"one_line": ["it is wrong: 'so'"], "two_lines": ["a first thing", "a second thing"]}
 # A module without an action of its own, one that waits on the manager, and the locks.
 FAILING: dict[str, dict[str, Any]] = {

@@ -5,24 +5,24 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (
     audit,
-    diagnosis,
+    doctor,
     stats,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis_case import Case
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import reports
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.doctor_case import Case
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import reports
 from monsterstack.collection import all_variables
-from tests.unit import test_cli
+from tests.unit.cli import test_main
+from tests.unit.cli.test_main import invoke
+from tests.unit.dialect.test_compose_render import HOSTS
 from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import Stage
-from tests.unit.test_cli import invoke
-from tests.unit.test_compose_render import HOSTS
 
-project = test_cli.project  # the fixture applies to each test
+project = test_main.project  # the fixture applies to each test
 
 OURS = [
-    ("report", json.dumps(diagnosis.report(Case([], {}, {}, 0), []), indent=1)),
+    ("report", json.dumps(doctor.report(Case([], {}, {}, 0), []), indent=1)),
     ("report", json.dumps(stats.report({"m1": []}), indent=2)),
     ("table", audit.markdown([])),
     ("page", (PROJECT / "playbooks/templates/status.html.j2").read_text().partition("\n")[2]),

@@ -17,7 +17,7 @@ import yaml
 
 from tests.unit.playing import ansible_playbook
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 REMEDIES: dict[str, dict[str, Any]] = yaml.safe_load((ROOT / "tests/unit/remedies.yml").read_text())
 # Keys of tasks, and of findings built in YAML, whose texts people read.
 SPOKEN = ("fail_msg", "lines", "msg", "problem", "remedy")

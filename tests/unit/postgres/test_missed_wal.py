@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-SCRIPT = Path(__file__).resolve().parents[2] / "stacks/postgres/image/fetch-missed-wal"
+SCRIPT = Path(__file__).resolve().parents[3] / "stacks/postgres/image/fetch-missed-wal"
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import postgres
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import report as postgres
 
 
 @pytest.mark.parametrize(

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison
-from tests.unit.plugins import test_waiting_updates as releases
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
+from tests.unit.release import test_waiting_updates as releases
 
 pytestmark = releases.pytestmark
 S3 = "s3://s3.example.org/backups"

@@ -8,8 +8,10 @@ from functools import partial
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import postgres as checks
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgres import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import checks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import report as watch
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres.creation import (
     CATCH_UP,
     CREATE_ETCD,
     CREATE_POSTGRES,
@@ -21,13 +23,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.postgre
     plan_seed,
     read_disk,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import databases, objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import postgres as watch
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import databases, objects
 from tests.unit.playing import ansible_playbook
+from tests.unit.release import test_recordings as recordings
+from tests.unit.release.test_recordings import AS_SITE, PLAIN, release
 from tests.unit.stand_ins import PROJECT
-from tests.unit.test_release_recordings import AS_SITE, PLAIN, release
 
 EMPTY, ALONE, OF_THREE = Disk(), Disk(True, True, 1), Disk(True, True, 3)
 CONTINUE = [CATCH_UP, CREATE_ETCD]

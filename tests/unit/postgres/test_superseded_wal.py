@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-SCRIPT = Path(__file__).resolve().parents[2] / "stacks/postgres/image/accept-superseded-wal"
+SCRIPT = Path(__file__).resolve().parents[3] / "stacks/postgres/image/accept-superseded-wal"
 SEGMENT = "000000090000000000000021"
 
 

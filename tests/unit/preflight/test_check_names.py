@@ -6,8 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import check_words
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
     CHECKS,
     check_skipped,
@@ -19,15 +18,24 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     error,
     warning,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES, excused
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.skip_checks import skip_checks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import vocabulary
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import (
+    RULES,
+    excused,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words import check_words
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.skip_checks import (
+    skip_checks,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
+    vocabulary,
+)
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
 PREFLIGHT = ("command_line", "_survey_steps", "preflight", "cluster_plan", "credentials_plan")
 # The errors of these modules can be skipped, so a default name would be the wrong one.
-SELF_NAMING = ("hosts", "node_ports", "servers", "proxies", "capacity")
+SELF_NAMING = ("preflight/hosts", "preflight/node_ports", "preflight/servers")
+SELF_NAMING += ("registry/proxies", "lint/capacity")
 
 
 def parsed(path):
@@ -55,7 +63,7 @@ def test_the_table_has_the_names_that_the_code_uses():
     used, literal = set(), set()
     for path in PLUGINS.rglob("*.py"):
         source = path.read_text("utf-8")
-        if path.name != "check_names.py" and ("check_names" in source or "checks" in path.parts):
+        if path.name != "check_names.py" and ("check_names" in source or "named(" in source):
             tree = ast.parse(source)
             literal |= texts(tree)
             for call in [*calls(tree, "named"), *calls(tree, "rejections")]:
@@ -80,7 +88,7 @@ def test_preflight_rejects_only_with_a_name(action):
 
 @pytest.mark.parametrize("module", SELF_NAMING)
 def test_every_error_about_a_host_has_its_own_name(module):
-    tree = parsed(f"module_utils/checks/{module}.py")
+    tree = parsed(f"module_utils/{module}.py")
     naming = calls(tree, "named")
     covered = {id(node) for call in naming for node in ast.walk(call)}
     wrapped = {ast.unparse(node) for call in naming for node in ast.walk(call)}
@@ -97,7 +105,7 @@ def test_every_error_about_a_host_has_its_own_name(module):
 
 
 def test_every_check_of_the_doctor_has_a_name():
-    tree = parsed("module_utils/watch/diagnosis.py")
+    tree = parsed("module_utils/diagnostics/doctor.py")
     (diagnose,) = (node for node in tree.body if getattr(node, "name", "") == "diagnose")
     parts = [node.value.func for node in ast.walk(diagnose) if isinstance(node, ast.Starred)]
     assert {ast.unparse(one) for one in parts} == {"named", "check_hosts", "_check_network"}

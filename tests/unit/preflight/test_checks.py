@@ -10,15 +10,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.capacity import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.capacity import (
     check_capacity,
     room_lines,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import (
-    check_hosts,
-    check_pool,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
     check_addresses,
     check_firewall,
     check_group_names,
@@ -30,23 +27,27 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventor
     check_service_names,
     check_tags,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import placement
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import (
+    check_hosts,
+    check_pool,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.variables import (
     check_overrides,
     check_texts,
     check_typed,
     check_values,
     check_variables,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words import (
     Word,
     check_words,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, placement
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import RECORDED, machine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.tests.unit.machines import RECORDED, machine
 
 G = 2**30
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import command_line
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import command_line
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words import (
     Word,
     check_words,
 )

@@ -6,17 +6,17 @@ import datetime
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import conditions
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
-    check_evaluated,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
-    check_host_variables,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.certificates import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.certificates import (
     LIFE,
     issue,
     make_ca,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
+    check_host_variables,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import conditions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.definition_keys import (
+    check_evaluated,
 )
 
 NOW = datetime.datetime.now(datetime.UTC)

@@ -6,8 +6,11 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import pins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
+    folders,
+    run_context,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.context import (
     Hosts,
     cluster_context,
     endpoint,
@@ -15,10 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context
     to_wake,
     work_groups,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.run import (
-    folders,
-    run_context,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import pins
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import needs_login
 
 GROUPS = {"managers": ["m1"], "workers": ["w1"], "all": ["m1", "w1", "nas"]}

@@ -4,12 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import servers, swarmkit
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.hosts import check_hosts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, versions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import doctor
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import versions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import swarmkit
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import servers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import check_hosts
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import (
     ACTIVE,
     ENGINE,
     OTHER_STACK,
@@ -117,7 +119,7 @@ def test_a_newer_engine_with_nftables_may_need_other_modules(version, level):
 
 @FAULTS
 def test_lost_endpoints_are_errors_within_the_tested_major_version(version, level):
-    case = diagnosis.Case([seen("m1", engine={**ENGINE, "version": version})], {}, {}, 0)
+    case = doctor.Case([seen("m1", engine={**ENGINE, "version": version})], {}, {}, 0)
     assert case.error_unless_untested("service web", "it is lost", "").level == level
 
 
@@ -131,6 +133,6 @@ def test_lists_of_names_in_the_engine(version, level):
 @FAULTS
 def test_names_of_chains(version, level):
     one = seen("m1", swarm=ACTIVE, engine={**ENGINE, "version": version}, docker_rules_lost=True)
-    explained = diagnosis.Explained()
-    (found,) = diagnosis.check_rules(diagnosis.Case([one], {}, {}, 0), explained)
+    explained = doctor.Explained()
+    (found,) = doctor.check_rules(doctor.Case([one], {}, {}, 0), explained)
     assert (found.level, bool(explained.without_rules)) == (level, level == "error")

@@ -8,8 +8,8 @@ from typing import Any, ClassVar
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.action.host_info import facts_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import engine_facts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import engine_facts
 from ansible_collections.monsterstack.swarm.plugins.modules.host_info import PRIVATE, exposed
 
 MODES = {"of earlier versions": (0o644, True), "a group's": (0o640, True), "ours": (0o600, False)}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.command_line import (
     check_synonyms,
 )
 

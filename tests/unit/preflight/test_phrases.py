@@ -9,11 +9,11 @@ from ansible import context
 from ansible.parsing.splitter import parse_kv
 from ansible.template import is_trusted_as_template, trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.command_line import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.command_line import (
     check_dropped,
     check_phrases,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.phrases import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.phrases import (
     dropped,
     whole_phrases,
 )

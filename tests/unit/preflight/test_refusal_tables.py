@@ -10,14 +10,15 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import conditions, inventory
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import inventory
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import conditions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.refusals import (
     Asked,
     Stack,
     refusals,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
 from tests.unit.playing import PROJECT

@@ -13,28 +13,32 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.monsterstack.swarm.plugins.action import preflight
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.conditions import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.conditions import (
     check_route_names,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.definition_keys import (
     check_definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.refusals import (
     Asked,
     Stack,
     refusals,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import certificates
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import inputs
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_schema import mistakes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import inputs
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.plain_stacks import files_of
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import describe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.schema import mistakes
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.stack_inputs import (
+    describe,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.plain_stacks import (
+    files_of,
+)
 from tests.unit.playing import PROJECT, ansible_playbook
+from tests.unit.preflight.test_refusals import refused_first, run
 from tests.unit.reading import definition_file, errors_of
-from tests.unit.test_refusals import refused_first, run
 
 
 def second_stack(tmp_path: Path, more: str = "") -> list[str]:

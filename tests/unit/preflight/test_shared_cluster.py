@@ -6,27 +6,27 @@ from functools import partial
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.nodes import (
-    Wanted,
-    check_nodes,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.projects import (
-    Ownership,
-    Request,
-    check_owners,
-    new_records,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.edge_state import EdgeState
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan import make_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.plan_types import Wishes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.state import EdgeState
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.owners import (
     CLUSTER,
     read_owners,
     store_owners,
 )
-from tests.unit import test_release_recordings as recordings
-from tests.unit.plugins.test_cluster import M1, M2, M3, W1, host
-from tests.unit.plugins.test_preflight import seen, stack
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Wishes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.nodes import (
+    Wanted,
+    check_nodes,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.projects import (
+    Ownership,
+    Request,
+    check_owners,
+    new_records,
+)
+from tests.unit.nodes.test_plan import M1, M2, M3, W1, host
+from tests.unit.preflight.test_checks import seen, stack
+from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import OURS, Stage
 
 RUNNING = ["registry", "edge", "shop", "blog"]

@@ -14,14 +14,14 @@ from urllib.parse import parse_qsl, urlsplit
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.action.host_info import facts_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import stack_requests
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import envelope, lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
-from tests.unit.plugins import test_standing
-from tests.unit.plugins.test_host_info import INFO
-from tests.unit.plugins.test_release import record, service
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import stack_requests
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
+from tests.unit.preflight.test_host_info import INFO
+from tests.unit.records import test_standing
+from tests.unit.records.test_history import record, service
 from tests.unit.stand_ins import OURS, Stage
 
 PASSWORD = "correct-horse-battery"

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stacks import (
     Listed,
     check_asked,
     check_pins,
@@ -14,10 +14,15 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks i
     check_together,
     read_stacks,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import labels_of
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import of_all_stacks
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    conversion,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import labels_of
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
+    of_all_stacks,
+)
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import (
     seen,
     service,
     stack,
@@ -145,7 +150,7 @@ def routed(stack_name: str, *names: str, host: str = "") -> Any:
     routes = [{"service": n, "host": host, "path": f"/{n}", "port": 80} for n in names]
     document = {"services": {name: {"image": "x:1"} for name in names}}
     return compose.parse(
-        stack_file.completed(document, {}, {}, {}, {}, labels_of(stack_name, routes))
+        conversion.completed(document, {}, {}, {}, {}, labels_of(stack_name, routes))
     )
 
 

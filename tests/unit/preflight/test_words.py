@@ -8,23 +8,25 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import command_line
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.refusals import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import command_line
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.refusals import (
     RULES,
     Asked,
     Stack,
     refusals,
     typed_replicas,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import check_typed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.words import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.variables import (
+    check_typed,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words import (
     KINDS,
     check_words,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.vocabulary import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
     known_variables,
     role_variables,
     vocabulary,

@@ -22,14 +22,14 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.daemon import detach
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import begun
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.files import (
     ProbeFolder,
     alive,
 )
 from ansible_collections.monsterstack.swarm.plugins.modules.availability_probe import read
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe_relay import Relay
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe.relay import Relay
 
-PROJECT = Path(__file__).resolve().parents[2]
+PROJECT = Path(__file__).resolve().parents[3]
 
 CHECK = {"path": "/", "contains": "hello"}
 LEASE = 30  # seconds: what was seen is fetched every 2.5 s; a busy machine takes its time

@@ -5,14 +5,15 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import filtered, probe
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.filtered import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import filtered
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.filtered import (
     DROPPED,
     OPEN,
     OWN,
     REFUSED,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
 
 # The nodes a and b are A and B inside. Each row: both scans; what is filtered, what is unchecked.
 CASES = {

@@ -15,13 +15,13 @@ from typing import Any, ClassVar
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import begun
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import (
-    probe,
-    probe_chart,
-    probe_samples,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import chart as probe_chart
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
+    samples as probe_samples,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe import Sample, Shot
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_files import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.files import (
     KEPT_RUNS,
     LATEST,
     ProbeError,
@@ -30,7 +30,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.probe_fil
     identity,
     new_run,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.sender import Sample, Shot
 
 
 def samples(*rows: tuple[float, str, str]) -> list[Sample]:

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.secure import Ways
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.smoke import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.smoke import (
     PNG_END,
     PNG_SIGNATURE,
     Answer,

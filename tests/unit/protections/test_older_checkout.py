@@ -12,20 +12,23 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.protections import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import firewall
+from ansible_collections.monsterstack.swarm.plugins.module_utils.protections import node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.protections.settings import (
     PROTECTIONS,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.stack_protections import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.protections.stacks import (
     read_protections,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import protections as node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat, git
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.projects import Projects
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.protections import Protections
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.variables import Variables
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.projects import Projects
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.protections import (
+    Protections,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import git
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.variables import Variables
+from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import PROJECT
 
 SINCE = time.time() - 1000  # when the cluster got its protections
@@ -267,7 +270,7 @@ def test_an_older_checkout_can_state_its_wish_or_leave_the_role_out(checkout, mo
 
 def test_a_node_reports_its_protections_without_secrets(tmp_path, monkeypatch):
     config, rules = tmp_path / "config.json", tmp_path / "rules"
-    monkeypatch.setattr(node.backups, "CONFIG", config)
+    monkeypatch.setattr(node.node_program, "CONFIG", config)
     monkeypatch.setattr(node, "FIREWALL_RULES", rules)
     config.write_text(json.dumps({"repository": "rest:https://a:hunter2@b/", "include": ["/a"]}))
     (tmp_path / "stacks").mkdir()

@@ -11,24 +11,21 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    deployable,
-    time_limits,
-    timing,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history as release
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import (
-    entries_of,
-    lines,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history as release
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
     RELEASE_LABEL,
     Record,
     current_record,
     read_records,
     retired,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deployable
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import (
+    entries_of,
+    lines,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import time_limits, timing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 
 A, B = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 
@@ -679,7 +676,7 @@ def test_a_canary_of_what_runs_on_every_node() -> None:
     assert "replicas" not in again["services"]["web"]["deploy"], "Docker's client refuses that"
 
 
-RECORDED = json.loads((Path(__file__).parent / "recorded" / "releases.json").read_text())
+RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "releases.json").read_text())
 
 
 def recorded(stack: str) -> tuple[list[Record], dict[str, dict[str, Any]]]:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, rollback
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history, rollback
 
 FIRST = {"tag": "1.0", "level": "info", "replicas": 2, "secret": "a"}
 V2, SETTING, SCALE, ROTATE = {"tag": "2.0"}, {"level": "debug"}, {"replicas": 5}, {"secret": "b"}

@@ -11,10 +11,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, services
-from tests.unit.plugins.test_release import record, service
-from tests.unit.plugins.test_verdict import node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import services
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from tests.unit.records.test_history import record, service
+from tests.unit.rollout.test_verdict import node
 
 TEXT = "services: {web: {image: 'web:1'}}\n"
 

@@ -15,20 +15,21 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, logins
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import entries_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import logins
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
     current_record,
     read_records,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes import entries_of
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, objects
 
 STACK = "monsterstack"
 
 
 @pytest.fixture(scope="module")
 def old() -> dict[str, Any]:
-    file = Path(__file__).parent / "records" / "1c642f1.json"
+    file = Path(__file__).with_name("1c642f1.json")
     found: dict[str, Any] = json.loads(file.read_text(encoding="utf-8"))
     return found
 

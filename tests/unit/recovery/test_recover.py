@@ -9,27 +9,31 @@ from dataclasses import asdict, replace
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import (
-    recovery_data,
-    recovery_plan,
-    restores,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery_data import (
-    Existing,
-    Seen,
-    Volume,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.recovery_plan import (
-    RecoveryError,
-    Request,
-    Swarm,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import restores
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.recovery_record import (
     Record,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import (
+    data as recovery_data,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import (
+    plan as recovery_plan,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import (
+    report as recovery_report,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.data import (
+    Existing,
+    Seen,
+    Volume,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.plan import (
+    RecoveryError,
+    Request,
+    Swarm,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import placeholders
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import recovery_report
 from ansible_collections.monsterstack.swarm.plugins.modules import _recovery_data
 from tests.unit.playing import PROJECT, needs_client
 

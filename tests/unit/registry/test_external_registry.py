@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.test_refusals import refused_first, run
+from tests.unit.preflight.test_refusals import refused_first, run
 
 
 @pytest.mark.extended

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.registry import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry.plan import (
     QUIET,
     container,
 )

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import registry
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry import plan as registry
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
 
 HOST, PORT = "registry.swarm.internal", 5443
 KEY = "0123456789abcdef" * 4

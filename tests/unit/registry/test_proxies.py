@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import proxies
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import dockerd
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import dockerd
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.machines import machine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.registry import proxies
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 
 URL = "http://ann:secret@proxy.example:3128"
 OWN = proxies.REGISTRY_HOST

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import adoption, spec_diff
 
-RECORDED = Path(__file__).parent / "recorded"
+RECORDED = Path(__file__).parents[1] / "recorded"
 RUNNING: dict[str, Any] = {
     one["Spec"]["Name"].removeprefix("monsterstack_"): one["Spec"]
     for one in json.loads((RECORDED / "releases.json").read_text())["services"]

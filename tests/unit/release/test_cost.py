@@ -14,10 +14,6 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.action._release_finish import newly_retired
 from ansible_collections.monsterstack.swarm.plugins.action._release_summary import registry_hosts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
-    cluster_lint,
-    comparison,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     commands,
     manager_tools,
@@ -28,11 +24,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.manager_tools import Tools
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.observation import request
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import dialect
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
-    ComposeError,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, records
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
     ReleaseRequest,
     StackConfig,
@@ -43,14 +38,20 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.manager
     StageCall,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import lint_options
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.snapshot import Snapshot
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release_planner import Planner
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.remote_manager import RemoteManager
-from tests.unit import test_release_modules
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.snapshot import Snapshot
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import dialect
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
+    ComposeError,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.planner import Planner
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.remote_manager import (
+    RemoteManager,
+)
 from tests.unit.playing import needs_client
+from tests.unit.release import test_modules
 from tests.unit.stand_ins import PROJECT
 
-engine = test_release_modules.engine
+engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {

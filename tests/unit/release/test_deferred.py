@@ -8,11 +8,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import deferrals
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import deferrals
 
 PIDS, CPUS = "deploy.resources.limits.pids", "deploy.resources.limits.cpus"
 PATHS = [PIDS, CPUS, "healthcheck", "configs.main", "configs.extra"]

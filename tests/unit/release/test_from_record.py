@@ -5,9 +5,9 @@ from __future__ import annotations
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
     from_record,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.release.test_role import GOOD, LAST, PLAN
 from tests.unit.stand_ins import OURS, Stage
-from tests.unit.test_release_role import GOOD, LAST, PLAN
 
 TOKEN = "shop_api_token_0123456789ab"
 SCALE = {"web": {"replicas": 5, "instead_of": 2}}

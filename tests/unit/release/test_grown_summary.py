@@ -6,8 +6,8 @@ from ansible_collections.monsterstack.swarm.plugins.action._release_summary impo
     RECOUNTED,
     with_recount,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import given_sha256
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.history import given_sha256
+from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import OURS, Stage, role
 
 BEFORE = {**recordings.WEB, "running": 1, "desired": 1, "nodes": ["m1"], "eligible_nodes": 1}

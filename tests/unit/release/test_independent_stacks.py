@@ -8,15 +8,15 @@ import pytest
 import yaml
 from ansible.inventory.host import Host
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import edge_wait
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.independence import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge import wait as edge_wait
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.independence import (
     Traits,
     are_independent,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.run_locks import RunLocks
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.run_locks import RunLocks
+from tests.unit.release import test_recordings as recordings
+from tests.unit.release.test_role import JOB
 from tests.unit.stand_ins import OURS, PROJECT, Stage
-from tests.unit.test_release_role import JOB
 
 
 def traits(name, networks=(), web=None, **given):

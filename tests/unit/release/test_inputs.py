@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.variables import (
     check_services,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.rollback import (
+    MissingReleaseError,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
@@ -19,8 +19,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
     services_named,
     stack_inputs,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import (
-    MissingReleaseError,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
 )
 
 DIGEST = "@sha256:" + "ab" * 32

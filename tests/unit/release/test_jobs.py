@@ -8,16 +8,16 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
-    ComposeError,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import drain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    history,
     jobs,
     sequence,
-    snapshot,
     staging,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import snapshot
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
+    ComposeError,
 )
 
 APP, DB = "app:2@sha256:" + "a" * 64, "db:17@sha256:" + "b" * 64

@@ -9,12 +9,12 @@ from dataclasses import asdict
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.cached import CachedEngine
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import relay, routes
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_isolation import EDGE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import relay, routes
+from ansible_collections.monsterstack.swarm.tests.unit.edge.test_isolation import EDGE
 from tests.unit.playing import needs_client
+from tests.unit.release.test_adoption_playbook import DIGEST, Swarm, record
+from tests.unit.release.test_role import GOOD
 from tests.unit.stand_ins import OURS, Stage, role
-from tests.unit.test_adoption import DIGEST, Swarm, record
-from tests.unit.test_release_role import GOOD
 
 NODE = {
     "ID": "n1",

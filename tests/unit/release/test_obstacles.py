@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.unit.release.test_role import BAD, GOOD, LAST, PLAN, SERVICE, SMOKE, released, written
 from tests.unit.stand_ins import OURS
-from tests.unit.test_release_role import BAD, GOOD, LAST, PLAN, SERVICE, SMOKE, released, written
 
 WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
 

@@ -5,17 +5,15 @@ from datetime import UTC, datetime
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import capacity, lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host import summarise_node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, held
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import capacity
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import held
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.held import Hold
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    comparison,
-    convergence,
-    outage,
-    verdict,
-)
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import comparison, outage
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import convergence, verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import (
     ACTIVE,
     host,
     seen,

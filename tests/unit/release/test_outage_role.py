@@ -4,8 +4,8 @@ import json
 
 import pytest
 
+from tests.unit.release.test_role import BAD, GOOD, LAST, PLAN, SERVICE, released
 from tests.unit.stand_ins import OURS
-from tests.unit.test_release_role import BAD, GOOD, LAST, PLAN, SERVICE, released
 
 STACK = {"services": {"web": {"image": "web:2", "deploy": {"replicas": 3}}}}
 HOLDS = {"web": {"replicas": 1, "stop_first": False}}

@@ -6,9 +6,9 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_cluster import node
+from ansible_collections.monsterstack.swarm.tests.unit.nodes.test_plan import node
+from tests.unit.nodes.test_unreachable import MODULE, SILENT, SMOKE, smoked
 from tests.unit.stand_ins import OURS, Stage, role
-from tests.unit.test_outage import MODULE, SILENT, SMOKE, smoked
 
 
 @pytest.mark.extended

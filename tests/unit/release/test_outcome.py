@@ -7,7 +7,7 @@ from dataclasses import fields, replace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.codec import decode, encode
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec import decode, encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
     Comparison,
 )
@@ -28,7 +28,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan im
     ReleasePlan,
     file_head,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import Verdict
 
 TOKEN, OLD = "shop_token_0123456789ab", "shop_token_ba9876543210"
 RUNNING = {

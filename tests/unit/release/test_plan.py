@@ -5,18 +5,20 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
+    samples as probe_samples,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.rollback import is_beyond
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     adoption,
     changes,
-    history,
     jobs,
     obstacles,
-    ports,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.rollback import is_beyond
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe_samples
-from tests.unit.plugins.test_release import COMPOSE, changed, record, service
-from tests.unit.plugins.test_verdict import node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import ports
+from tests.unit.records.test_history import COMPOSE, changed, record, service
+from tests.unit.rollout.test_verdict import node
 
 WEB = ("services", "web")
 CHANGES = {

@@ -13,11 +13,11 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.release.test_role import GOOD, LAST, PACED, PLAN
 from tests.unit.stand_ins import OURS, PROJECT, Stage
-from tests.unit.test_release_role import GOOD, LAST, PACED, PLAN
 
-RECORDINGS = Path(__file__).with_name("recorded_releases")
+RECORDINGS = Path(__file__).parents[1] / "recorded_releases"
 PHASES = ("inspect", "prepare", "deploy", "verify", "finish")
 OLD, NEW = (f"sha256:{digit * 64}" for digit in "12")
 RUNNING = {

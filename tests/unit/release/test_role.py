@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from tests.unit.stand_ins import OURS, Answers, Played, Stage, role
 
 PLAN = {

@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.printing import machine
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.printing import machine
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
 from tests.unit.playing import PROJECT, ansible_playbook
+from tests.unit.preflight.test_refusals import refused_first, run
+from tests.unit.preflight.test_second_stack import second_stack
 from tests.unit.stand_ins import OURS, Stage
-from tests.unit.test_refusals import refused_first, run
-from tests.unit.test_second_stack import second_stack
 
 INSTANCE = {"name": "shop-pr-12", "from": "shop"}
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.inventory import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
     check_placement_variables,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (

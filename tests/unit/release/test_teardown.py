@@ -14,9 +14,9 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
-from tests.unit import test_deprecated
+from tests.unit.runtime import test_deprecated
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
 mock_engine, run_tasks = test_deprecated.engine, test_deprecated.play

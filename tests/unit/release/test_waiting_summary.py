@@ -5,8 +5,8 @@ from functools import partial
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.history import given_sha256
-from tests.unit import test_release_recordings as recordings
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.history import given_sha256
+from tests.unit.release import test_recordings as recordings
 
 STACK = "services: {web: {image: 'web:1', deploy: {labels: {monsterstack.swarm.deferred: user}}}}"
 

@@ -15,9 +15,9 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import rehearsal
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import waiting
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
 
 PROJECT = Path(__file__).resolve().parents[3]
 RELEASED = ["a54c0fa1", pytest.param("1f23ccce", marks=pytest.mark.extended)]
@@ -26,6 +26,11 @@ RELEASED = ["a54c0fa1", pytest.param("1f23ccce", marks=pytest.mark.extended)]
 UNANNOUNCED = {("released_a54c0fa1", "monitoring"): {"edge-relay"}}
 DOCKER = shutil.which("docker")
 NOTES = PROJECT / "molecule/takeover/stacks/notes"
+REDIRECTS = yaml.safe_load((PROJECT / "meta/runtime.yml").read_text())["import_redirection"]
+FORMER_PATHS = {
+    new["redirect"].partition(".plugins.")[2]: old.partition(".plugins.")[2]
+    for old, new in REDIRECTS.items()
+}
 
 pytestmark = [
     pytest.mark.skipif(not DOCKER, reason="Docker's client is not installed."),
@@ -39,6 +44,9 @@ class Version:
     root: Path
 
     def load(self, module):
+        """Import a file of the library by today's path, also from a version before its move."""
+        if not (self.root / "plugins" / f"{module.replace('.', '/')}.py").exists():
+            module = FORMER_PATHS[module]
         return importlib.import_module(f"{self.package}.plugins.{module}")
 
 
@@ -131,27 +139,27 @@ class Swarm:
     def compare(self, version, stack, defer=True):
         folder, name = version.root / stack.folder, stack.folder.name
         definition = definition_of(folder, stack.definition)
-        plain = version.load("plugin_utils.plain_stacks")
+        plain = version.load("plugin_utils.stackfile.plain_stacks")
         read = plain.read(folder, as_argument(plain, definition), stack.env).read
         assert read.findings == []
         configs = objects.full_names(name, read.configs, "key", None, "config")
         for short, full in configs.items():
             self.store(full, objects.content_bytes(read.configs[short]))
-        routes = version.load("module_utils.model.routes")
+        routes = version.load("module_utils.stackfile.routes")
         self.draft = read.document
-        text = version.load("plugin_utils.documents").complete_stack(
+        text = version.load("plugin_utils.stackfile.documents").complete_stack(
             read.document,
             configs=configs,
             routes=routes.labels_of(name, definition.get("routes", ())),
             as_text=True,
         )
         values = plain.values_of(version.root / EDGE, as_argument(plain, {}), {})
-        comparison = version.load("module_utils.checks.comparison")
+        comparison = version.load("module_utils.lint.comparison")
         options = comparison.Options(
             name,
             text,
             jobs=definition.get("before", ()),
-            edge=asdict(version.load("module_utils.model.relay").Edge.of(values, True)),
+            edge=asdict(version.load("module_utils.stackfile.relay").Edge.of(values, True)),
             defer=defer,
             move=comparison.Move.SAFE if defer else comparison.Move.ALL,
         )
@@ -167,7 +175,7 @@ class Swarm:
         for spec in specs.values():
             spec["Mode"].get("Replicated", {}).setdefault("Replicas", 1)  # the engine's default
         self.services = [{"ID": k, "Version": {"Index": 1}, "Spec": v} for k, v in specs.items()]
-        records, number = version.load("module_utils.release.history"), len(self.configs) + 1
+        records, number = version.load("module_utils.records.history"), len(self.configs) + 1
         about = {"tag": "1", "verdict": "converged", "who": "", "when": "", "secrets": secrets}
         running = records.running_state(self.services, name)
         record = records.make_record(number, name, running, found.compose, None, **about)
@@ -226,7 +234,7 @@ def test_a_new_extension_is_released_without_new_tasks(earlier):
 def test_every_variable_of_the_edge_still_applies_at_once(earlier):
     stack = STACKS["edge behind a proxy"]
     old, new = deployed(earlier, stack), deployed(TODAY, stack)
-    plain = TODAY.load("plugin_utils.plain_stacks")
+    plain = TODAY.load("plugin_utils.stackfile.plain_stacks")
     values = plain.values_of(PROJECT / EDGE, as_argument(plain, {}), stack.env)
     del values["NODES"]  # Swarm changes a placement in place
     for variable, value in values.items():

@@ -5,12 +5,14 @@ from xml.etree import ElementTree
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import junit, notifications
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.notifications import Receiver
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import notifier
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results import junit, notifications
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results.notifications import (
+    Receiver,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import notifier
 from tests.unit.receiver import receiver
+from tests.unit.results.test_result_file import JUDGED, OUTCOME, task
 from tests.unit.stand_ins import OURS, Stage
-from tests.unit.test_result_file import JUDGED, OUTCOME, task
 
 WEB = JUDGED["services"]["web"]
 GOOD = {**JUDGED, "stack": "shop", "number": 2, "tag": "2.0", "put_back": None}

@@ -7,17 +7,19 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
+    samples as probe_samples,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.outcome import (
     ReleaseOutcome,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.task_logs import Log
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict_report import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results.run_result import RunResult
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.task_logs import Log
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict_report import (
     ServiceReport,
     StackReport,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import probe_samples
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
 
 IMAGE = "web:2@sha256:" + "a" * 64
 Event = tuple[str, dict[str, Any], dict[str, Any]]

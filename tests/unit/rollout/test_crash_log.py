@@ -4,9 +4,9 @@ import json
 import sys
 import time
 
-from tests.unit import test_deprecated
 from tests.unit.playing import ansible_playbook
-from tests.unit.plugins.test_verdict import NODES, NOW, service, task
+from tests.unit.rollout.test_verdict import NODES, NOW, service, task
+from tests.unit.runtime import test_deprecated
 
 engine = test_deprecated.engine
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.ended import explain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.ended import explain
 
 NO_CURL = (
     "OCI runtime exec failed: exec failed: unable to start container process: "

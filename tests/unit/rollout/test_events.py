@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.events import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.events import (
     Build,
     Rollout,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import (
     Snapshot,
     Watch,
 )
-from tests.unit.plugins.test_verdict import GOOD, NODES, NOW, OLD, service, task
+from tests.unit.rollout.test_verdict import GOOD, NODES, NOW, OLD, service, task
 
 
 def watched(*looks, **settings):

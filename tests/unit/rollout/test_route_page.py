@@ -2,13 +2,15 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import route_verdict
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.route_result import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import (
+    route_page,
+    route_verdict,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_result import (
     Effect,
     RouteResult,
     State,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import route_page
 
 URL = "https://shop.test/"
 

@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import respread, services
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.spread import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.spread import (
     Before,
     Spread,
     before_release,

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.start_faults import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.start_faults import (
     HEAD_BYTES,
     File,
     find,

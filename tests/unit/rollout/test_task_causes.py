@@ -4,13 +4,15 @@ from dataclasses import asdict
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import dead_holders
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.task_ends import TaskEnd
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import diagnosis_services
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.diagnosis_case import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import doctor_services
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.doctor_case import (
     Case,
     Explained,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.context import (
+    dead_holders,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.task_ends import TaskEnd
 
 NOW, MIB = 1795560000.0, 2**20
 
@@ -20,7 +22,7 @@ def findings(ends, running=1):
     service |= {"running": running, "desired": 1, "update": {"state": ""}}
     checkups = {"m1": {"task_ends": [asdict(end) for end in ends]}}
     case = Case([], checkups, {"m1": {"answers": True, "nodes": [], "services": [service]}}, NOW)
-    return diagnosis_services.check_services(case, Explained())
+    return doctor_services.check_services(case, Explained())
 
 
 def task(age, limit, killed, service="shop_web"):

@@ -7,8 +7,8 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import HIDDEN
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import task_logs, verdict
-from tests.unit.plugins.test_verdict import NODES, NOW, service, task
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import task_logs, verdict
+from tests.unit.rollout.test_verdict import NODES, NOW, service, task
 
 
 def crash(name, **more):

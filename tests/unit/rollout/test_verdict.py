@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import verdict
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.task_logs import Log
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import verdict
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.task_logs import Log
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import (
     Result,
     Snapshot,
     Verdict,
@@ -18,7 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict
     describe,
     settled,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict_report import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict_report import (
     ServiceReport,
 )
 

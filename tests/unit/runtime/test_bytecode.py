@@ -9,7 +9,8 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import startup_file
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import bytecode, node_cache
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils import bytecode
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import node_cache
 from tests.unit.playing import PROJECT
 
 # A virtual environment loads no usercustomize.py.

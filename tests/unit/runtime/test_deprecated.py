@@ -17,16 +17,19 @@ from urllib.parse import parse_qs, unquote, urlsplit
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import cis
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import cis
+from tests.unit import status_sample
+from tests.unit.backup import test_archive_plan
+from tests.unit.diagnostics import test_cis
+from tests.unit.diagnostics.test_doctor import Cluster
+from tests.unit.earlier_archives import EARLIER
+from tests.unit.engine.test_lock import stamp
+from tests.unit.machines import machine
 from tests.unit.playing import PROJECT, ansible_playbook
-from tests.unit.plugins import status_sample, test_backup, test_cis, test_verdict
-from tests.unit.plugins.earlier_archives import EARLIER
-from tests.unit.plugins.machines import machine
-from tests.unit.plugins.test_diagnosis import Cluster
-from tests.unit.plugins.test_lock import stamp
-from tests.unit.plugins.test_preflight import info
+from tests.unit.preflight.test_checks import info
+from tests.unit.release.test_role import released
+from tests.unit.rollout import test_verdict
 from tests.unit.stand_ins import OURS
-from tests.unit.test_release_role import released
 
 DIGEST = "sha256:" + "ab" * 32
 
@@ -206,16 +209,20 @@ def test_doctor_and_status_report(play):
 @pytest.mark.extended
 def test_plans(play):
     """With the variables that were the defaults, __host_info and __looked."""
-    looked = test_backup.looked({})
+    looked = test_archive_plan.looked({})
     hosts = {
-        one.name: {"__host_info": one.info, "__looked": looked[one.name]} for one in test_backup.ALL
+        one.name: {"__host_info": one.info, "__looked": looked[one.name]}
+        for one in test_archive_plan.ALL
     }
     for name, variables in hosts.items():
         variables |= {"empty": machine(name), "split": machine(name, f"swarm-of-{name}")}
-    restore = {"manifest": test_backup.SHOP, "archive": "a.cluster", "info_variable": "empty"}
+    restore = {"manifest": test_archive_plan.SHOP, "archive": "a.cluster", "info_variable": "empty"}
     run = play(
         {
-            "backup": ("backup_plan", {"volumes": [test_backup.DATA], "not_kept": ["shop_tmp"]}),
+            "backup": (
+                "backup_plan",
+                {"volumes": [test_archive_plan.DATA], "not_kept": ["shop_tmp"]},
+            ),
             "restore": ("backup_plan", restore),
             "lenient": ("cluster_plan", {"info_variable": "split", "fail": False}),
             "strict": ("cluster_plan", {"info_variable": "split"}),

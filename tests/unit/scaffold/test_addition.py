@@ -7,15 +7,17 @@ import subprocess
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import (
     addition,
-    application_project,
     cluster_access,
+    compose_project,
     stack_list,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.addition import Home
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.application_project import Options
-from tests.unit.test_application_project import CLONE, COMMAND, WEB, plan, write
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.addition import Home
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.compose_project import (
+    Options,
+)
+from tests.unit.scaffold.test_compose_project import CLONE, COMMAND, WEB, plan, write
 
 LISTS = {
     "flow": ("stacks: [a, edge]  # all\nb: 1\n", "stacks: [a, edge, {}]  # all\nb: 1\n"),
@@ -132,9 +134,9 @@ def rendered(folder, stack):
 @pytest.mark.extended
 def test_an_application_in_the_project_becomes_a_stack_with_its_own_host(home):
     run(home.root, "add", "wiki", "wiki.test")
-    settings = yaml.safe_load((home.root / application_project.SETTINGS).read_text())
+    settings = yaml.safe_load((home.root / compose_project.SETTINGS).read_text())
     assert settings["stacks"] == ["blog", "edge", "wiki"]
-    assert application_project.existing_stack(home.root) == "blog"
+    assert compose_project.existing_stack(home.root) == "blog"
     assert "`wiki.test`" in json.dumps(rendered(home.root, "wiki"))
 
 

@@ -10,15 +10,17 @@ import sys
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.context import Hosts
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    application_files,
-    application_project,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.context import Hosts
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    files as application_files,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import site_urls
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import (
+    compose_project,
     project,
-    site_urls,
 )
 from tests.unit.playing import PROJECT
-from tests.unit.test_project import contents, run
+from tests.unit.scaffold.test_project import contents, run
 
 WEB = "services: {web: {image: 'web:1', ports: ['8080:80']}}"
 CLONE = {
@@ -33,8 +35,8 @@ def plan(folder, files=None, answer="", **options):
     for name, text in ({"compose.yml": WEB} if files is None else files).items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
-    options = application_project.Options(**{"host": ["root@192.0.2.11"], **options})
-    return application_project.new(folder, "blog", options, lambda _question: answer)
+    options = compose_project.Options(**{"host": ["root@192.0.2.11"], **options})
+    return compose_project.new(folder, "blog", options, lambda _question: answer)
 
 
 def loaded(planned, name):
@@ -134,7 +136,7 @@ def test_bad_input_is_rejected(tmp_path, options, named):
 
 def test_a_second_run_rejects_options_that_would_have_no_effect(tmp_path):
     write(tmp_path, plan(tmp_path))
-    assert application_project.existing_stack(tmp_path) == "blog"
+    assert compose_project.existing_stack(tmp_path) == "blog"
     assert project.PASSWORD not in plan(tmp_path).files
     with pytest.raises(ValueError, match=r"cluster\.yml"):
         plan(tmp_path, domain="blog.test")
@@ -144,7 +146,7 @@ def test_a_second_run_rejects_options_that_would_have_no_effect(tmp_path):
 def test_the_pipeline_leaves_the_names_of_applications_free(tmp_path, source):
     files = {"compose.yml": WEB.replace("image: 'web:1'", source), "Dockerfile": "FROM scratch"}
     planned = plan(tmp_path, files, domain="blog.test")
-    planned = application_project.with_pipeline(planned, tmp_path, "blog", None)
+    planned = compose_project.with_pipeline(planned, tmp_path, "blog", None)
     assert not [n for n in planned.files if n.startswith(("app", "vendor", "requirements.txt"))]
     (archive,) = loaded(planned, "requirements.yml")["collections"]
     lists = [w for w in planned.files["ci/install"].content().decode().split() if ".txt" in w]
@@ -208,7 +210,7 @@ def test_init_asks_for_the_service_and_its_project_passes_the_lint(tmp_path):
     assert {name: (tmp_path / name).read_text() for name in files} == files
     assert {"mine", "/credentials/"} < set((tmp_path / ".gitignore").read_text().splitlines())
     assert len([name for name in contents(tmp_path) if "artifacts" not in name]) == 10
-    settings = yaml.safe_load((tmp_path / application_project.SETTINGS).read_text())
+    settings = yaml.safe_load((tmp_path / compose_project.SETTINGS).read_text())
     assert settings["edge_env"] == {"ACME_EMAIL": "ops@blog.test"}
 
     # The inventory needs no group `workers`, and `domain` stays the user's own variable.

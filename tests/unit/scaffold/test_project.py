@@ -11,7 +11,7 @@ import pytest
 import yaml
 from packaging.requirements import Requirement
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import project
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import project
 from tests.unit.playing import PROJECT
 
 

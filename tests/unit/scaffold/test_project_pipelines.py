@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.project import EXAMPLE
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.project import EXAMPLE
 
 GITHUB = yaml.safe_load((EXAMPLE / ".github/workflows/deploy.yml").read_text())
 HEADER, GITLAB = yaml.safe_load_all((EXAMPLE / ".gitlab-ci.yml").read_text())

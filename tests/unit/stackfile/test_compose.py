@@ -6,18 +6,18 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     compose_values,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose import (
     Healthcheck,
     Port,
     Restart,
     Rollout,
     Volume,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
     ComposeError,
 )
 

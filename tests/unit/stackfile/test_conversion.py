@@ -11,7 +11,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    conversion,
+)
 from tests.unit.playing import needs_client
 
 FILES = {
@@ -32,13 +35,13 @@ def read(
     *documents: Mapping[str, Any] | str,
     values: Mapping[str, str] | None = None,
     profiles: tuple[str, ...] = (),
-) -> stack_file.StackFile:
+) -> conversion.StackFile:
     """The stack of these files, called 0.yml, 1.yml …; their folder has FILES."""
     texts = {
         f"{number}.yml": one if isinstance(one, str) else json.dumps(one)
         for number, one in enumerate(documents)
     }
-    return stack_file.read(texts, values or {}, content, profiles)
+    return conversion.read(texts, values or {}, content, profiles)
 
 
 def service(body: Mapping[str, Any]) -> dict[str, Any]:
@@ -464,7 +467,7 @@ def test_secrets_and_configs() -> None:
     assert not result.findings
     assert result.secrets == {"file": "listen 80", "variable": "k"}
     assert result.configs == {"text": "user k", "file": "listen 80"}
-    document = stack_file.completed(
+    document = conversion.completed(
         result.document, {}, {}, {name: f"s_{name}" for name in result.secrets}, {"text": "c_text"}
     )
     assert document["secrets"] == {
@@ -550,7 +553,7 @@ def test_completed() -> None:
     body = {"image": "shop/web:1", "deploy": {"replicas": 2, "mode": "replicated"}}
     document = {"services": {"web": body, "db": {"image": "postgres"}}}
     settings = {"web": {"replicas": 5}, "db": {"replicas": 1}, "port": 80}
-    assert stack_file.completed(document, {"web": "shop/web:1@sha256:0"}, settings, {}, {}) == {
+    assert conversion.completed(document, {"web": "shop/web:1@sha256:0"}, settings, {}, {}) == {
         "services": {
             "web": {
                 "image": "shop/web:1@sha256:0",
@@ -563,7 +566,7 @@ def test_completed() -> None:
 
 def test_nothing_comes_from_the_shell_of_the_manager() -> None:
     document = read(service({"environment": ["HOME", "A=1"]})).document
-    made = stack_file.completed(document, {}, {}, {}, {})
+    made = conversion.completed(document, {}, {}, {}, {})
     assert made["services"]["web"]["environment"] == {"A": "1"}
 
 
@@ -576,7 +579,7 @@ def test_values_reach_the_client_as_they_are(tmp_path: Path) -> None:
 
 
 def test_names() -> None:
-    assert stack_file.names("shop")[:4] == [
+    assert conversion.names("shop")[:4] == [
         "docker-stack.yml",
         "docker-stack.yaml",
         "shop-stack.yml",

@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.definition_keys import (
     check_definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition import (
     SCHEMA,
     Key,
     is_stack_file,

@@ -8,20 +8,24 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.definition import SCHEMA
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    CarriedKeys,
-    Definition,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.codec import encode
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec import encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     Inputs,
     stack_inputs,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.resolved_stack import ResolvedStack
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_inputs import describe
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition import SCHEMA
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    CarriedKeys,
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.resolved_stack import (
+    ResolvedStack,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.stack_inputs import (
+    describe,
+)
 from tests.unit.playing import PROJECT
 
 SCHEDULE = {"report": {"when": "0 3 * * *"}}

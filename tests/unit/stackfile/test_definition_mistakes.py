@@ -9,11 +9,11 @@ from ansible.errors import AnsibleOptionsError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import (
-    as_typed,
-    stack_files,
-    stack_inputs,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import stack_inputs
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import as_typed
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
+    selection as stack_files,
 )
 from tests.unit.playing import ansible_playbook
 

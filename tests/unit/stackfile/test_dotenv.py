@@ -6,8 +6,8 @@ import random
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
-from tests.unit.plugins.oracles import compose_config, needs_compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
+from tests.unit.oracles import compose_config, needs_compose
 
 # A .env file as Docker Compose reads it.
 DOTENV = {

@@ -6,7 +6,9 @@ import bcrypt
 import pytest
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.secret_values import htpasswd
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.secret_values import (
+    htpasswd,
+)
 
 
 def test_the_line_is_the_same_with_every_version() -> None:

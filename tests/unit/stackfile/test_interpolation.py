@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.interpolation import (
     FormatError,
     Values,
     line_of,

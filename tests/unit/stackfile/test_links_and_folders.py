@@ -6,15 +6,19 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import without_edge
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import routes, stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stacks import (
+    without_edge,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import links_of
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release_summary import summary
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stack_files import shared_networks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.summary import summary
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.selection import (
+    shared_networks,
+)
 
 ROUTE = {"host": "ui.example.com", "service": "ui", "port": 80}
 LINK = {"name": "UI", "service": "ui", "user": "admin", "secret": "login"}
@@ -86,7 +90,7 @@ def test_edge_only_closes_its_port_and_no_other(port):
     document = {"services": {"ui": {"image": "ui", "ports": ports}}}
 
     def published(labels):
-        return stack_file.completed(document, {}, {}, {}, {}, labels)["services"]["ui"]["ports"]
+        return conversion.completed(document, {}, {}, {}, {}, labels)["services"]["ui"]["ports"]
 
     assert published(routes.labels_of("shop", [{**ROUTE, "edge_only": True}])) == ports[1:]
     assert published(routes.labels_of("shop", [ROUTE])) == ports
@@ -115,7 +119,7 @@ def test_each_file_of_a_folder_becomes_a_config(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "content", [b"\xff", b"x" * stack_file.CONFIG_LIMIT], ids=["binary", "big"]
+    "content", [b"\xff", b"x" * conversion.CONFIG_LIMIT], ids=["binary", "big"]
 )
 def test_a_file_that_cannot_be_a_config_is_named(tmp_path, content):
     (tmp_path / "rules").mkdir()

@@ -13,7 +13,7 @@ import subprocess
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion
 from tests.unit.playing import needs_client
 
 PAIRS = [["a=1", "b=2"], {"a": "3"}, {"b": "", "c": 4}, ["c=5"], ["a"], {"b": None}, {}, []]
@@ -122,14 +122,14 @@ def test_random_files_merge_as_in_the_client(tmp_path, files):
         }
         for _round in range(files)
     ]
-    ours = stack_file.read({str(n): json.dumps(one) for n, one in enumerate(documents)}, {}, str)
+    ours = conversion.read({str(n): json.dumps(one) for n, one in enumerate(documents)}, {}, str)
     assert not ours.findings
     assert of_client(tmp_path, ours.document) == of_client(tmp_path, *documents)
 
 
 def read(*bodies):
     files = {str(n): json.dumps({"services": {"web": one}}) for n, one in enumerate(bodies)}
-    return stack_file.read(files, {}, str)
+    return conversion.read(files, {}, str)
 
 
 def test_a_later_empty_value_is_ignored_with_a_warning():

@@ -9,8 +9,10 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.secret_values import secret_names
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.secret_values import (
+    secret_names,
+)
 
 
 def test_the_name_is_the_keyed_hash_of_name_and_value() -> None:

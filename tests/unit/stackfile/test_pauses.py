@@ -2,29 +2,35 @@
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect import (
+    images as dialect_images,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import pause_notice
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.isolation import Move
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import waiting
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
-    dialect_images,
     pauses,
     relay,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.relay import RELAY
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    pause_notice,
-    waiting,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.relay import RELAY
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_images import Manager
+from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_translation import (
+    ROUTES,
+    read,
+    web,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.isolation import Move
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect import ROUTES, read, web
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_dialect_images import Manager
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_isolation import (
+from ansible_collections.monsterstack.swarm.tests.unit.edge.test_isolation import (
     EDGE,
     isolate,
     routed,
     running,
     stack,
 )
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_start_order import needs_client
+from ansible_collections.monsterstack.swarm.tests.unit.stackfile.test_start_order import (
+    needs_client,
+)
 
 MEDIA = {"type": "volume", "source": "media", "target": "/media"}
 

@@ -7,24 +7,25 @@ import os
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import data
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     compose_mounts,
+    conversion,
     mounts,
     objects,
     relative_mounts,
-    stack_file,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import history, volumes
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from tests.unit.playing import needs_client
-from tests.unit.plugins.test_stack_file import config
+from tests.unit.stackfile.test_conversion import config
 
 FILES = {
     "site.conf": b"a=1\n",
@@ -67,7 +68,7 @@ def files(stack, service="web"):
 
 def deployed(stack):
     names = objects.full_names("shop", stack.configs, "key", kind="config")
-    return stack_file.completed(stack.document, {}, {}, {}, names)
+    return conversion.completed(stack.document, {}, {}, {}, names)
 
 
 FORMS = {

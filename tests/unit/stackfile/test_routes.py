@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.definition_keys import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.definition_keys import (
     check_evaluated,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.routes import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import (
     balanced,
     beside,
     claims,
@@ -175,7 +175,7 @@ DOCUMENT = {"services": {"web": {"image": "shop/web:1"}, "db": {"image": "postgr
 
 def test_a_routed_service_joins_the_edge_and_stays_in_its_own_network() -> None:
     routes = labels_of("shop", [WEB])
-    made = stack_file.completed(DOCUMENT, {}, {}, {}, {}, routes)
+    made = conversion.completed(DOCUMENT, {}, {}, {}, {}, routes)
     assert made["networks"] == {"edge": {"external": True, "name": "edge"}}
     assert made["services"]["web"]["networks"] == {"default": None, "edge": None}
     assert made["services"]["web"]["deploy"]["labels"] == routes["web"]
@@ -192,11 +192,11 @@ def test_own_labels_count_where_the_service_is_in_the_edges_network() -> None:
         "services": {"web": service, "elsewhere": {**service, "networks": ["other"]}},
         "networks": {"front": {"external": True, "name": "edge"}, "other": {}},
     }
-    made = stack_file.completed(document, {}, {}, {}, {}, {})["services"]
+    made = conversion.completed(document, {}, {}, {}, {}, {})["services"]
     assert made["web"]["deploy"]["labels"]["traefik.swarm.lbswarm"] == "true"
     assert made["elsewhere"] == document["services"]["elsewhere"]
     # Without an edge of ours the labels are for somebody else's Traefik.
-    assert stack_file.completed(document, {}, {}, {}, {}) == document
+    assert conversion.completed(document, {}, {}, {}, {}) == document
 
 
 def test_labels_that_the_edge_would_stumble_over() -> None:
@@ -210,10 +210,10 @@ def test_labels_that_the_edge_would_stumble_over() -> None:
     }
     networks: dict[str, Any] = {"edge": {"external": True}, "backend": {}}
     document = {"services": {"web": service}, "networks": networks}
-    made = stack_file.completed(document, {}, {}, {}, {}, {})["services"]["web"]
+    made = conversion.completed(document, {}, {}, {}, {}, {})["services"]["web"]
     assert made["deploy"]["labels"] == OWN
     right = {**service, "deploy": {"labels": {**OWN, "traefik.docker.network": "edge"}}}
-    made = stack_file.completed({**document, "services": {"web": right}}, {}, {}, {}, {}, {})
+    made = conversion.completed({**document, "services": {"web": right}}, {}, {}, {}, {}, {})
     assert "traefik.docker.network" in made["services"]["web"]["deploy"]["labels"]
 
 

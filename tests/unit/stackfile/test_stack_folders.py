@@ -8,15 +8,20 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.variables import stack_names
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import compose, stack_yaml
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.variables import (
+    stack_names,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    yaml_parser,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from tests.unit.oracles import compose_config, needs_compose
 from tests.unit.playing import needs_client
-from tests.unit.plugins.oracles import compose_config, needs_compose
 
 MAIN = "compose.yml"
 
@@ -185,7 +190,7 @@ def test_a_huge_file_is_not_read(tmp_path, name):
         file.truncate(2**40)  # sparse
     (finding,) = plain_stacks.read(tmp_path, Definition(), {}).read.findings
     assert name in str(finding)
-    assert f"{stack_yaml.MAX_BYTES // 2**20} MiB" in finding.problem
+    assert f"{yaml_parser.MAX_BYTES // 2**20} MiB" in finding.problem
 
 
 INCLUDING = {
@@ -330,7 +335,7 @@ WRONG = {
     "no service": (web(extends={"file": "a.yml"}), "compose.yml: services.web.extends"),
     "a chain without end": (
         {"services": {f"s{n}": {"extends": f"s{n + 1}"} for n in range(2000)}},
-        f"compose.yml: services.s{stack_yaml.MAX_DEPTH + 1}.extends",
+        f"compose.yml: services.s{yaml_parser.MAX_DEPTH + 1}.extends",
     ),
     "too many copies": (
         {

@@ -8,21 +8,22 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import comparison, lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
-    compose,
-    stack_file,
-    start_order,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     deployable,
-    history,
     jobs,
     restarts,
     sequence,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    conversion,
+    start_order,
+)
 from tests.unit.playing import needs_client
 
 HEALTHY = {"condition": "service_healthy"}
@@ -40,7 +41,7 @@ def listed(*names, image="app:1"):
 
 def read(*files):
     texts = {f"{n}.yml": json.dumps({"services": one}) for n, one in enumerate(files)}
-    return stack_file.read(texts, {"DB": "db"}, str)
+    return conversion.read(texts, {"DB": "db"}, str)
 
 
 def document(services):

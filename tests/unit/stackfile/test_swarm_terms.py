@@ -8,11 +8,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import objects, stack_file
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    conversion,
+    objects,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_adoption, stack_secrets
 from tests.unit.playing import needs_client
-from tests.unit.plugins.test_stack_file import config
+from tests.unit.stackfile.test_conversion import config
 
 FILES = {
     "store.p12": b"\x30\x82\xff\x00",
@@ -25,13 +28,13 @@ FILES = {
 
 def read(body, **sections):
     document = {"services": {"web": {"image": "nginx", **body}}, **sections}
-    stack = stack_file.read({"f": json.dumps(document)}, {"KEY": "k"}, FILES.__getitem__)
+    stack = conversion.read({"f": json.dumps(document)}, {"KEY": "k"}, FILES.__getitem__)
     assert all(RULES[one.rule].level == one.level for one in stack.remarks)
     return stack
 
 
 def deployed(stack):
-    return stack_file.completed(stack.document, {}, {}, {}, {})
+    return conversion.completed(stack.document, {}, {}, {}, {})
 
 
 def stored(stack):
@@ -134,8 +137,8 @@ TWICE = {
 def test_a_repeated_entry_is_dropped_and_in_a_template_rejected(given, taken):
     document = deployed(read(given))
     assert document["services"]["web"] == {"image": "nginx", **taken}
-    assert not list(stack_file.mistakes(document, "f"))
-    assert len(list(stack_file.mistakes({"services": {"web": given}}, "f"))) == 1
+    assert not list(conversion.mistakes(document, "f"))
+    assert len(list(conversion.mistakes({"services": {"web": given}}, "f"))) == 1
 
 
 @needs_client
@@ -211,7 +214,7 @@ def test_braces_in_the_environment(value):
     document = deployed(read({"environment": {"SALT": value.replace("$", "$$")}}))
     sent = value if value in TEMPLATES else value.replace("{{", '{{"{{"}}')
     assert document["services"]["web"]["environment"] == {"SALT": sent}
-    assert not list(stack_file.mistakes(document, "f"))
+    assert not list(conversion.mistakes(document, "f"))
 
 
 BRACES = {
@@ -225,6 +228,6 @@ BRACES = {
 @pytest.mark.parametrize(("body", "where"), BRACES.values(), ids=BRACES)
 def test_other_braces_are_rejected_without_the_value(body, where):
     stack = read(body, volumes={"smb": {"driver_opts": {"o": "password=s3cret{{"}}})
-    (found,) = stack_file.mistakes(deployed(stack), "f")
+    (found,) = conversion.mistakes(deployed(stack), "f")
     assert found.where == f"f.services.web.{where}"
     assert "s3cret" not in str(found)

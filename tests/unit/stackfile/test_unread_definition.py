@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.tests.unit.plugins.test_preflight import info
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
 from tests.unit.stand_ins import OURS, Stage
 
 TOKEN = "shop_token_0123456789ab"

@@ -9,8 +9,8 @@ import sys
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stack_yaml
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_yaml import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import yaml_parser
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.yaml_parser import (
     YamlError,
     load,
 )
@@ -104,7 +104,7 @@ BEYOND = {
 }
 CAPPED = f"""
 import resource, sys
-from {stack_yaml.__name__} import YamlError, load
+from {yaml_parser.__name__} import YamlError, load
 resource.setrlimit(resource.RLIMIT_AS, (200 * 2**20,) * 2)
 resource.setrlimit(resource.RLIMIT_CPU, (20, 20))
 try:
@@ -122,7 +122,7 @@ def test_beyond_a_limit_the_refusal_needs_little_memory(text, limit):
 
 
 def test_nesting_up_to_the_limit_is_read():
-    text = "[" * stack_yaml.MAX_DEPTH + "]" * stack_yaml.MAX_DEPTH
+    text = "[" * yaml_parser.MAX_DEPTH + "]" * yaml_parser.MAX_DEPTH
     assert load(text) == json.loads(text)
 
 

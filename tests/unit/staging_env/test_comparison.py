@@ -4,18 +4,18 @@ import json
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import read_stacks
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stacks import read_stacks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_files import Stored
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_comparison import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.comparison import (
     Kind,
     Rendered,
     compare,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_values import Deriver
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.values import Deriver
 
 SECRET, ADDRESS = Kind.SECRET, Kind.ADDRESS
 

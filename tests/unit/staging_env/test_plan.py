@@ -6,25 +6,28 @@ from functools import partial
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks.stacks import Listed
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dotenv import read_dotenv
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.stack_definition import (
-    Definition,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import promotion
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import promotion
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stacks import Listed
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
     stack_inputs,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import instances, plain_stacks
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env_files import Stored
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_values import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
+    instances,
+    plain_stacks,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.values import (
     Deriver,
     as_dotenv,
 )
-from tests.unit import test_release_recordings as recordings
-from tests.unit.test_addition import rendered, run
-from tests.unit.test_application_project import plan, write
+from tests.unit.release import test_recordings as recordings
+from tests.unit.scaffold.test_addition import rendered, run
+from tests.unit.scaffold.test_compose_project import plan, write
 
 NEW = "[0-9a-f]{32}"
 VALUES = {

@@ -17,7 +17,7 @@ from tests.machines.cluster import (
     differences,
     read_specs,
 )
-from tests.unit.plugins.test_swarm_spec import EMPTIED, LOCKED, NEW
+from tests.unit.engine.test_swarm_spec import EMPTIED, LOCKED, NEW
 
 
 def node(name: str, node_id: str, state: str = "ready", **labels: str) -> dict[str, Any]:

@@ -10,17 +10,18 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.monsterstack.swarm.plugins.action._container_data import SPEC, is_selected
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.container_data import (
-    DISPOSABLE,
-    TaskWrites,
-    Written,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import replaced_tasks
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
     Comparison,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.watch.run_result import RunResult
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import container_data, printing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results.run_result import RunResult
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_data import (
+    DISPOSABLE,
+    TaskWrites,
+    Written,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import printing
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import container_data
 from tests.unit.playing import PROJECT, ansible_playbook
 
 DATABASE = Written("/app/db", "/app", 1, 4096, "SQLite", among_sources=True)

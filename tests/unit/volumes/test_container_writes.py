@@ -10,12 +10,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import (
     container_layers,
     container_walk,
     container_writes,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.container_data import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_data import (
     DISPOSABLE,
 )
 from roles.volume_backup.files.swarm_backup import outside_volumes

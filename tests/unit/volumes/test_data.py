@@ -5,20 +5,21 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import data, lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import drain, move
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import folders
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import data
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
+from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes import drain
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import Snapshot
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     compose_mounts,
     mounts,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.compose_values import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
     ComposeError,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import volumes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.verdict import Snapshot
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import folders, move
 from ansible_collections.monsterstack.swarm.plugins.modules import _stack_data as stack_data
 
 PIN = "monsterstack.volume.s_data"

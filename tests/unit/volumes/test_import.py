@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import refusals
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import imports
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
-    backups,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import node_program
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import (
     import_source,
+    imports,
 )
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_import, _volume_restore
+from tests.unit.backup.test_archives import DECIDED, INFO
 from tests.unit.folder_engine import FolderEngine
-from tests.unit.plugins.test_data import NFS, PINNED, W2, bound, cluster, file, one
 from tests.unit.stand_ins import OURS, PROJECT, Stage
-from tests.unit.test_archives import DECIDED, INFO
+from tests.unit.volumes.test_data import NFS, PINNED, W2, bound, cluster, file, one
 
 SOURCE = import_source.Contents("/srv/old", 1, "abc")
 HAS, FILLED, LOCAL = {"source": SOURCE}, {"filled": ["s_data"]}, {"local": SOURCE}
@@ -112,7 +112,7 @@ def listing(folder):
 
 @pytest.fixture
 def engine(tmp_path, monkeypatch):
-    monkeypatch.setattr(backups, "STATE", tmp_path / "state")
+    monkeypatch.setattr(node_program, "STATE", tmp_path / "state")
     return FolderEngine(tmp_path / "docker")
 
 
@@ -163,7 +163,7 @@ def test_replaced_data_is_kept(engine, old, tmp_path, is_bound):
 
 @pytest.mark.parametrize("local", [False, True])
 def test_a_source_that_changes_is_not_imported(engine, old, local):
-    with pytest.raises(backups.BackupError, match="changed"):
+    with pytest.raises(node_program.BackupError, match="changed"):
         run_import(engine, old, local=local, meanwhile=lambda: (old / "secret").write_text("other"))
     assert not engine.find("/volumes/s_data")
 
@@ -172,7 +172,7 @@ def test_a_source_that_changes_is_not_imported(engine, old, local):
 def test_only_a_container_that_can_write_to_the_source_blocks(engine, old, mounted):
     mount = {"Source": str(old / mounted), "RW": True}
     engine.containers = [{"Names": ["/db-1"], "Mounts": [mount]}]
-    with pytest.raises(backups.BackupError, match="db-1"):
+    with pytest.raises(node_program.BackupError, match="db-1"):
         run_import(engine, "old")
     mount["RW"] = False
     assert run_import(engine, "old") == ["old", "s_data"]
@@ -182,7 +182,7 @@ def test_only_a_container_that_can_write_to_the_source_blocks(engine, old, mount
 def test_a_source_without_usable_data_is_rejected(old, name):
     subprocess.run(["tar", "-cf", "cut.tar", "./-rf"], cwd=old, check=True)
     os.truncate(old / "cut.tar", 5000)
-    with pytest.raises(backups.BackupError):
+    with pytest.raises(node_program.BackupError):
         import_source.contents(old / name)
 
 

@@ -9,8 +9,23 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import keep_plan
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.keep_plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.node_program import (
+    BackupError,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts import volume_key
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import halt
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.mounts import Mount
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import (
+    container_copy,
+    keep_plan,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_copy import (
+    Copy,
+    Filling,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_plan import (
     Item,
     Node,
     RejectedError,
@@ -18,20 +33,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.keep_pl
     Service,
     Task,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import container_copy
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.backups import BackupError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.container_copy import (
-    Copy,
-    Filling,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.dialect_mounts import (
-    volume_key,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts import Mount
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import halt
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.override_volumes import (
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.override_volumes import (
     with_volumes,
 )
 

@@ -7,8 +7,8 @@ from fnmatch import fnmatch
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.cluster import storage
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import firewall, peer_rules
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import firewall, peer_rules
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import storage
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_probe, host_info
 
 NODES = {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}

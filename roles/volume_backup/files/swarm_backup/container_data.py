@@ -1,1 +1,1 @@
-../../../../plugins/module_utils/engine/container_data.py
+../../../../plugins/module_utils/volumes/container_data.py

@@ -1,1 +1,1 @@
-../../../../plugins/module_utils/engine/container_layers.py
+../../../../plugins/module_utils/volumes/container_layers.py

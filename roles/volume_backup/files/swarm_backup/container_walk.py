@@ -1,1 +1,1 @@
-../../../../plugins/module_utils/engine/container_walk.py
+../../../../plugins/module_utils/volumes/container_walk.py

@@ -1,1 +1,1 @@
-../../../../plugins/module_utils/engine/container_writes.py
+../../../../plugins/module_utils/volumes/container_writes.py

@@ -1,1 +1,1 @@
-../../../../plugins/module_utils/engine/database_headers.py
+../../../../plugins/module_utils/volumes/database_headers.py

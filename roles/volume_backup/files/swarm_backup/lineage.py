@@ -11,7 +11,7 @@ from .repository import Snapshot
 from .system import STATE, load, run
 from .volumes import Volume, is_path, plain_name
 
-MARK = "restored.json"  # module_utils/engine/volume_folders.py has the same name
+MARK = "restored.json"  # module_utils/volumes/data_folders.py has the same name
 
 
 def birth(folder: Path) -> int:
@@ -40,7 +40,7 @@ def lineage_tags(volume: Volume, place: Place) -> str:
 def awaited(snapshots: Sequence[Snapshot]) -> list[Snapshot]:
     """Return each last snapshot of data that a later copy of its volume has not received.
 
-    module_utils/cluster/snapshot_choice.py takes such a snapshot, or asks.
+    module_utils/backup/snapshot_choice.py takes such a snapshot, or asks.
     """
     lines: dict[str, dict[tuple[str, str, int, int], Snapshot]] = {}
     for one in snapshots:

@@ -16,7 +16,7 @@ from .system import STATE, Json, load, seconds_of, write
 # The stack of each volume and host folder: a stopped stack has no container that would tell.
 KNOWN = STATE / "known.json"
 # One node backs up a volume whose type begins so. Every node backs up its own volume of any other
-# type, which may hold different data on each. module_utils/model/mounts.py has the same prefixes.
+# type, which may hold different data on each. module_utils/stackfile/mounts.py has the same list.
 NETWORK_TYPES = ("nfs", "cifs", "smb", "ceph", "glusterfs", "fuse.", "lustre", "gfs2", "ocfs2")
 SHARED_ROOT = "/mnt/shared"
 REGISTRY_VOLUME = "registry_data"  # archives have it
@@ -24,7 +24,7 @@ REGISTRY_VOLUME = "registry_data"  # archives have it
 SELF_BACKED_VOLUMES = {"postgres_pgcluster"}
 ANONYMOUS = re.compile("[0-9a-f]{64}")
 IN_VOLUME = r".*/volumes/[^/]+/_data(?:/|$)"
-# Paths that are no data. module_utils/model/mounts.py has the same, for restores.
+# Paths that are no data. module_utils/stackfile/mounts.py has the same, for restores.
 SYSTEM = re.compile(
     r"/(?:etc|home|root|tmp|usr(?:/local|/share)?|var(?:/cache|/lib|/log|/spool|/tmp)?)?"
     r"|/etc/(?:fstab|group|g?shadow|hostname|hosts|localtime|machine-id|os-release|passwd|pki"

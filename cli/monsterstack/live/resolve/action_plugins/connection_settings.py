@@ -11,7 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import stacks
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import stacks
 
 SSH_OPTIONS = (
     "host", "port", "remote_user", "password", "private_key_file", "host_key_checking", "timeout",
