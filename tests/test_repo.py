@@ -297,7 +297,7 @@ def test_no_loop_chooses_the_files_of_tasks() -> None:
 
 
 def test_tasks_that_scenarios_name_are_there() -> None:
-    """Seen: runs were to be stopped in tasks that had got other names, and went on to their end."""
+    """Scenarios interrupt runs at named tasks. With an outdated name, a run is not interrupted."""
     there = [str(task["name"]) for _path, task in tasks_of("roles", "playbooks") if "name" in task]
     named = {
         (str(path), name)

@@ -284,7 +284,8 @@ def test_a_late_page_is_asked_for_again(edge: Edge) -> None:
 
 @pytest.mark.parametrize("method", ["POST", "PUT"])
 def test_a_late_form_is_waited_for(edge: Edge, method: str) -> None:
-    """Seen: three forms were lost in good releases, whose new tasks kept the nodes busy."""
+    """New tasks can keep the nodes busy during a good release, so a slow POST or PUT is awaited
+    beyond the route's time limit and is sent only once."""
     edge.shop.asked.clear()
     assert edge.ask("/soon/late", method)[0] == 200
     assert edge.shop.asked == [f"{method} /soon/late"]

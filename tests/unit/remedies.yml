@@ -6,7 +6,7 @@
 #   where                 the source files whose messages may advise it; another place needs another proof
 # Containers that Swarm did not make; without -f and -v, so nothing that runs and no volume.
 docker rm:
-  test: "tests/unit/backup/test_node_archive.py::test_a_container_that_has_stopped_holds_its_volume"
+  test: "tests/unit/backup/test_node_archive.py::test_a_stopped_container_blocks_a_restore_unless_it_is_a_swarm_task"
   where:
     - plugins/module_utils/backup/restore_plan.py
 docker stop:
@@ -32,7 +32,7 @@ docker node update --label-rm:
     - plugins/module_utils/release/pins.py
 # Of a job that hangs, after a look at its log.
 docker service rm:
-  test: "tests/unit/nodes/test_modules.py::test_a_migration_of_an_interrupted_run_is_not_stopped_halfway"
+  test: "tests/unit/nodes/test_modules.py::test_a_leftover_migration_job_is_removed_only_after_it_completes"
   where:
     - plugins/modules/job_absent.py
 docker service update --force:
@@ -46,13 +46,13 @@ docker swarm leave:
     - plugins/module_utils/preflight/hosts.py
 # In restore_plan.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
 docker swarm leave --force:
-  test: "tests/unit/nodes/test_plan.py::test_who_may_have_the_last_copy_is_not_told_to_leave"
+  test: "tests/unit/nodes/test_plan.py::test_a_node_that_may_hold_the_last_raft_log_is_not_told_to_leave"
   where:
     - plugins/module_utils/backup/restore_plan.py
     - plugins/module_utils/nodes/plan.py
     - plugins/module_utils/nodes/quorum_recovery.py
 cp -a:
-  test: "tests/unit/backup/test_archive_plan.py::test_a_restore_tells_nobody_to_give_up_state"
+  test: "tests/unit/backup/test_archive_plan.py::test_a_restore_never_advises_discarding_the_state_of_a_manager"
   where:
     - plugins/module_utils/backup/restore_plan.py
 systemctl stop docker:
@@ -81,14 +81,14 @@ systemctl restart docker:
     - plugins/module_utils/backup/restore_plan.py
     - plugins/modules/node_archive.py
 -e data=lost:
-  test: "tests/unit/nodes/test_pins.py::test_data_are_given_up_only_where_the_machine_has_none"
+  test: "tests/unit/nodes/test_pins.py::test_data_loss_is_accepted_only_if_the_node_is_dead_or_has_no_data"
   where:
     - plugins/module_utils/release/pins.py
-    - plugins/module_utils/postgres/creation.py  # tests/unit/postgres/test_stack.py::test_no_cluster_is_created_in_doubt
-    - plugins/module_utils/recovery/plan.py  # tests/unit/recovery/test_recover.py::test_the_plan_has_only_what_is_left
+    - plugins/module_utils/postgres/creation.py  # tests/unit/postgres/test_stack.py::test_no_cluster_is_created_while_data_may_still_exist
+    - plugins/module_utils/recovery/plan.py  # tests/unit/recovery/test_recover.py::test_the_recovery_plan_contains_only_the_remaining_steps
     - plugins/module_utils/nodes/removals.py
 -e dead:
-  test: "tests/unit/nodes/test_dead_nodes.py::test_a_machine_that_is_called_dead_is_asked"
+  test: "tests/unit/nodes/test_dead_nodes.py::test_facts_are_gathered_from_a_node_declared_dead_if_it_responds"
   where:
     - plugins/module_utils/preflight/refusals.py
     - plugins/module_utils/backup/restore_plan.py
@@ -100,7 +100,7 @@ systemctl restart docker:
 # In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.
 # So does molecule/daily/tests/test_volumes.py for hidden_code.py. In images/request.py it only builds a missing tag.
 -e force:
-  test: "tests/unit/backup/test_archive_plan.py::test_two_managers_that_are_left_are_kept_too"
+  test: "tests/unit/backup/test_archive_plan.py::test_a_backup_with_two_managers_warns_of_the_brief_quorum_loss"
   where:
     - plugins/module_utils/lint/hidden_code.py
     - plugins/plugin_utils/images/request.py
@@ -110,20 +110,20 @@ systemctl restart docker:
     - plugins/module_utils/release/adoption.py
     - plugins/modules/node_drain.py
 -e without:
-  test: "tests/unit/backup/test_restore.py::test_a_stack_begins_empty_by_its_own_word"
+  test: "tests/unit/backup/test_restore.py::test_starting_a_stack_empty_needs_the_without_variable_and_not_force"
   where:
     - plugins/action/_recovery.py  # this and the next only after finding that PostgreSQL has no backup
     - plugins/module_utils/recovery/plan.py
     - plugins/module_utils/backup/restore_plan.py
 -e new_credentials:
-  test: "tests/unit/credential/test_plan.py::test_new_credentials_leave_what_must_never_change"
+  test: "tests/unit/credential/test_plan.py::test_new_credentials_keep_immutable_secrets"
   where:
     - plugins/lookup/certificates.py
     - plugins/module_utils/credential/plan.py
 -e release_lock:
   test: "molecule/release/tests/test_locks.py::test_a_lock_is_freed_by_name"
 -e swarm:
-  destroys: "tests/unit/release/test_teardown.py::test_a_swarm_does_not_end_with_the_stacks_of_others"
+  destroys: "tests/unit/release/test_teardown.py::test_removing_the_swarm_is_rejected_while_other_stacks_run"
 -e volumes:
   destroys: "molecule/release/tests/test_operations.py::test_teardown"
 docker stack rm:

@@ -151,7 +151,8 @@ systemd-run --unit doomed --collect -p RuntimeMaxSec=300 sh -c \\
 
 @rare
 def test_a_task_ends_while_the_doctor_looks_through_it(undo):
-    """Seen with Redis on a full disk: the node was not checked, so the disk was not named."""
+    """A task can exit during its check, as Redis does on a full disk. The doctor must still check
+    the node, so that it can report the cause."""
     node = cluster().managers[0]
     undo(node.run, "docker service rm doomed; docker network rm doomed; docker image rm -f doomed")
     node.run(DOOMED)

@@ -25,7 +25,7 @@ def names(site, rule="secret-known"):
     return re.findall(r"([\w.]+) \([\w./]+:\d+", text)
 
 
-def test_a_default_in_the_compose_file_keeps_the_password_of_the_example(tmp_path):
+def test_the_example_password_is_kept_if_the_compose_file_defaults_to_it(tmp_path):
     site = Site(tmp_path, CASES / "random-password-mismatch")
     web, db = (site.services()[name]["environment"] for name in ("web", "db"))
     assert web["DB_PASSWORD"] == db["POSTGRES_PASSWORD"]
@@ -68,7 +68,7 @@ def test_a_password_changes_in_every_place_or_in_none(tmp_path, lines, keys, fil
 @pytest.mark.parametrize(
     ("password", "url"), [("${POSTGRES_PASSWORD:-oak}", "oak"), ("${POSTGRES_PASSWORD}", "")]
 )
-def test_an_empty_password_agrees_with_its_url(tmp_path, password, url):
+def test_a_password_left_empty_is_filled_in_to_match_its_url(tmp_path, password, url):
     db = {**DB, "environment": {"POSTGRES_PASSWORD": password}}
     files = {".env.example": f"POSTGRES_PASSWORD=\nURL=postgres://a:{url}@db"}
     files["compose.yml"] = compose(["db"], web={**WEB, "env_file": ".env"}, db=db)
@@ -83,20 +83,20 @@ def test_the_advice_names_the_url_that_repeats_a_password(tmp_path):
     }
 
 
-def test_the_advice_names_a_command_and_no_place_that_follows_a_variable(tmp_path):
+def test_the_advice_names_a_literal_password_but_no_variable_reference(tmp_path):
     web = {**WEB, "environment": {"URL": "redis://:${REDIS_PASSWORD}@a"}, "env_file": ".env"}
     other = {"image": "a", "command": "serve --requirepass changeme"}
     files = {"compose.yml": compose(web=web, other=other), ".env": "REDIS_PASSWORD=changeme"}
     assert names(Site(tmp_path, files)) == ["REDIS_PASSWORD", "other"]
 
 
-def test_published_secrets_are_named_and_not_printed(tmp_path):
+def test_publicly_known_secrets_are_reported_without_their_values(tmp_path):
     site = Site(tmp_path, CASES / "known-secret-missed")
     assert names(site) == ["JWT_SECRET", "SECRET_KEY", "ENCRYPTION_KEY", "SALT"]
     assert not re.search("teapot|q7Lw|mysalt", str(site.findings()))
 
 
-def test_the_copy_in_the_vault_decides(tmp_path):
+def test_the_lint_checks_the_vault_copy_instead_of_the_local_env_file(tmp_path):
     files = {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": "SECRET_KEY=changeme"}
     site = Site(tmp_path, files)
     paths, stored = [site.home / name for name in site.files], {tmp_path / "a": "SECRET_KEY=k7Qx"}
@@ -104,7 +104,7 @@ def test_the_copy_in_the_vault_decides(tmp_path):
     assert application_lint.check(paths, site.definition(), {}, stored) == []
 
 
-def test_an_env_file_is_published_once_git_tracks_it(tmp_path):
+def test_secrets_in_an_env_file_are_reported_once_git_tracks_it(tmp_path):
     files = {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": "JWT_SECRET=k7Qx"}
     site = Site(tmp_path, files)
     assert names(site) == []
@@ -122,26 +122,28 @@ def test_an_env_file_is_published_once_git_tracks_it(tmp_path):
         ("SECRET_KEY = os.environ['SECRET_KEY']", {}, False),
     ],
 )
-def test_a_key_in_the_code_is_named_unless_a_variable_replaces_it(tmp_path, line, given, is_named):
+def test_a_hard_coded_key_is_reported_unless_a_variable_overrides_it(
+    tmp_path, line, given, is_named
+):
     files = {"Dockerfile": IMAGE, "settings.py": line, ".env": "OWN=m2Rz"}
     site = Site(tmp_path, {"compose.yml": compose(web={**BUILT, "environment": given}), **files})
     assert names(site) == ["SECRET_KEY"] * is_named
 
 
-def test_only_the_empty_secrets_that_an_application_needs_are_named(tmp_path):
+def test_only_required_secrets_are_reported_as_empty(tmp_path):
     needed = ["APP_KEY", "JWT_SECRET", "ENCRYPTION_KEY", "ADMIN_PASSWORD"]
     others = ["SMTP_PASSWORD", "OPENAI_KEY", "GITHUB_ID", "GITHUB_SECRET", "SENTRY_TOKEN"]
     web = {**WEB, "environment": dict.fromkeys(needed + others, "")}
     assert names(Site(tmp_path, {"compose.yml": compose(web=web)}), "secret-empty") == needed
 
 
-def test_the_port_changes_with_the_host_and_the_scheme(tmp_path):
+def test_init_rewrites_scheme_host_and_port_together(tmp_path):
     site = Site(tmp_path, CASES / "address-half-rewritten")
     assert list(site.services()["web"]["environment"].values()) == ["https", "blog.test", "443"]
     assert site.warnings() == []
 
 
-def test_an_address_under_an_unknown_name_is_named(tmp_path):
+def test_an_address_in_an_unknown_variable_is_reported(tmp_path):
     found = Site(tmp_path, CASES / "address-missed").of_rule("route-address")
     assert [one.problem.split()[0] for one in found] == [
         "SHOP_HOST__NAME",
@@ -150,7 +152,7 @@ def test_an_address_under_an_unknown_name_is_named(tmp_path):
     ]
 
 
-def test_a_rewritten_address_changes_in_every_variable_and_is_named_elsewhere(tmp_path):
+def test_an_address_is_rewritten_in_variables_and_reported_elsewhere(tmp_path):
     url = "http://localhost:8000"
     values = dict.fromkeys(("APP_URL", "JWT_ISSUER", "MAIL_LINK", "INTERNAL_URL"), url)
     web = {"image": "web", "ports": ["8000:8000"], "environment": values}
@@ -175,13 +177,15 @@ def test_a_rewritten_address_changes_in_every_variable_and_is_named_elsewhere(tm
         ("DEBUG=TRUE", "", ["FALSE"]),
     ],
 )
-def test_the_advice_names_only_a_value_that_the_project_has(tmp_path, setting, code, advised):
+def test_the_advice_suggests_only_a_mode_that_the_project_supports(
+    tmp_path, setting, code, advised
+):
     files = {"compose.yml": compose(web={**BUILT, "environment": [setting]}), "Dockerfile": IMAGE}
     (found,) = Site(tmp_path, {**files, "a.py": code}).of_rule("route-development")
     assert re.findall(r"=(\w+)", found.remedy) == advised
 
 
-def test_a_framework_is_named_until_it_trusts_the_edge(tmp_path):
+def test_a_framework_gets_a_warning_until_it_trusts_the_edge(tmp_path):
     site = Site(tmp_path, CASES / "proxy-scheme")
     assert site.warnings() == [("route-scheme", "bootstrap/app.php")]
     (tmp_path / "bootstrap/app.php").write_text(site.findings()[0].remedy)
@@ -191,7 +195,7 @@ def test_a_framework_is_named_until_it_trusts_the_edge(tmp_path):
 @pytest.mark.parametrize(
     ("server", "count"), [("gunicorn a", 0), ("./start.sh", 0), ("daphne a", 1)]
 )
-def test_django_needs_the_setting_unless_its_server_trusts_the_edge(tmp_path, server, count):
+def test_django_gets_a_scheme_warning_unless_its_server_trusts_the_edge(tmp_path, server, count):
     files = {"Dockerfile": IMAGE, "a/settings.py": "MIDDLEWARE = ['csrf.CsrfViewMiddleware']"}
     files["start.sh"] = "#!/bin/sh\nexec gunicorn a"
     site = Site(tmp_path, {"compose.yml": compose(web={**BUILT, "command": server}), **files})
@@ -199,7 +203,7 @@ def test_django_needs_the_setting_unless_its_server_trusts_the_edge(tmp_path, se
 
 
 @pytest.mark.parametrize("case", ["ambiguous-web", "console-public"])
-def test_tools_are_not_the_site_and_their_ports_are_closed(tmp_path, case):
+def test_admin_tools_are_not_routed_and_their_ports_are_closed(tmp_path, case):
     site = Site(tmp_path, CASES / case)
     published = [name for name, body in site.services().items() if body.get("ports")]
     assert (site.target, published, site.warnings()) == ("web:8000", ["web"], [])
@@ -215,19 +219,19 @@ def test_tools_are_not_the_site_and_their_ports_are_closed(tmp_path, case):
         ({"ports": ["2222:22"]}, True, False),
     ],
 )
-def test_an_unknown_console_is_closed_or_named(tmp_path, keys, is_open, warns):
+def test_an_unknown_console_is_closed_or_gets_a_warning(tmp_path, keys, is_open, warns):
     other = {"image": "maker/panel", "ports": ["81:81"], **keys}
     site = Site(tmp_path, {"compose.yml": compose(web=WEB, other=other)})
     assert (site.target, bool(site.services()["other"].get("ports"))) == ("web:8000", is_open)
     assert site.warnings() == [("port-console", "service other")] * warns
 
 
-def test_web_is_the_site_beside_a_further_program_of_its_build(tmp_path):
+def test_web_is_routed_when_another_service_shares_its_build(tmp_path):
     services = compose(web=BUILT, cable={"build": ".", "ports": ["81:81"]})
     assert Site(tmp_path, {"compose.yml": services, "Dockerfile": IMAGE}).target == "web:8000"
 
 
-def test_a_message_about_the_chosen_file_names_the_others(tmp_path, monkeypatch):
+def test_init_lists_the_compose_files_that_it_did_not_choose(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     files = {"compose.yml": compose(web=WEB), "compose.db.yml": compose(["db"], db=DB)}
     assert "compose.db.yml" in plan(tmp_path, files).lines[1]
@@ -249,7 +253,7 @@ def test_an_edit_of_a_file_with_cr_line_ends_keeps_the_other_lines():
     assert env_text.with_value(text, "B", "2", [kind]) == "A=1\n# note\nB=2\nC=3\n"
 
 
-def test_an_external_network_and_an_unread_dotenv_stay_in_the_lint(tmp_path):
+def test_the_lint_repeats_inits_external_network_and_dotenv_warnings(tmp_path):
     document = {"services": {"web": {**WEB, "command": "${A:-b}", "networks": ["n"]}}}
     document["networks"] = {"n": {"external": True}}
     site = Site(tmp_path, {"docker/compose.yml": json.dumps(document), ".env": "A=1"})
@@ -258,7 +262,7 @@ def test_an_external_network_and_an_unread_dotenv_stay_in_the_lint(tmp_path):
 
 
 @pytest.mark.extended
-def test_init_counts_its_warnings_and_the_lint_repeats_them_until_they_are_accepted(tmp_path):
+def test_the_lint_repeats_inits_warnings_until_they_are_ignored(tmp_path):
     folder = shutil.copytree(CASES / "warnings-vanish", tmp_path / "shop")
 
     def warnings(*words):

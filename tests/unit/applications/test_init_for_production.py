@@ -30,7 +30,7 @@ MODES = {
 
 @needs_compose
 @pytest.mark.parametrize(("dockerfile", "command", "stays", "mode"), MODES.values(), ids=MODES)
-def test_only_an_image_for_production_replaces_development(
+def test_development_settings_are_replaced_only_for_a_production_image(
     tmp_path, dockerfile, command, stays, mode
 ):
     values = {"NODE_ENV": "development"}
@@ -68,12 +68,12 @@ def django(folder, settings="", files=(), **keys):
         ("DEBUG = (", ""),
     ],
 )
-def test_a_constant_in_the_settings_of_django_is_named(tmp_path, settings, rule):
+def test_hard_coded_django_hosts_and_debug_mode_are_reported(tmp_path, settings, rule):
     site = django(tmp_path, settings, command="manage.py migrate")
     assert site.warnings() == [(rule, "shop/settings.py:1")] * bool(rule)
 
 
-def test_the_settings_that_the_environment_names_are_read(tmp_path):
+def test_the_file_in_django_settings_module_is_checked(tmp_path):
     environment = {"DJANGO_SETTINGS_MODULE": "shop.live"}
     site = django(tmp_path, "", {"shop/live.py": "\nDEBUG = True"}, environment=environment)
     assert site.warnings() == [("route-development", "shop/live.py:2")]
@@ -83,7 +83,7 @@ def test_the_settings_that_the_environment_names_are_read(tmp_path):
     ("command", "is_named"),
     [("gunicorn a", True), ("run.sh", False), ("uwsgi /srv/etc/a.ini", False)],
 )
-def test_a_django_project_that_never_migrates_is_named(tmp_path, command, is_named):
+def test_a_django_project_that_never_migrates_is_reported(tmp_path, command, is_named):
     files = dict.fromkeys(("bin/run.sh", "etc/a.ini"), "manage.py migrate")
     assert len(named(django(tmp_path, "DATABASES = {}", files, command=command))) == is_named
 
@@ -111,13 +111,15 @@ UNSET = [
 
 
 @pytest.mark.parametrize(("line", "expected", "is_named"), UNSET)
-def test_an_offered_setting_is_set_only_if_it_is_certain(tmp_path, line, expected, is_named):
+def test_an_optional_setting_is_filled_in_only_if_its_value_is_certain(
+    tmp_path, line, expected, is_named
+):
     site = Site(tmp_path, {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": line})
     assert site.services(host="new.test")["web"].get("environment", {}) == expected
     assert named(site) == ["a:1"] * is_named
 
 
-def test_a_passed_variable_is_set_and_a_documented_one_is_named(tmp_path):
+def test_a_pass_through_variable_is_set_and_one_in_the_readme_is_reported(tmp_path):
     readme = "\n  WEB_SITE_DOMAIN: example.com\n  WEB_URL_SCHEME=a\n  SITE_URL=b\n"
     web = {**WEB, "environment": ["NGINX_SERVER_SCHEME"]}
     site = Site(tmp_path, {"compose.yml": compose(web=web), "README.md": readme})
@@ -180,7 +182,7 @@ def test_a_kept_traefik_trusts_the_edge_unless_it_has_a_file(tmp_path, keys, tru
         ("JWT_SECRET=", {"build": None, "image": "web"}, False, False),
     ],
 )
-def test_an_image_gets_the_dotenv_with_a_secret_that_it_needs(
+def test_init_creates_a_dotenv_only_if_the_image_needs_its_secret(
     tmp_path, example, keys, is_copied, is_named
 ):
     web = {key: value for key, value in (BUILT | keys).items() if value}
@@ -193,6 +195,6 @@ def test_an_image_gets_the_dotenv_with_a_secret_that_it_needs(
 
 
 @pytest.mark.parametrize(("pin", "count"), [("1234", 1), ("905172", 0)])
-def test_a_pin_that_everybody_knows_is_reported(tmp_path, pin, count):
+def test_a_commonly_used_pin_is_reported(tmp_path, pin, count):
     site = Site(tmp_path, {"compose.yml": compose(web={**WEB, "environment": {"APP_PIN": pin}})})
     assert len(site.of_rule("secret-known")) == count

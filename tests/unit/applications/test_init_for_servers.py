@@ -128,7 +128,7 @@ def test_the_file_for_production_is_chosen(tmp_path, files, expected):
     assert found == [[tmp_path / name for name in names.split()] for names in expected]
 
 
-def test_an_ambiguous_choice_is_asked_or_printed_as_commands(tmp_path, monkeypatch):
+def test_ambiguous_compose_files_get_a_prompt_or_a_list_of_commands(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     files = {"compose.yml": BOTH, "compose.prod.yml": compose(web=WEB)}
     with pytest.raises(ValueError, match="ambiguous") as rejected:
@@ -163,7 +163,9 @@ ADDRESSES = [
 
 
 @pytest.mark.parametrize(("name", "value", "expected", "warns"), ADDRESSES)
-def test_only_a_certain_address_follows_the_domain(tmp_path, name, value, expected, warns):
+def test_only_an_unambiguous_site_address_is_rewritten_to_the_domain(
+    tmp_path, name, value, expected, warns
+):
     web, api = {**WEB, "environment": {name: value}}, {"build": ".", "ports": ["4000:81"]}
     site = Site(
         tmp_path, {"compose.yml": compose(web=web, api=api), "Dockerfile": "FROM a"}, service="web"
@@ -172,21 +174,21 @@ def test_only_a_certain_address_follows_the_domain(tmp_path, name, value, expect
     assert site.warnings() == [("route-address", "compose.yml:9")] * warns
 
 
-def test_an_allowed_host_stays_for_the_health_check(tmp_path):
+def test_localhost_stays_an_allowed_host_for_the_health_check(tmp_path):
     check = {"test": "curl localhost:8000"}
     web = {**WEB, "environment": {"ALLOWED_HOSTS": "localhost"}, "healthcheck": check}
     environment = Site(tmp_path, {"compose.yml": compose(web=web)}).services()["web"]["environment"]
     assert environment == {"ALLOWED_HOSTS": "blog.test,localhost"}
 
 
-def test_only_the_unset_variables_of_the_site_follow_the_domain(tmp_path):
+def test_only_unset_variables_for_the_sites_address_get_the_domain(tmp_path):
     web = {**WEB, "environment": ["A=${DOMAIN:?}", "B=${AUTH0_DOMAIN}", "C=${OPENAI_BASE_URL}"]}
     Site(tmp_path, {"compose.yml": compose(web=web)})
     settings = yaml.safe_load((tmp_path / compose_project.SETTINGS).read_text())
     assert settings["blog_env"] == {"DOMAIN": "{{ domain }}"}
 
 
-def test_the_lint_names_the_lines_in_a_project_without_the_override(tmp_path):
+def test_without_the_override_the_lint_reports_each_localhost_line(tmp_path):
     site = Site(tmp_path, "localhost-url")
     site.files.pop()
     assert site.warnings() == [("route-address", f"compose.yml:{line}") for line in (8, 9)]
@@ -239,7 +241,9 @@ def test_compose_reads_the_override_as_a_release_does(tmp_path, case, options, t
         ),
     ],
 )
-def test_the_lint_names_what_init_cannot_change(tmp_path, monkeypatch, case, options, expected):
+def test_the_lint_reports_the_problems_that_init_cannot_fix(
+    tmp_path, monkeypatch, case, options, expected
+):
     monkeypatch.chdir(tmp_path)
     assert Site(tmp_path, case, **options).warnings() == expected
 
@@ -323,7 +327,7 @@ def test_traefik_is_left_out_unless_it_guards_the_service(tmp_path, middleware, 
 
 
 @needs_compose
-def test_only_the_mounts_of_sources_are_left_out_and_later_ones_are_reported(tmp_path):
+def test_only_source_mounts_are_dropped_and_later_mounts_are_reported(tmp_path):
     mounts = ["./src:/app/src", "/app/src/node_modules", "./media:/app/media", "${V:-db}:/db"]
     web = {"build": ".", "ports": ["81:81"], "volumes": mounts}
     files = {"Dockerfile": "FROM node\nWORKDIR /app\nCOPY . .", "src/a.js": "1", "media/a.js": "1"}
@@ -359,7 +363,7 @@ def test_gunicorn_trusts_the_header_unless_a_port_bypasses_the_edge(tmp_path, po
 EXAMPLE = "DB_USER=shop\nDB_PASSWORD=shop\nDB_URL=pg://shop:shop@db\nSMTP_PASSWORD=\n"
 
 
-def test_missing_env_files_get_new_passwords_that_agree(tmp_path):
+def test_missing_env_files_are_created_with_matching_new_passwords(tmp_path):
     files = {
         "compose.yml": compose(
             web={**WEB, "env_file": ".env"}, db={"image": "d", "env_file": "db.env"}
@@ -377,7 +381,7 @@ def test_missing_env_files_get_new_passwords_that_agree(tmp_path):
     assert site.of_rule("secret-known") == []
 
 
-def test_the_passwords_of_the_example_are_named_and_not_printed(tmp_path):
+def test_example_passwords_are_reported_without_their_values(tmp_path):
     web = {**WEB, "env_file": ".env"}
     example = "DB_PASSWORD=k7Qx\nSECRET_KEY=a1\nNAME=shop\n"
     own = example.replace("a1", "b2")
@@ -391,14 +395,14 @@ def test_the_passwords_of_the_example_are_named_and_not_printed(tmp_path):
 @pytest.mark.parametrize(
     ("lists", "count"), [([".gitignore"], 1), ([".gitignore", ".dockerignore"], 0), ([], 0)]
 )
-def test_a_dotenv_that_only_this_copy_builds_into_the_image_is_reported(tmp_path, lists, count):
+def test_an_untracked_dotenv_that_is_built_into_the_image_is_reported(tmp_path, lists, count):
     files = {"Dockerfile": "FROM scratch\nCOPY . /app", ".env": "A=1\n"}
     files["compose.yml"] = compose(web={"build": ".", "ports": ["81:81"]})
     found = Site(tmp_path, files | dict.fromkeys(lists, ".env\n")).of_rule("env-built")
     assert [one.where for one in found] == [str(tmp_path / ".env")] * count
 
 
-def test_every_context_with_the_secrets_ignores_them(tmp_path):
+def test_init_adds_secret_paths_to_each_build_contexts_dockerignore(tmp_path):
     files = {
         "compose.prod.yml": compose(web={"build": "app", "ports": ["81:81"]}),
         "compose.yml": compose(web={"build": {"context": ".", "dockerfile": "dev"}}),
@@ -410,7 +414,7 @@ def test_every_context_with_the_secrets_ignores_them(tmp_path):
     }
 
 
-def test_the_doctor_names_the_missing_lines_until_init_adds_them(tmp_path):
+def test_the_doctor_reports_missing_dockerignore_lines_until_init_adds_them(tmp_path):
     site = Site(tmp_path, "dockerignore")
     secrets = [str(tmp_path / name) for name in (".vault-password", "absent")]
 
@@ -425,7 +429,7 @@ def test_the_doctor_names_the_missing_lines_until_init_adds_them(tmp_path):
     assert (tmp_path / ".dockerignore").read_text().startswith(".git\n")
 
 
-def test_a_further_run_keeps_edits_and_writes_only_a_deleted_override(tmp_path):
+def test_a_second_init_keeps_edits_and_recreates_a_deleted_override(tmp_path):
     site = Site(tmp_path, "own-tls")
     first = (tmp_path / OVERRIDE).read_bytes()
     for name in (OVERRIDE, "stacks/blog/definition.yml", compose_project.SETTINGS):

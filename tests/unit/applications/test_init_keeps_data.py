@@ -42,7 +42,7 @@ def lost(site):
     ("case", "file"),
     [("dropped-mount-data", "orders.sqlite3"), ("dropped-mount-shared", "site.css")],
 )
-def test_a_file_among_the_sources_stops_the_project(tmp_path, case, file):
+def test_a_data_file_among_the_sources_is_a_lint_error(tmp_path, case, file):
     assert lost(Site(tmp_path, CASES / case)) == [f"error {file}"]
 
 
@@ -127,7 +127,7 @@ def test_stored_data_gets_a_volume_or_a_finding(tmp_path, files, keys, targets, 
     assert (list(mounts(site)), lost(site)) == (targets, expected)
 
 
-def test_a_database_is_known_by_its_content_until_it_is_in_a_volume(tmp_path):
+def test_a_database_is_detected_by_content_until_it_is_in_a_volume(tmp_path):
     sqlite3.connect(tmp_path / "rows").execute("CREATE TABLE a (b)").connection.close()
     site = project(tmp_path, {})
     assert lost(site) == ["error rows"]
@@ -202,7 +202,7 @@ def test_a_proxy_shares_the_volume_and_a_database_keeps_its_own(tmp_path):
 
 
 @needs_compose
-def test_a_job_gives_the_volume_to_the_user_before_the_service_starts(tmp_path):
+def test_a_job_sets_the_volumes_owner_before_the_service_starts(tmp_path):
     site = Site(tmp_path, CASES / "root-owned-volume")
     theirs = site.by_compose()["services"]
     assert theirs["web"]["depends_on"]["web-owner"]["condition"] == "service_completed_successfully"
@@ -226,7 +226,9 @@ OWNERS = {
 
 
 @pytest.mark.parametrize(("lines", "keys", "has_job"), OWNERS.values(), ids=OWNERS)
-def test_only_a_volume_of_root_needs_the_job(tmp_path, lines, keys, has_job):
+def test_only_a_root_owned_volume_of_a_non_root_service_gets_the_owner_job(
+    tmp_path, lines, keys, has_job
+):
     site = project(tmp_path, {"Dockerfile": IMAGE + lines, "uploads/.keep": ""}, **keys)
     assert ("web-owner" in site.services()) == has_job
 
@@ -257,7 +259,7 @@ def test_a_database_without_a_volume_gets_a_finding(tmp_path, body, level):
     assert found == [level] * bool(level)
 
 
-def test_a_database_loses_the_mount_of_the_project(tmp_path):
+def test_the_project_mount_is_removed_from_a_database(tmp_path):
     site = Site(tmp_path, CASES / "advice-project-mount")
     assert (mounts(site, "db"), site.plan.findings) == ({"/var/lib/postgresql/data": "rows"}, [])
 
@@ -267,12 +269,12 @@ def test_a_folder_in_the_home_directory_becomes_a_volume(tmp_path):
 
 
 @pytest.mark.parametrize("mount", ["~/.ssh:/root/.ssh", "~/music:/music:ro", "~/a.yml:/a.yml"])
-def test_no_empty_volume_replaces_what_a_service_reads_at_home(tmp_path, mount):
+def test_an_input_mount_from_the_home_directory_stays_a_bind_mount(tmp_path, mount):
     site = Site(tmp_path, {"compose.yml": compose(web={**WEB, "volumes": [mount]})})
     assert list(mounts(site).values()) == [mount.partition(":")[0]]
 
 
-def test_a_dotted_network_gets_a_name_of_its_stack(tmp_path):
+def test_a_network_with_a_dot_in_its_name_gets_a_valid_name(tmp_path):
     stack = Site(tmp_path, CASES / "network-dot").stack()
     assert stack.document["networks"]["shop.inner"]["name"] == "blog_shop-inner"
     assert inventory.check_service_names(parse(stack.document), "blog") == []

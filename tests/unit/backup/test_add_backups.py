@@ -59,7 +59,7 @@ FOLDERS = {
 
 
 @pytest.mark.parametrize(("repository", "env"), FOLDERS.items())
-def test_postgres_gets_a_folder_where_it_can_use_one(repository, env):
+def test_postgres_gets_a_backup_folder_only_in_a_supported_repository(repository, env):
     found = backup_setup.for_postgres(Settings(repository, environment=LOGIN))
     assert list(found.get("env", {}).values()) == env
 
@@ -119,7 +119,7 @@ def test_an_empty_servers_snapshot_does_not_hide_the_good_one(case, chosen):
     assert [one["source"] for one in plan(**case).hosts.get("m1", ())] == chosen
 
 
-def test_the_writers_stop_for_a_dump_and_start_after_an_interruption():
+def test_writers_stop_for_a_dump_and_restart_after_an_interruption():
     assert (plan().stop, plan().first) == (["shop_db", "shop_web"], ["shop_db"])
     assert plan(is_dump=False).stop == ["shop_db"]
     resumed = plan(restored={"source": "old", "time": 300}, waits=True)
@@ -127,7 +127,7 @@ def test_the_writers_stop_for_a_dump_and_start_after_an_interruption():
 
 
 @pytest.mark.extended
-def test_the_bundled_postgres_is_released_with_that_folder(tmp_path):
+def test_the_bundled_postgres_is_rendered_with_the_derived_backup_folder(tmp_path):
     new = backup_setup.new_variables(Settings(), Settings("s3:s3.test/b", "own", LOGIN))
     hosts = {"m1": {"ansible_host": "192.0.2.1", "node_labels": {"postgres": "true"}}}
     given = {**new, "stacks": ["postgres"], "credentials_dir": str(tmp_path / "credentials")}
@@ -168,7 +168,7 @@ def staged(folder):
 
 
 @pytest.mark.extended
-def test_a_failed_node_undoes_all_and_the_next_run_has_the_same_password(tmp_path):
+def test_a_failed_node_undoes_the_setup_and_later_runs_share_one_password(tmp_path):
     stage = staged(tmp_path)
     (tmp_path / "password").write_text("of the vault")
     words = ("add_backups.yml", "-e", "repository=/mnt/b", "--vault-password-file=password")

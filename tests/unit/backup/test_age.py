@@ -42,7 +42,7 @@ def unseal(data: bytes, *using: Any) -> bytes:
 
 
 @pytest.mark.parametrize("size", [0, 1, PIECE - 1, PIECE, PIECE + 1, 30 * PIECE + 7])
-def test_round_trip(size: int) -> None:
+def test_encrypted_data_decrypts_with_our_reader_and_with_pyrage(size: int) -> None:
     data = os.urandom(size)
     sealed = seal(data)
     assert unseal(sealed) == data
@@ -50,7 +50,7 @@ def test_round_trip(size: int) -> None:
     assert pyrage.decrypt(sealed, [MINE]) == data
 
 
-def test_the_same_twice_looks_different_and_shows_nothing() -> None:
+def test_encryption_is_randomised_and_hides_the_plaintext() -> None:
     data = b"hush " * 1000
     one, two = seal(data), seal(data)
     assert one != two
@@ -86,17 +86,19 @@ SPOILT: dict[str, tuple[Callable[[bytes], bytes], str]] = {
 
 
 @pytest.mark.parametrize(("spoil", "why"), SPOILT.values(), ids=SPOILT)
-def test_spoilt(spoil: Callable[[bytes], bytes], why: str) -> None:
+def test_a_truncated_or_modified_file_fails_to_decrypt(
+    spoil: Callable[[bytes], bytes], why: str
+) -> None:
     with pytest.raises(SealedError, match=why):
         unseal(spoil(TWENTY))
 
 
-def test_another_identity() -> None:
+def test_decryption_with_the_wrong_identity_fails() -> None:
     with pytest.raises(SealedError, match="the identity is another one"):
         unseal(TWENTY, OTHER)
 
 
-def test_each_recipient_opens_it() -> None:
+def test_each_recipient_can_decrypt_the_file() -> None:
     sealed = seal(b"x", MINE.to_public(), OTHER.to_public())
     assert [unseal(sealed, MINE), unseal(sealed, OTHER)] == [b"x", b"x"]
 
@@ -111,7 +113,7 @@ def test_an_unfinished_file_does_not_open() -> None:
         unseal(unfinished)
 
 
-def test_who_stops_reading_leaves_nothing_behind() -> None:
+def test_a_reader_closes_cleanly_after_a_partial_read() -> None:
     source = io.BytesIO(TWENTY)
     with Reader(source, [MINE]) as reader:
         assert reader.read(1)
@@ -128,7 +130,7 @@ class Full(io.RawIOBase):
         raise OSError(28, "No space left on device")
 
 
-def test_a_full_disk_is_named() -> None:
+def test_a_full_disk_raises_its_error_on_write_and_on_close() -> None:
     full: Any = Full()
     writer = Writer(full, [MINE.to_public()])
     for step in (lambda: writer.write(bytes(40 * PIECE)), writer.close):
@@ -144,13 +146,14 @@ def ssh(tmp_path: Path) -> Path:
     return path
 
 
-def test_keys_of_ssh(ssh: Path) -> None:
+def test_an_ssh_key_pair_encrypts_and_decrypts(ssh: Path) -> None:
     sealed = seal(b"x", *recipients([ssh.with_suffix(".pub").read_text()]))
     assert unseal(sealed, *identities(ssh.read_text().strip())) == b"x"
 
 
-def test_every_key_of_an_entry_opens_the_file(ssh: Path) -> None:
-    """Seen: what followed the first SSH key passed for its comment, and opened no backup."""
+def test_every_key_of_a_multiline_recipient_entry_can_decrypt(ssh: Path) -> None:
+    """Each line of an entry is a recipient. Two keys on one line are rejected, because the second
+    would count as the SSH key's comment."""
     public = ssh.with_suffix(".pub").read_text().strip()
     sealed = seal(b"x", *recipients([f"{public}\n# the others\n\n{OTHER.to_public()}\n"]))
     for identity in (OTHER, *identities(ssh.read_text())):
@@ -160,7 +163,7 @@ def test_every_key_of_an_entry_opens_the_file(ssh: Path) -> None:
             recipients([folded])
 
 
-def test_an_identity_file_of_age() -> None:
+def test_an_identity_file_may_have_comments_and_several_keys() -> None:
     text = f"# created: today\n# public key: {OTHER.to_public()}\n{OTHER}\n\n{MINE}\n"
     assert unseal(TWENTY, *identities(text)) == unseal(TWENTY)
 
@@ -174,7 +177,7 @@ IDENTITIES = {
 
 
 @pytest.mark.parametrize("text", IDENTITIES.values(), ids=IDENTITIES)
-def test_no_identity(text: str) -> None:
+def test_an_invalid_identity_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=r"no identity of age|an SSH key that cannot be used"):
         identities(text)
 
@@ -183,14 +186,14 @@ RECIPIENTS = {"cut off": "age1ql3z7hjy54", "no key of SSH": "ssh-ed25519 AAAA", 
 
 
 @pytest.mark.parametrize("text", [*RECIPIENTS.values(), str(OTHER)], ids=[*RECIPIENTS, "secret"])
-def test_no_recipient(text: str) -> None:
+def test_an_invalid_recipient_is_rejected_without_printing_a_secret_key(text: str) -> None:
     with pytest.raises(ValueError, match="entry 2 is not a public key") as refused:
         recipients([str(MINE.to_public()), text])
     assert str(OTHER) not in str(refused.value)
 
 
 @pytest.mark.skipif(not shutil.which("age"), reason="the program age is not installed")
-def test_the_program_age_opens_it(tmp_path: Path) -> None:
+def test_the_age_program_decrypts_our_files(tmp_path: Path) -> None:
     (tmp_path / "identity").write_text(f"{MINE}\n")
     (tmp_path / "sealed").write_bytes(seal(b"hello"))
     command = ["age", "-d", "-i", str(tmp_path / "identity"), str(tmp_path / "sealed")]

@@ -85,7 +85,7 @@ def test_the_lock_is_renewed_through_a_manager_that_keeps_running() -> None:
     assert (plan.copied_from, plan.through) == ("m1", "m2")
 
 
-def test_volumes_alone_stop_no_engine_and_make_no_cluster() -> None:
+def test_a_volumes_only_backup_stops_no_engine_and_cannot_restore_a_cluster() -> None:
     hosts = [host("m1", TWO), host("m2", TWO), host("w1")]
     plan = plan_backup(hosts, looked({}), [DATA], "now", stacks=["shop", "blog"], state=False)
     assert (plan.errors, plan.copied_from, plan.manifest["covers"]) == ([], "", ["shop", "blog"])
@@ -117,7 +117,7 @@ COPIED: dict[str, tuple[list[Host], dict[str, Any], str, str]] = {
 }
 
 
-def test_what_a_silent_node_may_hold_is_not_kept_and_that_is_said() -> None:
+def test_an_unreachable_node_is_skipped_with_a_notice_and_a_manifest_entry() -> None:
     plan = plan_backup([*ALL, host("w2", reached=False)], looked({}), [DATA], "now")
     assert not plan.errors
     assert "w2 cannot be reached: volumes there are not backed up" in plan.notices[0]
@@ -130,7 +130,9 @@ def test_what_a_silent_node_may_hold_is_not_kept_and_that_is_said() -> None:
     [(TWO[:2], False), (TWO, True)],
     ids=["two managers are all", "one of three is lost, and it is forced"],
 )
-def test_two_managers_that_are_left_are_kept_too(nodes: list[dict[str, Any]], force: bool) -> None:
+def test_a_backup_with_two_managers_warns_of_the_brief_quorum_loss(
+    nodes: list[dict[str, Any]], force: bool
+) -> None:
     hosts = [host("m1", nodes), host("m2", nodes), host("w1")]
     plan = plan_backup(hosts, looked({}), [DATA], "now", force)
     assert (plan.errors, plan.copied_from, plan.without_quorum) == ([], "m2", True)
@@ -138,7 +140,9 @@ def test_two_managers_that_are_left_are_kept_too(nodes: list[dict[str, Any]], fo
 
 
 @pytest.mark.parametrize(("hosts", "said", "name", "notice"), COPIED.values(), ids=COPIED)
-def test_who_is_copied(hosts: list[Host], said: dict[str, Any], name: str, notice: str) -> None:
+def test_the_state_is_copied_from_the_least_disruptive_manager(
+    hosts: list[Host], said: dict[str, Any], name: str, notice: str
+) -> None:
     plan = plan_backup(hosts, said, [DATA], "now")
     assert plan.errors == []
     assert (plan.copied_from, plan.without_quorum) == (name, False)
@@ -165,13 +169,15 @@ REFUSED: dict[str, tuple[list[Host], dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("hosts", "said", "piece"), REFUSED.values(), ids=REFUSED)
-def test_backup_refused(hosts: list[Host], said: dict[str, Any], piece: str) -> None:
+def test_a_backup_without_quorum_volume_or_disk_space_is_rejected(
+    hosts: list[Host], said: dict[str, Any], piece: str
+) -> None:
     plan = plan_backup(hosts, said, [DATA], "now")
     assert len(plan.errors) == 1
     assert piece in plan.errors[0]
 
 
-def test_a_stopped_stack_keeps_nobody_from_keeping_the_rest() -> None:
+def test_a_forced_backup_skips_a_missing_volume_and_copies_the_state() -> None:
     plan = plan_backup(ALL, looked({}, data_on=""), [DATA], "now", force=True)
     assert (plan.errors, plan.copied_from) == ([], "m2")
     assert "shop_data is not kept" in plan.notices[0]
@@ -180,8 +186,8 @@ def test_a_stopped_stack_keeps_nobody_from_keeping_the_rest() -> None:
     assert plan.manifest["lacks"] == ["shop_data"]
 
 
-def test_what_other_stacks_have_is_named() -> None:
-    """Seen: shop had a volume, and nobody learned that the backup of another stack has it not."""
+def test_a_backup_lists_the_volumes_that_it_does_not_cover() -> None:
+    """A backup covers one stack, so it lists the other volumes that it leaves out."""
     said = {
         "shop": ["shop_data", "shop_cache"],
         "blog": ["blog_a", "blog_b"],
@@ -198,7 +204,7 @@ def test_what_other_stacks_have_is_named() -> None:
     ]
 
 
-def test_a_volume_of_several_nodes_is_named_when_it_is_kept() -> None:
+def test_a_backup_prints_a_notice_for_a_volume_on_several_nodes() -> None:
     """That of a global service, or of several replicas: each node has its own."""
     said = looked({})
     said["m1"]["volumes"] = said["w1"]["volumes"]
@@ -232,7 +238,9 @@ OLD: dict[str, tuple[str, int, list[str]]] = {
 
 
 @pytest.mark.parametrize(("new", "keep", "days"), OLD.values(), ids=OLD)
-def test_older_archives_of_the_same_cluster_and_stack(new: str, keep: int, days: list[str]) -> None:
+def test_retention_removes_only_old_archives_of_the_same_cluster_and_stack(
+    new: str, keep: int, days: list[str]
+) -> None:
     others = ["shop-20260103T000000Z.credentials", "notes.txt", *FOLDER]
     gone = outdated(FOLDER, others, f"shop-{new}T000000Z.cluster", keep)
     assert [name for name in gone if name.endswith(".cluster")] == [
@@ -243,7 +251,7 @@ def test_older_archives_of_the_same_cluster_and_stack(new: str, keep: int, days:
     assert (gone[:2] == pair) == ("20260103" in days)
 
 
-def test_nothing_goes_for_a_new_archive_that_does_not_open() -> None:
+def test_no_archive_is_removed_if_the_new_one_is_unreadable() -> None:
     assert outdated({}, FOLDER, "shop-20260103T000000Z.cluster", 1) == []
 
 
@@ -307,7 +315,7 @@ def put(name: str, archive: str, file: str) -> dict[str, Any]:
     return {"name": name, "labels": labels, "file": file}
 
 
-def test_onto_empty_machines() -> None:
+def test_a_restore_onto_empty_machines_places_the_state_and_each_volume() -> None:
     plan = restore(EMPTY, SHOP)
     assert (plan.errors, plan.notices, plan.pins) == ([], [], {})
     assert (plan.target, plan.resumed, plan.force) == ("m2", False, True)
@@ -320,7 +328,9 @@ def test_onto_empty_machines() -> None:
 
 
 @pytest.mark.parametrize("order", [(SHOP, BLOG), (BLOG, SHOP)], ids=["older first", "newer first"])
-def test_archives_of_two_stacks(order: tuple[dict[str, Any], dict[str, Any]]) -> None:
+def test_a_restore_of_two_stacks_uses_the_newest_state_and_all_volumes(
+    order: tuple[dict[str, Any], dict[str, Any]],
+) -> None:
     """The newest state knows both stacks, and each volume is in its place before it is started."""
     plan = restore(EMPTY, *order)
     shop, blog = order.index(SHOP), order.index(BLOG)
@@ -335,7 +345,7 @@ def test_archives_of_two_stacks(order: tuple[dict[str, Any], dict[str, Any]]) ->
     }
 
 
-def test_a_host_is_known_by_what_it_calls_itself() -> None:
+def test_a_restore_matches_hosts_by_hostname_not_inventory_name() -> None:
     hosts = [*fresh("m1", "m2"), host("w7", cluster=None, hostname="w1")]
     assert set(restore(hosts, SHOP).volumes) == {"m1", "w7"}
 
@@ -344,7 +354,7 @@ STACKS = {"shop": ["shop_cache", "shop_data"], "blog": ["blog_data"], "web": []}
 WIKI = manifest("wiki", "20251231T000000Z", ("wiki_data", "w1"))
 
 
-def test_a_stack_whose_archive_is_not_named_would_begin_empty() -> None:
+def test_a_restore_is_rejected_if_a_stack_with_volumes_has_no_archive() -> None:
     """The state has all stacks, and starts them as soon as their nodes are there."""
     known = {**SHOP, "stacks": STACKS}
     plan = restore(EMPTY, known)
@@ -360,7 +370,7 @@ def test_a_stack_whose_archive_is_not_named_would_begin_empty() -> None:
     assert both.notices == ["in no archive, so the stack shop begins without it: shop_cache."]
 
 
-def test_archives_that_are_missing_are_named_once_and_for_all() -> None:
+def test_one_error_lists_all_missing_archives() -> None:
     """Whoever types what is said has typed all of them, with those that were typed before."""
     stacks = {**STACKS, "wiki": ["wiki_data"]}
     known = {**SHOP, "stacks": stacks}
@@ -390,7 +400,7 @@ def found(name: str, archive: str = "", *users: str, data: bool = True) -> dict[
 REGISTRY = {"m1": [found("registry_data", BLOG_NAME, "registry")]}
 
 
-def test_a_second_stacks_archive_into_the_restored_cluster() -> None:
+def test_a_second_archive_adds_its_volumes_to_the_restored_cluster() -> None:
     """What was restored first is left alone, and the registry's volume is every archive's."""
     plan = restore(INSIDE, SHOP, there=REGISTRY)
     assert (plan.errors, plan.target, plan.resumed, plan.force) == ([], "m2", True, False)
@@ -401,8 +411,8 @@ def test_a_second_stacks_archive_into_the_restored_cluster() -> None:
     assert plan.steps == [f"w1 gets the volume shop_data from {SHOP_NAME}."]
 
 
-def test_no_registry_has_to_stop_for_another_stacks_archive() -> None:
-    """Seen with stacks of public images: nothing had ever been pushed to it."""
+def test_an_empty_registry_volume_in_use_does_not_block_a_restore() -> None:
+    """A cluster with only public images has an empty registry volume, which stays as it is."""
     empty = {"m1": [found("registry_data", "", "registry", data=False)]}
     plan = restore(INSIDE, SHOP, there=empty)
     assert plan.errors == []
@@ -414,7 +424,7 @@ def test_an_empty_volume_that_nothing_uses_is_filled() -> None:
     assert "w1" in restore(INSIDE, SHOP, there=there).volumes
 
 
-def test_what_an_earlier_run_put_back_is_left_alone() -> None:
+def test_a_volume_that_is_already_restored_is_skipped() -> None:
     there = {**REGISTRY, "w1": [found("shop_data", SHOP_NAME, "shop_db")]}
     plan = restore(INSIDE, SHOP, there=there)
     assert (plan.errors, plan.volumes, plan.steps) == ([], {}, [])
@@ -498,7 +508,7 @@ BOUND = {**SHOP, "bound": {"shop_data": "shop.data"}}
     ],
     ids=["where it was", "moved since", "carried by nobody"],
 )
-def test_a_volume_goes_where_its_service_will_look_for_it(
+def test_a_volume_is_restored_to_the_node_with_its_placement_label(
     nodes: list[dict[str, Any]], goes_to: str, pins: dict[str, list[str]]
 ) -> None:
     hosts = [host("m1", nodes), host("m2", nodes), host("w1"), host("w2")]
@@ -533,7 +543,7 @@ def test_each_node_gets_its_own_copy_back() -> None:
 
 @pytest.mark.parametrize("order", [("w1", "w2"), ("w2", "w1")], ids="-".join)
 @pytest.mark.parametrize("now", ["w1", "w2", "m1"])
-def test_where_the_label_is_the_copy_of_the_node_that_had_it_counts(
+def test_the_labelled_node_gets_the_copy_of_the_formerly_labelled_node(
     order: tuple[str, str], now: str
 ) -> None:
     nodes = labelled(f"id-{now}")
@@ -602,7 +612,9 @@ RESUMED: dict[str, tuple[list[Host], str, bool]] = {
 
 
 @pytest.mark.parametrize(("hosts", "target", "force"), RESUMED.values(), ids=RESUMED)
-def test_resumed(hosts: list[Host], target: str, force: bool) -> None:
+def test_a_restore_resumes_on_a_manager_that_already_has_the_state(
+    hosts: list[Host], target: str, force: bool
+) -> None:
     there = {"w1": [found("shop_data", SHOP_NAME)], "m1": [found("registry_data", SHOP_NAME)]}
     plan = restore(hosts, SHOP, there=there)
     assert plan.errors == []
@@ -632,7 +644,7 @@ BESIDE: dict[str, Host] = {
 
 
 @pytest.mark.parametrize("other", BESIDE.values(), ids=BESIDE)
-def test_no_second_swarm_is_made_beside_one_that_may_live(other: Host) -> None:
+def test_a_restore_is_rejected_while_the_original_swarm_may_be_alive(other: Host) -> None:
     rest = [one for one in AWAY if one.name != other.name]
     there = {"w1": [found("shop_data", SHOP_NAME)], "m1": [found("registry_data", SHOP_NAME)]}
     for error, proven in (("The swarm does not have a leader.", True), ("timed out", False)):
@@ -642,7 +654,7 @@ def test_no_second_swarm_is_made_beside_one_that_may_live(other: Host) -> None:
         assert ("playbooks/recover_quorum.yml -e survivor=m2" in said) == proven
 
 
-def test_an_archive_of_another_manager_does_not_end_what_was_restored_first() -> None:
+def test_an_archive_from_another_manager_keeps_the_restored_swarm() -> None:
     """Its own manager has not joined yet: nobody is told to leave the restored swarm."""
     hosts = [host("m1", cluster=None), host("m2", ONE), host("w1", cluster=None)]
     plan = restore(hosts, {**SHOP, "copied_from": "m1"})
@@ -688,7 +700,7 @@ LEFT: dict[str, tuple[list[Host], list[str], bool]] = {
 
 
 @pytest.mark.parametrize(("hosts", "pieces", "leaves"), LEFT.values(), ids=LEFT)
-def test_a_restore_tells_nobody_to_give_up_state(
+def test_a_restore_never_advises_discarding_the_state_of_a_manager(
     hosts: list[Host], pieces: list[str], leaves: bool
 ) -> None:
     (said,) = restore(hosts, SHOP).errors
@@ -697,7 +709,7 @@ def test_a_restore_tells_nobody_to_give_up_state(
     assert (first >= 0 and "copy it away" not in said[:first]) == leaves
 
 
-def test_nodes_that_are_no_more_are_removed_with_a_look_at_data_and_quorum() -> None:
+def test_a_restore_advises_node_remove_for_nodes_that_no_longer_exist() -> None:
     more = {**SHOP, "nodes": [*SHOP["nodes"], {"hostname": "w9"}]}
     said = " ".join(restore(EMPTY, more).notices)
     assert "playbooks/node_remove.yml -e node=w9 -e dead=true" in said
@@ -732,7 +744,9 @@ NOT_RESTORED: dict[str, tuple[list[Host], list[dict[str, Any]], str]] = {
 
 
 @pytest.mark.parametrize(("hosts", "manifests", "piece"), NOT_RESTORED.values(), ids=NOT_RESTORED)
-def test_restore_refused(hosts: list[Host], manifests: list[dict[str, Any]], piece: str) -> None:
+def test_a_restore_with_unsuitable_hosts_or_archives_is_rejected(
+    hosts: list[Host], manifests: list[dict[str, Any]], piece: str
+) -> None:
     plan = restore(hosts, *manifests)
     assert len(plan.errors) == 1
     assert piece in plan.errors[0]
@@ -771,7 +785,7 @@ def test_backup_all_adds_each_plain_volume_once(services, keys, expected):
 
 
 @pytest.mark.parametrize(("data_on", "copies", "notices"), [("w1", 1, 0), ("", 0, 1)])
-def test_a_volume_that_needs_no_task_is_copied_or_named(data_on, copies, notices):
+def test_an_idle_volume_is_copied_or_reported_as_missing(data_on, copies, notices):
     plan = plan_backup(ALL, looked({}, data_on), [IDLE], "now")
     assert (plan.errors, plan.manifest["lacks"]) == ([], [])
     assert [str(part).count("shop_data") for part in (plan.steps, plan.notices)] == [

@@ -116,7 +116,7 @@ class Backup:
 NAME = "monsterstack-20260101T000000Z"
 
 
-def test_a_backup(tmp_path: Path) -> None:
+def test_a_backup_seals_volumes_swarm_state_and_credentials_under_the_lock(tmp_path: Path) -> None:
     backup = Backup(tmp_path)
     assert backup.done.code == 0, backup.done.output
     assert backup.order == [
@@ -144,7 +144,9 @@ def test_a_backup(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("what", ["volumes", "state", "locked"])
-def test_a_backup_that_fails_leaves_no_copy(what: str, tmp_path: Path) -> None:
+def test_a_failed_backup_relocks_the_managers_and_leaves_no_partial_copy(
+    what: str, tmp_path: Path
+) -> None:
     """The managers are locked again, and the cluster's lock is given back."""
     backup = Backup(tmp_path, **{what: FULL})
     assert backup.done.code == 2, backup.done.output
@@ -199,7 +201,7 @@ def recovered(folder: Path, *options: str) -> Played:
     return Stage(folder, answers).play("recover_quorum.yml", *words, hosts=hosts)
 
 
-def test_a_manager_that_came_back_leaves_and_joins_again(tmp_path: Path) -> None:
+def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Path) -> None:
     done = recovered(tmp_path)
     assert done.code == 0, done.output
     (left,) = done.of("docker_swarm")
@@ -213,7 +215,7 @@ def test_a_manager_that_came_back_leaves_and_joins_again(tmp_path: Path) -> None
     assert "removed the dead entry old-m1" in done.output
 
 
-def test_a_dry_run_of_a_recovery_says_what_would_happen(tmp_path: Path) -> None:
+def test_a_dry_run_of_a_quorum_recovery_changes_nothing(tmp_path: Path) -> None:
     done = recovered(tmp_path, "--check")
     assert done.code == 0, done.output
     assert done.order("docker_swarm", "stack_lock", "swarm_twins") == []
@@ -228,7 +230,7 @@ JOINING: Answers = {
 }
 
 
-def test_a_restore_goes_on_in_a_cluster_that_is_there(tmp_path: Path) -> None:
+def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: Path) -> None:
     """Engines are left alone, missing volumes come back, nobody makes a cluster of one."""
     plays = yaml.safe_load((PROJECT / "playbooks/restore.yml").read_text())
     names = ("Install the engines", "Rebuild the cluster")
@@ -275,7 +277,7 @@ def test_a_restore_goes_on_in_a_cluster_that_is_there(tmp_path: Path) -> None:
     assert "shop.data" in str(nodes["args"]["nodes"])
 
 
-def test_only_the_one_manager_becomes_a_cluster_of_one(tmp_path: Path) -> None:
+def test_only_the_chosen_manager_becomes_a_single_node_cluster(tmp_path: Path) -> None:
     """Dry, because the role restarts an engine."""
     role = {
         "role": f"{OURS}.recovery",

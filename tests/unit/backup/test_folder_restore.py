@@ -36,7 +36,7 @@ LATER = replace(THEIRS, stack="shop")
     ["/", "/etc", "/etc/shadow", "/etc/ssh/x", "/dev/sda", "/var/run/x", "/usr/local/bin",
      "/var/log", "/var/lib/docker/volumes", "/home/ann/.ssh", "/srv/php.sock"],
 )  # fmt: skip
-def test_system_paths(path):
+def test_system_paths_are_recognised(path):
     assert mounts.SYSTEM.fullmatch(path)
 
 
@@ -45,7 +45,7 @@ def test_system_paths(path):
     ["/srv", "/data", "/etc/letsencrypt", "/var/lib/mysql", "/var/log/shop", "/library", "/devices",
      "/home/ann/site", "/var/lib/docker/volumes/shop_data/_data/part", "", "shop_data"],
 )  # fmt: skip
-def test_paths_that_may_hold_data(path):
+def test_data_paths_are_not_treated_as_system_paths(path):
     assert not mounts.SYSTEM.fullmatch(path)
 
 
@@ -125,7 +125,9 @@ PLANS = {
 
 
 @pytest.mark.parametrize(("services", "sources", "given", "got", "stop"), PLANS.values(), ids=PLANS)
-def test_what_is_restored_where(services, sources, given, got, stop):
+def test_the_plan_picks_the_snapshot_per_node_and_the_services_to_stop(
+    services, sources, given, got, stop
+):
     plan = planned(services, sources, **given)
     assert plan.errors == []
     found = {host: one["source"] for host, (one,) in plan.hosts.items()}
@@ -143,7 +145,7 @@ REJECTED = {
 
 
 @pytest.mark.parametrize(("services", "given", "reason"), REJECTED.values(), ids=REJECTED)
-def test_what_is_rejected(services, given, reason):
+def test_a_restore_of_a_system_foreign_or_busy_path_is_rejected(services, given, reason):
     sources = [OWN, replace(OWN, volume="/etc"), replace(OWN, volume="shop_data")]
     (error,) = planned(services, sources, **given).errors
     assert reason in error
@@ -209,13 +211,13 @@ def test_a_folder_is_replaced_and_keeps_its_sockets(host):
     assert node_program.state_file("restored", str(host.path)).exists()
 
 
-def test_a_deleted_folder_comes_back(host):
+def test_a_deleted_folder_is_restored(host):
     shutil.rmtree(host.path.parent)
     host.restore()
     assert names(host.path) == ["then"]
 
 
-def test_a_single_file_comes_back(host):
+def test_a_single_file_is_restored_and_the_current_one_set_aside(host):
     host.path, host.saved = host.path / "now", host.saved / "then"
     host.restore()
     assert (host.path.read_text(), (host.aside / "now").read_text()) == ("then", "now")
@@ -270,7 +272,7 @@ def test_a_folder_in_use_is_not_touched(host):
     assert names(host.path) == ["now"]
 
 
-def test_the_doctor_names_each_gap_once_and_a_node_that_cannot_tell():
+def test_the_doctor_reports_each_backup_gap_once_and_unchecked_nodes():
     gap = {"name": UP, "problem": "it is in no backup", "remedy": "Include it."}
     hosts = {name: facts(succeeded=10 * DAY) for name in NAMES}
     for name, gaps in zip(NAMES, (None, [gap], [gap]), strict=True):
@@ -286,7 +288,7 @@ def test_the_status_lists_a_folder_once_it_has_a_snapshot():
     assert [one["volume"] for one in watch.ages(repository, 1)] == [UP]
 
 
-def test_an_archive_names_all_that_it_lacks():
+def test_a_backup_lists_the_writable_mounts_that_it_does_not_cover():
     listed = [
         {"Source": UP, "RW": True},
         {"Name": "a" * 64, "Destination": "/var/lib/mysql", "RW": True},

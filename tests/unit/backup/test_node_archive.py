@@ -118,7 +118,7 @@ def look(folder: Path) -> dict[str, tuple[int, str]]:
     return found
 
 
-def test_round_trip(tar: Path, tmp_path: Path) -> None:
+def test_pack_and_unpack_preserve_files_modes_and_symlinks(tar: Path, tmp_path: Path) -> None:
     target = tmp_path / "target"
     target.mkdir()
     unpack(tar, target)
@@ -126,10 +126,10 @@ def test_round_trip(tar: Path, tmp_path: Path) -> None:
     assert size_of(target) == len("data") + len("#!/bin/sh\n")
 
 
-def test_a_file_that_shrinks_is_copied_as_long_as_it_was(
+def test_a_file_that_shrinks_during_the_copy_is_padded_to_its_old_size(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Seen: a log that was emptied meanwhile ended the backup."""
+    """A file that is truncated during the copy, such as a log, does not fail the backup."""
     source, target = tmp_path / "volume", tmp_path / "copied"
     source.mkdir()
     target.mkdir()
@@ -163,7 +163,7 @@ TARGETS: dict[str, tuple[list[str], dict[str, str] | None, bool]] = {
 
 
 @pytest.mark.parametrize(("held", "labels", "written"), TARGETS.values(), ids=TARGETS)
-def test_unpack_volume(
+def test_a_new_empty_or_half_written_volume_is_filled_and_labelled(
     held: list[str], labels: dict[str, str] | None, written: bool, tar: Path, tmp_path: Path
 ) -> None:
     target = tmp_path / "_data"
@@ -229,7 +229,7 @@ FOUND: dict[str, tuple[list[str], dict[str, str], bool, str]] = {
 
 
 @pytest.mark.parametrize(("held", "labels", "data", "archive"), FOUND.values(), ids=FOUND)
-def test_found(
+def test_found_reports_the_data_archive_and_users_of_a_volume(
     held: list[str], labels: dict[str, str], data: bool, archive: str, tmp_path: Path
 ) -> None:
     target = tmp_path / "_data"
@@ -268,7 +268,7 @@ def test_data_are_moved_aside_and_nothing_is_removed(tar: Path, tmp_path: Path) 
 
 
 @pytest.mark.parametrize("state", ["exited", "created", "dead"])
-def test_a_container_that_has_stopped_holds_its_volume(
+def test_a_stopped_container_blocks_a_restore_unless_it_is_a_swarm_task(
     state: str, tar: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The engine would refuse to make it anew after the data are beside it."""
@@ -291,7 +291,7 @@ def test_a_container_that_has_stopped_holds_its_volume(
     assert look(tmp_path / "shop_data.before.a") == before
 
 
-def test_what_was_moved_aside_is_not_overwritten(tar: Path, tmp_path: Path) -> None:
+def test_data_that_was_moved_aside_is_not_overwritten(tar: Path, tmp_path: Path) -> None:
     target, kept = tmp_path / "_data", tmp_path / "shop_data.before.a"
     for folder, text in ((target, "newer"), (kept, "precious")):
         folder.mkdir()
@@ -385,7 +385,7 @@ ASKED: dict[str, tuple[dict[str, bool], bool, bool]] = {
 
 
 @pytest.mark.parametrize(("reached", "planned", "stopped"), ASKED.values(), ids=ASKED)
-def test_quorum_is_asked_for_again_before_the_engine_is_stopped(
+def test_the_quorum_is_checked_again_before_the_engine_is_stopped(
     reached: dict[str, bool],
     planned: bool,
     stopped: bool,
@@ -420,7 +420,7 @@ READY = {
 
 
 @pytest.mark.parametrize(("needs", "lost", "starts", "warned"), READY.values(), ids=READY)
-def test_a_copied_manager_is_not_left_down_in_silence(
+def test_a_manager_that_stays_down_after_the_copy_is_restarted_or_reported(
     needs: int,
     lost: bool,
     starts: int,
@@ -428,7 +428,8 @@ def test_a_copied_manager_is_not_left_down_in_silence(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Seen in the scenario disaster: Down and Reachable, while its engine said active."""
+    """After a restart, Swarm can list a manager as Down and Reachable while its engine reports
+    active. The engine is restarted once if the quorum allows; if that fails, the user is warned."""
     said: list[str] = []
     warnings: list[str] = []
 
@@ -455,7 +456,7 @@ def test_a_copied_manager_is_not_left_down_in_silence(
     assert ["does not list it as ready again" in text for text in warnings] == [True] * warned
 
 
-def test_copies_that_nobody_fetches_do_not_stay(
+def test_the_copies_are_deleted_when_the_backup_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The state holds the cluster's secrets."""
@@ -488,7 +489,7 @@ BACK: dict[str, tuple[dict[str, bool], bool]] = {
 
 
 @pytest.mark.parametrize(("reached", "back"), BACK.values(), ids=BACK)
-def test_the_copied_manager_is_waited_for(
+def test_the_backup_waits_until_the_copied_manager_rejoins_the_quorum(
     reached: dict[str, bool], back: bool, tmp_path: Path
 ) -> None:
     engine: Any = Managers(tmp_path, reached)

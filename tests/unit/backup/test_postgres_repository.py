@@ -37,7 +37,7 @@ def settings(host, region=""):
 
 
 @pytest.mark.parametrize(("host", "shell", "endpoint", "region"), HOSTS)
-def test_the_endpoint_is_that_of_the_region(host, shell, endpoint, region):
+def test_the_s3_endpoint_matches_the_region(host, shell, endpoint, region):
     default = derive(settings(host, shell))
     assert not default.problem
     assert default.variable["env"] == {
@@ -49,7 +49,7 @@ def test_the_endpoint_is_that_of_the_region(host, shell, endpoint, region):
 @pytest.mark.parametrize(
     ("host", "is_error"), [("s3.amazonaws.com", True), ("http://s3.test", False)]
 )
-def test_an_unfit_endpoint_has_a_reason(host, is_error):
+def test_an_unusable_endpoint_gives_no_repository_and_a_reason(host, is_error):
     default = derive(settings(host))
     assert (default.variable, bool(default.problem), default.is_error) == ({}, True, is_error)
 
@@ -66,7 +66,7 @@ def test_an_earlier_setup_changes_only_if_it_cannot_work(region, host):
 
 @pytest.mark.extended
 @pytest.mark.skipif(not Path("/usr/sbin/sshd").exists(), reason="OpenSSH's server is missing.")
-def test_a_second_run_completes_what_the_first_could_not_ask_the_server(tmp_path):
+def test_a_second_run_adds_the_postgres_repository_once_the_login_works(tmp_path):
     stage, box = staged(tmp_path), tmp_path / "box"
     box.mkdir()
     (tmp_path / "password").write_text("of the vault")

@@ -147,7 +147,9 @@ def test_archives_of_several_stacks_are_opened(controller: Controller, tmp_path:
     assert not (tmp_path / "inventory/backups/mine/.restored").exists()
 
 
-def test_what_opens_archives_may_be_elsewhere(controller: Controller, tmp_path: Path) -> None:
+def test_the_backup_identity_can_be_read_from_another_path(
+    controller: Controller, tmp_path: Path
+) -> None:
     """And the key of earlier versions lies beside the credentials that are to come."""
     mine = archive(tmp_path, "monsterstack-20260101T000000Z")
     (controller.credentials / "backup_identity").rename(tmp_path / "mine.txt")
@@ -172,7 +174,7 @@ def test_an_archive_of_an_earlier_version_is_opened(controller: Controller, tmp_
 
 
 @pytest.mark.parametrize("word", ["force=true", "without=blog"])
-def test_a_stack_begins_empty_by_its_own_word(
+def test_starting_a_stack_empty_needs_the_without_variable_and_not_force(
     word: str, controller: Controller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """`force` is for refusals of hosts and places, and this playbook hands it on to all of them."""
@@ -184,7 +186,9 @@ def test_a_stack_begins_empty_by_its_own_word(
     assert ("it begins without blog_data" in said) == (word == "without=blog")
 
 
-def test_credentials_that_are_passed_over_are_named(controller: Controller, tmp_path: Path) -> None:
+def test_existing_credentials_are_kept_and_the_unused_archive_is_reported(
+    controller: Controller, tmp_path: Path
+) -> None:
     mine = archive(tmp_path, "monsterstack-20260101T000000Z")
     (controller.credentials / "id_salt").write_text("mine")
     done = controller.restore(mine)
@@ -194,14 +198,14 @@ def test_credentials_that_are_passed_over_are_named(controller: Controller, tmp_
     assert not (controller.credentials / "redis_password").exists()
 
 
-def test_a_missing_file_of_credentials_is_named(controller: Controller, tmp_path: Path) -> None:
+def test_a_missing_credentials_archive_is_reported(controller: Controller, tmp_path: Path) -> None:
     mine = archive(tmp_path, "monsterstack-20260101T000000Z", with_credentials=False)
     done = controller.restore(mine)
     assert done.returncode == 0, done.stdout
     assert f"{mine.with_suffix('.credentials')} is not used: there is no such file" in done.stdout
 
 
-def test_another_stacks_archive_alone_is_refused(controller: Controller, tmp_path: Path) -> None:
+def test_another_stacks_archive_alone_is_rejected(controller: Controller, tmp_path: Path) -> None:
     """Before its credentials are put anywhere."""
     done = controller.restore(archive(tmp_path, "shop-20260102T000000Z"))
     assert done.returncode != 0, done.stdout
@@ -209,7 +213,7 @@ def test_another_stacks_archive_alone_is_refused(controller: Controller, tmp_pat
     assert not (controller.credentials / "redis_password").exists()
 
 
-def test_what_is_no_archive_is_refused(controller: Controller, tmp_path: Path) -> None:
+def test_a_missing_or_misnamed_archive_is_rejected(controller: Controller, tmp_path: Path) -> None:
     there = archive(tmp_path, "monsterstack-20260101T000000Z")
     done = controller.restore(there, tmp_path / "away.cluster", there.with_suffix(".credentials"))
     assert done.returncode != 0, done.stdout
@@ -218,7 +222,7 @@ def test_what_is_no_archive_is_refused(controller: Controller, tmp_path: Path) -
     assert f"{other} is not an archive: its name does not end in .cluster." in done.stdout
 
 
-def test_engines_of_the_cluster_that_is_there_are_left_alone(controller: Controller) -> None:
+def test_a_resumed_restore_leaves_running_cluster_engines_unchanged(controller: Controller) -> None:
     """They are site.yml's, which empties nodes first; here only those that are new or stopped."""
     hosts = {
         "m1": machine("m1", "A"),
@@ -231,7 +235,7 @@ def test_engines_of_the_cluster_that_is_there_are_left_alone(controller: Control
     assert second == ("docker_engine", {"m2", "m3", "m4"})
 
 
-def test_all_engines_are_made_on_machines_that_are_in_no_swarm(controller: Controller) -> None:
+def test_a_new_restore_sets_up_the_engine_on_every_host(controller: Controller) -> None:
     hosts = {"m1": machine("m1", engine="absent"), "m2": machine("m2")}
     first, *_rest = controller.applied(hosts, resumed=False, force=True, target="m1")
     assert first == ("docker_engine", {"m1", "m2"})
@@ -242,7 +246,9 @@ WORDS = {"data=lost": False, "aside=true": True, "without=blog": True}
 
 
 @pytest.mark.parametrize(("word", "taken"), WORDS.items(), ids=WORDS)
-def test_words_of_a_restore(word: str, taken: bool, controller: Controller, tmp_path: Path) -> None:
+def test_a_restore_accepts_aside_and_without_but_rejects_data_lost(
+    word: str, taken: bool, controller: Controller, tmp_path: Path
+) -> None:
     """Judged before a host is looked at: site.yml, which comes last, would give the data away."""
     mine = archive(tmp_path, "monsterstack-20260101T000000Z")
     words = ("-e", f"archive={mine}", "-e", word)

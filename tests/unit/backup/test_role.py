@@ -60,7 +60,7 @@ def test_a_dry_run_of_the_role_reports_its_changes(tmp_path):
 
 
 @pytest.mark.extended
-def test_a_node_without_a_drill_gets_one_and_is_told_unless_the_inventory_says_no(tmp_path):
+def test_restore_drills_are_on_by_default_and_announced_on_existing_nodes(tmp_path):
     new = {"files": {}, "commands": {"restic": True}, "os": {"package_manager": "apt"}}
     old = {"volume_backup_host_info": {**new, "stopped_units": ["swarm-backup@drill.timer"]}}
     hosts = {
@@ -77,7 +77,7 @@ def test_a_node_without_a_drill_gets_one_and_is_told_unless_the_inventory_says_n
     assert sorted("drill" in one for one in timers) == [False, True, True]
 
 
-def test_site_names_what_the_nodes_with_backups_leave_out(tmp_path):
+def test_site_yml_warns_about_data_that_no_backup_covers(tmp_path):
     plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
     (play,) = (one for one in plays if one["name"] == "Data without a backup")
     gap = {"name": "/srv/uploads", "problem": "it is in no backup", "remedy": "Include it."}

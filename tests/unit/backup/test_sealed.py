@@ -35,12 +35,12 @@ def unseal(data: bytes, key: str = "key") -> bytes:
 
 
 @pytest.mark.parametrize("size", [0, 1, PIECE - 1, PIECE, PIECE + 1, 3 * PIECE + 7])
-def test_round_trip(size: int) -> None:
+def test_decryption_returns_the_original_data(size: int) -> None:
     data = os.urandom(size)
     assert unseal(seal(data)) == data
 
 
-def test_the_same_twice_looks_different_and_shows_nothing() -> None:
+def test_encryption_is_randomised_and_hides_the_plaintext() -> None:
     data = b"hush " * 1000
     one, two = seal(data), seal(data)
     assert one != two
@@ -75,12 +75,12 @@ SPOILT: dict[str, tuple[Callable[[bytes], bytes], str]] = {
 
 
 @pytest.mark.parametrize(("spoil", "why"), SPOILT.values(), ids=SPOILT)
-def test_spoilt(spoil: Callable[[bytes], bytes], why: str) -> None:
+def test_a_corrupted_archive_is_rejected(spoil: Callable[[bytes], bytes], why: str) -> None:
     with pytest.raises(SealedError, match=why):
         unseal(spoil(THREE))
 
 
-def test_another_key() -> None:
+def test_a_wrong_key_is_rejected() -> None:
     with pytest.raises(SealedError, match="the key is another one"):
         unseal(THREE, "kex")
 
@@ -93,5 +93,5 @@ def test_an_unfinished_file_does_not_open() -> None:
         unseal(target.getvalue())
 
 
-def test_there_is_something_to_open_them_with() -> None:
+def test_the_cryptography_library_is_installed() -> None:
     assert sealed.HAS_CRYPTOGRAPHY

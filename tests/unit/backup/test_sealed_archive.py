@@ -56,14 +56,16 @@ def archive(tmp_path: Path) -> Path:
     return path
 
 
-def test_round_trip(archive: Path, tmp_path: Path) -> None:
+def test_an_archive_restores_its_files_and_manifest_but_no_excluded_file(
+    archive: Path, tmp_path: Path
+) -> None:
     found = read(archive, opener(), tmp_path / "out")
     assert found["manifest"] == {"at": "now"}
     assert (tmp_path / "out/m1/state.tar").read_bytes() == b"s" * 3_000_000
     assert not (tmp_path / "out/backup_key").exists()
 
 
-def test_what_is_there_is_not_overwritten(archive: Path, tmp_path: Path) -> None:
+def test_extraction_does_not_overwrite_an_existing_file(archive: Path, tmp_path: Path) -> None:
     (tmp_path / "out/m1").mkdir(parents=True)
     (tmp_path / "out/m1/state.tar").write_text("mine")
     with pytest.raises(ArchiveError, match=r"has m1/state\.tar already"):
@@ -71,7 +73,7 @@ def test_what_is_there_is_not_overwritten(archive: Path, tmp_path: Path) -> None
     assert (tmp_path / "out/m1/state.tar").read_text() == "mine"
 
 
-def test_another_identity(archive: Path) -> None:
+def test_a_wrong_identity_is_rejected(archive: Path) -> None:
     with pytest.raises(SealedError, match="the identity is another one"):
         read(archive, opener(OTHER), None)
 
@@ -85,7 +87,9 @@ IDENTITIES: dict[str, tuple[str | None, bool, str]] = {
 
 
 @pytest.mark.parametrize(("text", "make", "why"), IDENTITIES.values(), ids=IDENTITIES)
-def test_no_identity(text: str | None, make: bool, why: str, archive: Path, tmp_path: Path) -> None:
+def test_a_missing_empty_or_invalid_identity_file_is_rejected(
+    text: str | None, make: bool, why: str, archive: Path, tmp_path: Path
+) -> None:
     if text is not None:
         (tmp_path / "identity").write_text(text)
     keys = Keys(given(tmp_path))
@@ -112,7 +116,7 @@ def kept(path: Path, keys: dict[str, Any], count: int = 0, **manifest: Any) -> K
     return keep_pair(path, folder, [], manifest, credentials, Keys(keys), count)
 
 
-def test_only_the_owners_of_secret_keys_open_it(tmp_path: Path) -> None:
+def test_an_archive_for_recipients_opens_only_with_their_identities(tmp_path: Path) -> None:
     """Also where the cluster has an identity of its own, from the time before."""
     (tmp_path / "identity").write_text(f"{OTHER}\n")
     keys = given(tmp_path, recipients=[str(MINE.to_public())])
@@ -135,12 +139,14 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("inventory", "why"), REFUSED.values(), ids=REFUSED)
-def test_keys_are_checked_first(inventory: dict[str, Any], why: str, tmp_path: Path) -> None:
+def test_invalid_keys_in_the_inventory_are_rejected(
+    inventory: dict[str, Any], why: str, tmp_path: Path
+) -> None:
     with pytest.raises(ArchiveError, match=re.escape(why)):
         Keys(given(tmp_path, **inventory)).recipients(make=False)
 
 
-def test_checking_writes_nothing(tmp_path: Path) -> None:
+def test_checking_the_keys_writes_no_file(tmp_path: Path) -> None:
     Keys(given(tmp_path)).recipients(make=False)
     assert list(tmp_path.iterdir()) == []
 
@@ -168,13 +174,13 @@ def test_an_archive_of_an_earlier_version_needs_its_key(tmp_path: Path) -> None:
         read(path, keys.open, None)
 
 
-def test_something_else_is_no_archive(tmp_path: Path) -> None:
+def test_a_file_of_another_format_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "shop-1.cluster").write_bytes(b"PK\x03\x04" * 100)
     with pytest.raises(SealedError, match="not a sealed archive"):
         read(tmp_path / "shop-1.cluster", opener(), None)
 
 
-def test_nothing_gets_its_name_before_it_was_read_back(
+def test_an_archive_gets_its_final_name_only_after_verification(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     class Careless(age.Writer):
@@ -217,7 +223,7 @@ def make(folder: Path, name: str, identity: Any = MINE, **manifest: str) -> Path
     return path
 
 
-def test_old_ones(tmp_path: Path) -> None:
+def test_only_older_archives_of_the_same_stack_and_cluster_are_pruned(tmp_path: Path) -> None:
     old = make(tmp_path, "shop-20260101T000000Z")
     new = make(tmp_path, "shop-20260103T000000Z")
     # None of these is a backup of this cluster's shop.
@@ -230,7 +236,7 @@ def test_old_ones(tmp_path: Path) -> None:
     assert old_ones(new, 0, opener()) == []
 
 
-def test_archives_of_both_formats_are_counted(tmp_path: Path) -> None:
+def test_retention_counts_archives_of_both_formats(tmp_path: Path) -> None:
     earlier = tmp_path / "shop-20260101T000000Z.cluster"
     earlier.write_bytes(EARLIER)
     second = make(tmp_path, "shop-20260102T000000Z")
@@ -240,7 +246,7 @@ def test_archives_of_both_formats_are_counted(tmp_path: Path) -> None:
     assert old_ones(new, 1, both) == [second.with_suffix(".credentials"), second, earlier]
 
 
-def test_archives_that_only_others_open_are_counted(tmp_path: Path) -> None:
+def test_retention_counts_archives_that_the_controller_cannot_decrypt(tmp_path: Path) -> None:
     """By what is written beside them, as long as it is still the same file."""
     keys = given(tmp_path, recipients=[str(MINE.to_public())])
     paths = [tmp_path / f"shop-2026010{day}T000000Z.cluster" for day in (1, 2, 3)]
@@ -257,7 +263,9 @@ def test_archives_that_only_others_open_are_counted(tmp_path: Path) -> None:
     assert json.loads(paths[2].with_suffix(".json").read_text())["manifest"]["stack"] == "shop"
 
 
-def test_sealing_removes_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_old_archives_are_pruned_only_after_the_new_pair_is_complete(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Until both files of the new pair are whole the old pairs are all that there is."""
     old = make(tmp_path, "shop-20260101T000000Z")
     new = tmp_path / "shop-20260103T000000Z.cluster"
@@ -293,7 +301,9 @@ CREDENTIALS = {
 
 
 @pytest.mark.parametrize(("held", "made"), CREDENTIALS.values(), ids=CREDENTIALS)
-def test_credentials_have_a_file_of_their_own(held: list[str], made: bool, tmp_path: Path) -> None:
+def test_credentials_are_archived_in_a_separate_file(
+    held: list[str], made: bool, tmp_path: Path
+) -> None:
     folder = tmp_path / "credentials"
     folder.mkdir()
     for name in held:
@@ -306,7 +316,7 @@ def test_credentials_have_a_file_of_their_own(held: list[str], made: bool, tmp_p
         assert sorted(found) == ["cluster_id", "redis_password"]
 
 
-def test_a_link_goes_in_as_the_file_that_it_leads_to(tmp_path: Path) -> None:
+def test_a_link_is_archived_as_its_target_file(tmp_path: Path) -> None:
     folder, elsewhere = tmp_path / "folder", tmp_path / "elsewhere"
     folder.mkdir()
     elsewhere.write_text("a CA that others use too")
@@ -328,12 +338,13 @@ def test_a_link_goes_in_as_the_file_that_it_leads_to(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "good"), [("a/b", True), ("/a", False), ("a/../../b", False)], ids=str
 )
-def test_safe(name: str, good: bool) -> None:
+def test_absolute_and_escaping_member_paths_are_unsafe(name: str, good: bool) -> None:
     assert safe(name) is good
 
 
-def test_an_archive_that_lacks_a_volume_removes_none(tmp_path: Path) -> None:
-    """Seen: a forced backup of a stopped stack removed the only archive with the data of Redis."""
+def test_an_archive_that_lacks_a_volume_prunes_no_older_archive(tmp_path: Path) -> None:
+    """A forced backup of a stopped stack can lack a volume. An older archive may then hold the only
+    copy of that data."""
     keys = Keys(given(tmp_path, identity=str(MINE)))
 
     def removed_by(day: int, lacks: list[str]) -> list[str]:

@@ -25,7 +25,9 @@ SETTINGS = {
 
 
 @pytest.mark.parametrize(("name", "value", "backup", "restore"), SETTINGS.values(), ids=SETTINGS)
-def test_settings(name, value, backup, restore, tmp_path, monkeypatch):
+def test_invalid_backup_settings_are_reported_by_variable_name(
+    name, value, backup, restore, tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     found = check_backup({name: value}, writing=True)
     assert [one.where for one in found] == [name] * backup
@@ -48,7 +50,7 @@ def packed(content):
     [b"a letter", packed(b"a letter"), packed(b"\xff\xfe\xfd"), packed(b"[1]"), packed(b'{"a":1}')],
     ids=["text", "a tar of text", "a tar of bytes", "a JSON list", "other JSON"],
 )
-def test_an_age_file_that_is_no_backup(content, tmp_path):
+def test_an_age_file_that_is_not_a_backup_is_rejected_with_its_path(content, tmp_path):
     path = tmp_path / "other.cluster"
     with path.open("wb") as raw, age.Writer(raw, [IDENTITY.to_public()]) as writer:
         writer.write(content)
@@ -56,7 +58,7 @@ def test_an_age_file_that_is_no_backup(content, tmp_path):
         archive.unseal(path, lambda raw: age.Reader(raw, [IDENTITY]), None)
 
 
-def test_a_binary_identity_file(tmp_path):
+def test_a_binary_identity_file_is_rejected_with_its_path(tmp_path):
     path = tmp_path / "identity"
     path.write_bytes(b"\xff\xfe\x00")
     with pytest.raises(archive.ArchiveError, match=str(path)):

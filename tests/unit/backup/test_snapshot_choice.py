@@ -87,7 +87,7 @@ CHOICES = {
 
 
 @pytest.mark.parametrize(("sources", "given", "chosen"), CHOICES.values(), ids=CHOICES)
-def test_a_restore_takes_the_data_or_asks(sources, given, chosen):
+def test_a_restore_picks_the_right_snapshot_or_fails_if_it_is_ambiguous(sources, given, chosen):
     plan = planned(sources, **given)
     taken = [one["source"][0] for one in plan.hosts.get("m1", ())]
     assert (taken, len(plan.errors)) == (([chosen], 0) if chosen else ([], 1))
@@ -100,7 +100,7 @@ def test_a_choice_between_clusters_names_the_other_snapshot():
     assert [one.id in question for one in (LOST, FINAL, RECOVERED)] == [False, True, True]
 
 
-def test_another_clusters_snapshot_is_no_backup_of_this_one():
+def test_a_snapshot_of_another_cluster_does_not_count_as_a_backup():
     taken = [{"volume": "shop_db", "time": 1, "cluster": "lost"}]
     repository = {"snapshots": taken, "exclude": [], "max_age": DAY, "cluster": "own"}
     (row,) = watch.ages({**repository, "volumes": {"shop_db": {"stacks": ["shop"]}}}, 2)
@@ -136,13 +136,13 @@ def errors(text):
 
 
 @pytest.mark.parametrize(("text", "span"), TIMES.items(), ids=TIMES)
-def test_both_options_read_a_time(text, span):
+def test_snapshot_and_to_time_accept_every_supported_time_format(text, span):
     start = datetime.fromisoformat(times.first_moment(text))
     assert (start.timestamp(), times.last_second(text), errors(text)) == (*span, (0, 0))
 
 
 @pytest.mark.parametrize("text", ["now", "latest"])
-def test_both_options_read_the_present(text):
+def test_snapshot_and_to_time_accept_now_and_latest(text):
     assert (times.first_moment(text), times.last_second(text)) == ("now", None)
     assert errors(text) == (0, 0)
 
@@ -150,5 +150,5 @@ def test_both_options_read_the_present(text):
 @pytest.mark.parametrize(
     "text", ["yesterday", "2027-02-30", "2027-01-04T25:00", "2027-01-04 01:59 CET", "04.01.2027"]
 )
-def test_both_options_reject_other_texts(text):
+def test_snapshot_and_to_time_reject_an_invalid_time(text):
     assert errors(text) == (1, 1)

@@ -43,7 +43,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize(("changes", "outdated", "stacks"), CHANGES.values(), ids=CHANGES)
-def test_what_a_change_makes_of_an_installed_node(changes, outdated, stacks):
+def test_only_relevant_changes_mark_an_installed_node_as_outdated(changes, outdated, stacks):
     found = plan(installed(), **changes)
     assert (found["outdated"], list(found["stacks"])) == (outdated, stacks)
     assert found["work"] == (outdated or bool(stacks))
@@ -68,7 +68,7 @@ def test_the_first_node_alone_prunes_and_goes_first():
     assert json.loads(first["config"])["delay"] < json.loads(second["config"])["delay"]
 
 
-def test_values_from_the_command_line_are_texts():
+def test_string_values_from_the_command_line_are_converted():
     config = json.loads(plan(exclude="cache_*", max_age_hours="0.5", password=1234)["config"])
     assert [config[key] for key in ("exclude", "max_age", "password")] == [
         ["cache_*"],
@@ -126,5 +126,5 @@ def test_restics_forms_for_sftp_are_accepted(repository):
         ({"keep_removed_days": "7"}, 7),
     ],
 )
-def test_snapshots_outlive_their_volume_as_far_as_the_retention_reaches(changes, days):
+def test_the_retention_sets_how_long_snapshots_of_removed_volumes_stay(changes, days):
     assert json.loads(plan(**changes)["config"])["keep_removed"] == days * 86400

@@ -101,7 +101,7 @@ PLANS = {
 
 
 @pytest.mark.parametrize(("sources", "given", "expected"), PLANS.values(), ids=PLANS)
-def test_what_is_restored_where(sources, given, expected):
+def test_each_node_restores_the_expected_snapshot(sources, given, expected):
     plan = planned(sources, **given)
     assert plan.errors == []
     got = {host: one["source"] for host, (one,) in plan.hosts.items()}
@@ -120,12 +120,12 @@ REFUSED = {
 
 
 @pytest.mark.parametrize(("given", "reason"), REFUSED.values(), ids=REFUSED)
-def test_what_is_rejected(given, reason):
+def test_an_impossible_restore_is_rejected_with_the_reason(given, reason):
     (error,) = planned([NEW], **given).errors
     assert reason in error
 
 
-def test_an_interrupted_restore_goes_on_where_the_service_ran():
+def test_an_interrupted_restore_resumes_on_the_node_where_the_service_ran():
     db = {**service(), "Spec": restores.paused(service()["Spec"], ["w2"])}
     assert list(planned([NEW], on=[], db=db).hosts) == ["w2"]
     done = planned([NEW], on=[], db=db, has={"w2": RESTORED["w1"]})
@@ -156,7 +156,7 @@ def test_a_service_starts_where_it_ran_and_gets_its_own_spec_back(db, added):
     assert restores.released(restores.resumed(restores.paused(resumed, ["w1"]), NAMES)) == spec
 
 
-def test_a_stack_that_was_stopped_stays_so():
+def test_a_stopped_stack_stays_stopped_after_a_restore():
     spec = stopped.stopped(service()["Spec"])
     assert restores.resumed(restores.paused(spec, []), NAMES) == spec
 
@@ -210,7 +210,7 @@ def names(folder):
     return sorted(one.name for one in folder.iterdir())
 
 
-def test_the_present_data_is_kept_aside(staged, tmp_path):
+def test_a_restore_keeps_the_current_data_in_a_separate_volume(staged, tmp_path):
     engine, data = staged
     volume_restore.replace(engine, WANTED)
     assert (names(data), names(tmp_path / "volumes/aside/_data")) == (["then"], ["now"])
@@ -263,7 +263,7 @@ FINDINGS = {
 
 
 @pytest.mark.parametrize(("info", "expected"), FINDINGS.values(), ids=FINDINGS)
-def test_what_doctor_finds(info, expected):
+def test_the_doctor_reports_backup_age_failed_drills_and_a_missing_timer(info, expected):
     found = watch.check_nodes({"w1": info})
     assert [one.level for one in found] == [level for level, _text in expected]
     assert not any(one.rule for one in found)

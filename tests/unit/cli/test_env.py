@@ -57,7 +57,7 @@ def test_a_secret_from_standard_input_reaches_the_vault_and_no_output(tmp_path):
 
 
 @pytest.mark.extended
-def test_the_disk_is_changed_until_the_vault_has_a_copy_and_then_follows_it(tmp_path):
+def test_env_edits_the_local_file_and_after_an_export_the_vault_copy(tmp_path):
     project(tmp_path)
     dotenv = tmp_path / ".env"
     run(tmp_path, "env", "set", "API_KEY=a", "--dry-run")
@@ -83,7 +83,7 @@ def test_a_clone_without_the_file_is_told_to_export_it_first(tmp_path):
 
 
 @pytest.mark.extended
-def test_an_invalid_edit_changes_nothing_and_is_kept(tmp_path):
+def test_an_invalid_edit_changes_nothing_and_is_kept_as_a_draft(tmp_path):
     project(tmp_path)
     (runtime := tmp_path / "run").mkdir()
     editor = {"EDITOR": "sed -i 's/=Blog/ Blog/'", "XDG_RUNTIME_DIR": str(runtime)}
@@ -95,7 +95,7 @@ def test_an_invalid_edit_changes_nothing_and_is_kept(tmp_path):
 
 
 @pytest.mark.parametrize("words", [["KEY", "hunter2"], ["hunter2!"], ["A=hunter2", "A=b"], ["KEY"]])
-def test_a_wrong_usage_repeats_no_argument(tmp_path, words):
+def test_a_usage_error_does_not_print_the_arguments(tmp_path, words):
     project(tmp_path)
     done = attempt(tmp_path, "env", "set", *words)
     assert (done.returncode, "hunter2" in done.stdout) == (2, False)

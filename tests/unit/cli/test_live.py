@@ -214,7 +214,7 @@ FAILURES = {
 
 
 @pytest.mark.parametrize("line", FAILURES)
-def test_a_failure_names_the_nearest_name_or_the_node(start, line):
+def test_an_error_suggests_the_closest_name_or_names_the_unreachable_node(start, line):
     process, (code, text) = start(line), FAILURES[line]
     assert text in process.communicate()[1]
     assert process.returncode == code
@@ -236,7 +236,7 @@ def test_ps_shows_the_last_failure_until_a_task_runs(newest, shown):
 
 
 @pytest.mark.waits
-def test_logs_resume_without_a_quorum_a_repeat_or_an_escape(start, engine):
+def test_followed_logs_need_no_quorum_resume_without_repeats_and_are_escaped(start, engine):
     written = [(1, b"first"), (2, b"\x1b[2Jsame\r\x07")]
 
     def log(request):
@@ -306,7 +306,9 @@ def test_arguments_keep_their_line_breaks(start, created, name):
 
 @pytest.mark.parametrize("source", ["file", "closed pipe", "open pipe"])
 @pytest.mark.parametrize(("text", "code", "jobs"), [("hello", 2, 0), ("", 0, 1)])
-def test_run_starts_only_without_input(start, created, tmp_path, source, text, code, jobs):
+def test_run_starts_a_job_only_if_standard_input_is_empty(
+    start, created, tmp_path, source, text, code, jobs
+):
     with write(tmp_path / "input", text).open() as file:
         process = start("run web -- wc -c", stdin=file if source == "file" else subprocess.PIPE)
     if source != "file":
@@ -369,7 +371,7 @@ def test_forward_delivers_a_response_after_the_clients_end_of_input(start):
                 assert response.read() == b"PING"
 
 
-def test_the_cache_follows_files_options_and_the_environment(monkeypatch):
+def test_the_cache_key_depends_on_files_options_and_the_environment(monkeypatch):
     found = Project.find()
     files = [cache_file(found, Access()), cache_file(found, Access((("-u", "other"),)))]
     assert files[0] == cache_file(found, Access())

@@ -127,7 +127,7 @@ LINES = {
 
 
 @pytest.mark.parametrize("line", LINES)
-def test_a_line_starts_its_playbook(line):
+def test_a_command_starts_its_playbook_with_the_right_variables(line):
     run = invoke(line)
     assert (run.playbook, run.variables) == LINES[line], run.output
 
@@ -146,7 +146,7 @@ def test_every_variable_is_an_option(playbook):
 
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
-def test_the_table_agrees_with_the_playbook(playbook):
+def test_the_subcommand_table_matches_each_playbooks_variables(playbook):
     command = subcommands()[playbook]
     named = {*command.arguments, *command.defaults, *command.explains, *command.asks_if}
     assert named | set(command.reads_if) <= set(command.variables)
@@ -228,13 +228,13 @@ REJECTED = {
 
 
 @pytest.mark.parametrize("line", REJECTED)
-def test_a_wrong_line_starts_nothing(line):
+def test_an_invalid_command_line_starts_no_playbook(line):
     run = invoke(line)
     assert (run.code, run.playbook) == (2, None)
     assert REJECTED[line] in run.output.partition("Error:")[2]
 
 
-def test_options_for_ansible():
+def test_ansible_options_are_passed_to_ansible_playbook():
     run = invoke("apply --dry-run -vv -K --tags images")
     assert run.arguments == ["-K", "--tags=images", "--check", "--diff", "-v"]
     assert shlex.split(run.output) == [
@@ -264,7 +264,9 @@ PATHS = {
 
 
 @pytest.mark.parametrize("line", PATHS)
-def test_paths_start_in_the_subfolder_and_the_playbook_in_the_project(line, project, monkeypatch):
+def test_paths_are_relative_to_the_cwd_and_ansible_runs_in_the_project_root(
+    line, project, monkeypatch
+):
     monkeypatch.chdir("stacks/shop")
     run = invoke(line)
     passed = [*run.arguments, *(f"{name}={value}" for name, value in run.variables.items())]
@@ -293,7 +295,7 @@ def test_a_world_writable_project_must_be_trusted(project, monkeypatch):
     assert invoke("status").cwd == project
 
 
-def test_which_copy_of_the_collection_runs(project, tmp_path):
+def test_the_projects_collection_overrides_the_bundled_one_except_for_init(project, tmp_path):
     def first_copy(line):
         paths = map(Path, invoke(line).env["ANSIBLE_COLLECTIONS_PATH"].split(":"))
         return next(path for path in paths if (path / COLLECTION).is_dir())
@@ -332,7 +334,9 @@ ANSWERS = [
 
 
 @pytest.mark.parametrize(("line", "answer", "ending"), ANSWERS)
-def test_a_terminal_is_asked_and_gets_the_exit_code(line, answer, ending, tmp_path):
+def test_risky_commands_prompt_in_a_terminal_and_return_ansibles_exit_code(
+    line, answer, ending, tmp_path
+):
     script = write(tmp_path / "bin/command", "from monsterstack.main import main\nmain()")
     write(tmp_path / "bin/ansible-playbook", '#!/bin/sh\necho "$@"\nexit 42').chmod(0o755)
     keyboard, terminal = pty.openpty()
@@ -367,7 +371,7 @@ COMPLETIONS = {
 
 
 @pytest.mark.parametrize("line", COMPLETIONS)
-def test_completion(line):
+def test_shell_completion_offers_commands_options_and_project_names(line):
     *words, last = line.split(" ")
     items = ShellComplete(application(), {}, "monsterstack", "").get_completions(words, last)
     assert [item.value for item in items] == COMPLETIONS[line]
@@ -398,7 +402,7 @@ ADVICE = {
 
 
 @pytest.mark.parametrize("text", ADVICE)
-def test_advice_names_subcommands(text):
+def test_advice_about_playbooks_is_rewritten_as_subcommands(text):
     assert reworded(text, Invocation(["-i", "prod"], {"stack": "shop"})) == (ADVICE[text] or text)
 
 
@@ -453,7 +457,7 @@ class ActionModule(ActionBase):
 
 
 @starts_ansible
-def test_ansible_gets_a_phrase_as_typed_and_rewords_warnings_and_failures(project):
+def test_a_phrase_reaches_ansible_verbatim_and_its_advice_is_rewritten(project):
     phrase = """a=b  {{ 6 * 7 }} {% "it's" \\n é 🐳 site.yml -e tag=1"""
     run = invoke(["logs", "--grep", phrase])
     write(project / "action_plugins/advise.py", ADVISE)

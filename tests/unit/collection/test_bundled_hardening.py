@@ -97,7 +97,7 @@ def test_a_takeover_changes_only_what_swarm_updates_in_place(stack, earlier):
     assert {key.split()[0] for key in changed} <= {"deploy.labels", "deploy.update_config"}
 
 
-def test_an_update_or_the_inventory_moves_to_todays_images(stack, earlier):
+def test_a_pull_or_an_inventory_override_selects_the_current_images(stack, earlier):
     folder, running = PROJECT / "stacks" / stack, images_of(earlier(stack)["services"])
     named = {
         k: v for k, v in plain_stacks.values_of(folder, Definition(), {}).items() if "_IMAGE" in k

@@ -35,7 +35,7 @@ def lint(tmp_path, stack, **variables):
     ],
     ids=["monitoring alone", "with the edge and the watchdog, without Grafana", "portainer"],
 )
-def test_they_have_no_error_and_no_warning(tmp_path, stack, variables):
+def test_bundled_stacks_pass_the_lint_without_warnings(tmp_path, stack, variables):
     done = lint(tmp_path, stack, **variables)
     assert done.returncode == 0, done.stdout
     findings = json.loads((tmp_path / "lint.json").read_text())["findings"]

@@ -96,13 +96,13 @@ CHANGES = {
 
 
 @pytest.mark.parametrize(("old", "new", "problem"), CHANGES.values(), ids=CHANGES)
-def test_what_counts_as_a_break(old, new, problem):
+def test_only_incompatible_changes_count_as_breaking(old, new, problem):
     found = problems({"module m": {}, **old}, {"module m": {}, **new})
     assert [problem in one for one in found] == ([True] if problem else [])
 
 
 @pytest.mark.parametrize("folder", KINDS)
-def test_plugins_that_the_manual_does_not_offer_are_marked(folder):
+def test_plugins_outside_the_manual_are_marked_private_or_internal(folder):
     manual = (PROJECT / "docs/plugins.md").read_text(encoding="utf-8")
     paths = list(PROJECT.glob(f"plugins/{folder}/*.py"))
     assert paths

@@ -38,7 +38,7 @@ def test_newer_features_are_found(source):
     assert too_new(source)
 
 
-def test_modules_use_none():
+def test_modules_use_no_feature_newer_than_python_3_9():
     files = [*PLUGINS.glob("modules/*.py"), *PLUGINS.glob("module_utils/**/*.py")]
     files += PLUGINS.parent.glob("roles/*/files/**/*.py")
     assert len(files) > 100

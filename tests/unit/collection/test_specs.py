@@ -80,7 +80,7 @@ def plain(options: dict[str, Any], inner: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_the_options_are_documented_as_they_are(
+def test_the_documented_options_match_the_argument_spec(
     name: str, documented: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     spec = spec_of(name, monkeypatch)
@@ -88,7 +88,7 @@ def test_the_options_are_documented_as_they_are(
     assert plain(said, "suboptions") == plain(spec, "options")
 
 
-def test_what_is_set_for_the_engine_reaches_every_module_that_asks_it(
+def test_the_engine_action_group_lists_every_module_with_docker_host(
     documented: dict[str, Any],
 ) -> None:
     runtime = yaml.safe_load((ROOT / "meta/runtime.yml").read_text(encoding="utf-8"))

@@ -37,7 +37,7 @@ def interface(address: str, name: str = "eth0") -> dict[str, Any]:
 
 
 @pytest.mark.extended
-def test_the_firewall_and_the_visitor_know_every_address(tmp_path: Path) -> None:
+def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Path) -> None:
     """What site.yml hands to the firewall, and where the page is asked for."""
     stage = Stage(tmp_path, {f"{OURS}.host_firewall": [({}, {})]})
     (engine,) = [
@@ -130,7 +130,7 @@ module.exit_json(changed=False, heard=heard())
 
 
 @pytest.mark.extended
-def test_nodes_hear_each_other_with_one_fork(tmp_path: Path) -> None:
+def test_the_doctors_connectivity_check_works_with_one_fork(tmp_path: Path) -> None:
     """A node hears only those that send while it listens."""
     info = {
         "engine": {"running": True, "data_root": "/x", "containerd_root": "/y"},
@@ -186,7 +186,7 @@ def handing_over(logins: dict[str, Any]) -> Answers:
     }
 
 
-def test_a_new_password_reaches_the_services_and_old_secrets_go(tmp_path: Path) -> None:
+def test_a_new_password_reaches_the_services_and_old_secrets_are_pruned(tmp_path: Path) -> None:
     """By what is there: the run that was to do it may have ended before its handlers."""
     answers = handing_over({"left": [], "services": ["shop_web"]})
     old = ["registry_htpasswd_0123456789ab", "registry_login_0123456789ab"]
@@ -219,7 +219,7 @@ def test_a_new_password_reaches_the_services_and_old_secrets_go(tmp_path: Path) 
 
 
 @pytest.mark.parametrize("seen", [True, False], ids=["seen to wait", "began meanwhile"])
-def test_a_login_that_a_service_cannot_have_yet_is_noted_as_that(
+def test_a_deferred_login_is_recorded_only_if_the_facts_showed_the_update(
     tmp_path: Path, seen: bool
 ) -> None:
     """Without the note every run would hand it on again, with the cluster's lock."""
@@ -240,7 +240,7 @@ def test_a_login_that_a_service_cannot_have_yet_is_noted_as_that(
 
 
 @pytest.mark.extended
-def test_old_images_are_removed_where_there_are_some(tmp_path: Path) -> None:
+def test_retired_images_are_removed_only_from_nodes_that_have_them(tmp_path: Path) -> None:
     answers: Answers = {f"{OURS}.images_absent": [({}, {"changed": True})]}
     nodes = {"m1": ["reg/web@new"], "w1": ["reg/web@old", "redis@mine"], "w2": []}
     record = {"retired": ["reg/web@old", "reg/web@older"]}
@@ -260,7 +260,7 @@ def test_old_images_are_removed_where_there_are_some(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_the_registrys_name_is_in_what_cloud_init_writes_at_boot(tmp_path: Path) -> None:
+def test_the_registry_name_is_added_to_cloud_inits_hosts_template(tmp_path: Path) -> None:
     template = tmp_path / "hosts.debian.tmpl"
     template.write_text("127.0.0.1 localhost\n")
     right = hashlib.sha256(b"CA\n").hexdigest()
@@ -310,10 +310,10 @@ HOSTS_FILES = {
 
 @pytest.mark.parametrize(("before", "after"), HOSTS_FILES.values(), ids=HOSTS_FILES)
 @pytest.mark.extended
-def test_the_registrys_name_leads_to_this_node_first(
+def test_the_first_hosts_entry_for_the_registry_points_to_this_node(
     tmp_path: Path, before: list[str], after: list[str]
 ) -> None:
-    """Seen: the name's last line was corrected, and the resolver takes the first."""
+    """The resolver uses the first line that has the name, so that line must be correct."""
     file = tmp_path / "hosts"
     file.write_text("".join(f"{line}\n" for line in before))
     remove, task = yaml.safe_load((PROJECT / "roles/registry/tasks/trust.yml").read_text())[-2:]
@@ -380,7 +380,7 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
 
 
 @pytest.mark.extended
-def test_images_alone_are_no_release(tmp_path: Path) -> None:
+def test_the_images_tag_builds_images_without_deploying(tmp_path: Path) -> None:
     """In what the role release does where something is to be released."""
     listed = {"ansible.builtin.import_role": {"name": f"{OURS}.release"}}
     playbook = tmp_path / "release.yml"
@@ -410,7 +410,7 @@ def test_images_alone_are_no_release(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("label", [False, True], ids=["as usual", "begun before"])
 @pytest.mark.extended
-def test_an_upgrade_that_was_interrupted_is_taken_up(label: bool, tmp_path: Path) -> None:
+def test_an_interrupted_upgrade_is_resumed(label: bool, tmp_path: Path) -> None:
     """Its packages are new already, and nobody has restarted the engine."""
     which = play("maintenance.yml", "Find the nodes that need maintenance")
     which["tasks"] = [
@@ -433,8 +433,8 @@ def test_an_upgrade_that_was_interrupted_is_taken_up(label: bool, tmp_path: Path
 
 @pytest.mark.parametrize("dry", [False, True], ids=["done", "dry run"])
 @pytest.mark.extended
-def test_a_dry_run_does_not_miss_what_it_has_not_loaded(dry: bool, tmp_path: Path) -> None:
-    """Seen: it refused a tag that only the archive has."""
+def test_a_dry_run_accepts_an_image_that_it_has_not_loaded(dry: bool, tmp_path: Path) -> None:
+    """A dry run loads no archive, so it must accept a tag that only the archive has."""
     lacks = {"name": "reg/shop/web", "tag": "2.0", "exists": False, "digest": None, "error": None}
     answers: Answers = {f"{OURS}.image_info": [({}, {"images": [lacks]})]}
     given = {
@@ -457,8 +457,8 @@ module.fail_json(msg="the stack s is paused.", findings=["the stack s is paused.
 """
 
 
-def test_what_a_module_with_the_locks_owner_found_is_printed(tmp_path: Path) -> None:
-    """Seen: "'Display' object has no attribute '_display'" instead of the verdict."""
+def test_the_findings_of_a_module_that_takes_lock_owner_are_printed(tmp_path: Path) -> None:
+    """The action that adds the lock's owner also prints the findings when its module fails."""
     stage = Stage(tmp_path, {}, {"stack_verdict": FAILING})
     task = {"name": "Wait", f"{OURS}.stack_verdict": {"stack": "s"}}
     done = stage.play([{"hosts": "managers", "gather_facts": False, "tasks": [task]}])
@@ -496,7 +496,7 @@ def test_a_stack_is_linted_before_there_is_a_swarm(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_the_engines_socket_can_be_set_once(tmp_path: Path) -> None:
+def test_docker_host_can_be_set_through_module_defaults(tmp_path: Path) -> None:
     """Also for a module behind an action plugin."""
     words = {"stack": "s", "compose": {"services": {"page": {"image": "page"}}}}
     play = {

@@ -29,7 +29,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("vault", "given", "expected"), CASES.values(), ids=CASES)
-def test_the_content(vault, given, expected):
+def test_an_export_adds_missing_credentials_and_keeps_existing_values(vault, given, expected):
     content, added = export.exported(FILES, SECRETS, vault, given)
     assert content == expected
     assert bool(added) == (vault != expected)
@@ -43,12 +43,12 @@ def test_the_content(vault, given, expected):
         ({}, {"my_shop_secrets": {"db": "1"}}, "sets it without salt"),
     ],
 )
-def test_what_would_lose_a_value_is_rejected(files, given, why):
+def test_an_export_that_would_lose_a_value_is_rejected(files, given, why):
     with pytest.raises(ValueError, match=why):
         export.exported({**FILES, **files}, SECRETS, {}, given)
 
 
-def test_a_dictionary_that_hides_the_vaults_is_rejected():
+def test_an_inventory_dictionary_that_hides_vault_secrets_is_rejected():
     with pytest.raises(ValueError, match="sets it without db, salt"):
         export.exported(FILES, SECRETS, ALL, {"my_shop_secrets": {"api": "1"}})
 

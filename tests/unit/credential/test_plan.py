@@ -168,7 +168,9 @@ def words_of(done: subprocess.CompletedProcess[str]) -> str:
     return " ".join(done.stdout.replace("''", "'").split())
 
 
-def test_a_fresh_controller_is_refused_and_makes_nothing(controller: Controller) -> None:
+def test_a_controller_without_credentials_is_rejected_and_creates_none(
+    controller: Controller,
+) -> None:
     done = controller.run()
     said = words_of(done)
     assert done.returncode == 2, done.stdout
@@ -183,7 +185,7 @@ def test_a_fresh_controller_is_refused_and_makes_nothing(controller: Controller)
     assert not controller.credentials.parent.exists()
 
 
-def test_with_its_folder_nothing_is_said(controller: Controller) -> None:
+def test_a_controller_with_the_credentials_folder_is_accepted(controller: Controller) -> None:
     controller.put()
     done = controller.run()
     assert done.returncode == 0, done.stdout
@@ -192,7 +194,7 @@ def test_with_its_folder_nothing_is_said(controller: Controller) -> None:
     assert (controller.credentials / "cluster_id").read_text().strip() == CLUSTER
 
 
-def test_files_that_an_earlier_version_named_are_taken_over(controller: Controller) -> None:
+def test_credential_files_with_legacy_names_are_still_used(controller: Controller) -> None:
     """Another name must not make another password: the services would restart, and a database
     would not take it."""
     controller.put(controller.credentials)
@@ -221,8 +223,7 @@ PLACES: dict[str, tuple[str, list[str], bool, str]] = {
 def test_each_stack_has_its_own_credentials(
     name: str, files: list[str], instance: bool, place: str, tmp_path: Path
 ) -> None:
-    """Two stacks whose files had one name shared a password, and the renewal of the one's made the
-    other's refused."""
+    """Two stacks never share a credential file, so a rotation in one cannot break the other."""
     for file in files:
         (tmp_path / file).write_text("x\n")
     assert credentials.file_of(str(tmp_path), name, "shop", instance) == place
@@ -230,8 +231,8 @@ def test_each_stack_has_its_own_credentials(
     assert (name in known) == (place in files)
 
 
-def test_a_rotation_that_has_not_ended_is_told(controller: Controller) -> None:
-    """Seen: after it site.yml ended well, and the old password was right for good."""
+def test_an_unfinished_rotation_is_reported_with_the_resume_command(controller: Controller) -> None:
+    """The old password stays valid until the rotation ends, so every run reports it."""
     controller.put()
     controller.file("redis_password.previous").write_text("the one before\n")
     done = controller.run()
@@ -264,7 +265,7 @@ def rotate(
     return ansible_playbook("-i", "m1,", "-c", "local", file, *options)
 
 
-def test_a_rotation_says_before_it_changes_anything_what_an_end_would_leave(tmp_path: Path) -> None:
+def test_a_rotation_prints_how_to_resume_before_it_changes_anything(tmp_path: Path) -> None:
     """Its own failure is Ansible's and says nothing of both values being right."""
     folder = tmp_path / "kept"
     (folder / "p.previous").mkdir(parents=True)  # so that the first look at a value fails
@@ -278,8 +279,8 @@ def test_a_rotation_says_before_it_changes_anything_what_an_end_would_leave(tmp_
     assert (folder / "p").read_text() == "p before\n"
 
 
-def test_no_value_is_made_for_a_release_that_is_refused(tmp_path: Path) -> None:
-    """Seen: after a rollback of a stack file with fixed tags the rotation stayed half done."""
+def test_a_rotation_writes_nothing_if_its_release_would_be_rejected(tmp_path: Path) -> None:
+    """A rotation needs a release. It checks the images first, so that it cannot stop halfway."""
     (tmp_path / "p").write_text("before\n")
     done = rotate(tmp_path, unknown=["web"])
     assert done.returncode == 2, done.stdout
@@ -298,7 +299,7 @@ ROTATIONS: dict[str, tuple[dict[str, str], bool, str]] = {
 
 
 @pytest.mark.parametrize(("files", "renewed", "aside"), ROTATIONS.values(), ids=ROTATIONS)
-def test_a_rotation_goes_on_where_it_was_interrupted(
+def test_an_interrupted_rotation_resumes(
     tmp_path: Path, files: dict[str, str], renewed: bool, aside: str
 ) -> None:
     for name, text in files.items():
@@ -327,7 +328,7 @@ UNTOUCHED: dict[str, tuple[list[str], dict[str, str], list[str], str]] = {
 
 
 @pytest.mark.parametrize(("files", "given", "options", "told"), UNTOUCHED.values(), ids=UNTOUCHED)
-def test_a_rotation_that_may_not_be_writes_nothing(
+def test_a_rejected_rotation_or_a_dry_run_writes_nothing(
     tmp_path: Path, files: list[str], given: dict[str, str], options: list[str], told: str
 ) -> None:
     folder = tmp_path / "kept"
@@ -342,7 +343,7 @@ def test_a_rotation_that_may_not_be_writes_nothing(
     )
 
 
-def test_every_value_from_the_inventory_and_no_folder(controller: Controller) -> None:
+def test_credentials_from_the_inventory_need_no_folder(controller: Controller) -> None:
     done = controller.run(given=VALUES)
     assert done.returncode == 0, done.stdout
     assert PASSWORD in done.stdout
@@ -350,7 +351,7 @@ def test_every_value_from_the_inventory_and_no_folder(controller: Controller) ->
     assert not controller.credentials.parent.exists()
 
 
-def test_new_credentials_leave_what_must_never_change(controller: Controller) -> None:
+def test_new_credentials_keep_immutable_secrets(controller: Controller) -> None:
     done = controller.run("-e", "new_credentials=true")
     assert done.returncode == 0, done.stdout
     assert SALT in done.stdout  # kept by the name that it has, its value is not here
@@ -360,7 +361,9 @@ def test_new_credentials_leave_what_must_never_change(controller: Controller) ->
     assert "monsterstack.id_salt" not in made
 
 
-def test_a_salt_that_is_not_here_stays_without_a_word(controller: Controller) -> None:
+def test_a_salt_that_the_controller_lacks_is_kept_and_not_regenerated(
+    controller: Controller,
+) -> None:
     controller.put(leave_out=("id_salt",))
     done = controller.run()
     assert done.returncode == 0, done.stdout
@@ -368,7 +371,7 @@ def test_a_salt_that_is_not_here_stays_without_a_word(controller: Controller) ->
     assert not controller.file("id_salt").exists()
 
 
-def test_another_salt_does_not_reach_the_services(controller: Controller) -> None:
+def test_a_different_salt_gets_a_warning_and_is_not_deployed(controller: Controller) -> None:
     controller.put(id_salt="another")
     done = controller.run()
     assert done.returncode == 0, done.stdout
@@ -376,7 +379,7 @@ def test_another_salt_does_not_reach_the_services(controller: Controller) -> Non
     assert f"'id_salt': '{SALT}'" in words_of(done)
 
 
-def test_an_older_password_does_not_reach_the_services(controller: Controller) -> None:
+def test_an_outdated_service_password_is_rejected_even_with_force(controller: Controller) -> None:
     controller.put(redis_password="older")
     for force in ("false", "true"):
         done = controller.run("-e", f"force={force}")
@@ -387,8 +390,8 @@ def test_an_older_password_does_not_reach_the_services(controller: Controller) -
     assert controller.run().returncode == 0
 
 
-def test_an_older_password_does_not_reach_the_registry(controller: Controller) -> None:
-    """Seen: site.yml gave it the old one back, and the other controller was locked out."""
+def test_an_outdated_registry_password_is_rejected(controller: Controller) -> None:
+    """Deploying an outdated registry password would lock out the other controllers."""
     controller.put(registry_password="older")
     done = controller.run()
     assert done.returncode == 2, done.stdout
@@ -409,8 +412,8 @@ NAMED = {"edge_names": ["shop.example.com"]}
 EDGE_CA = certificates.make_ca("CA of a test", datetime.datetime.now(datetime.UTC))
 
 
-def test_an_edge_is_the_same_from_every_controller(tmp_path: Path) -> None:
-    """One that started empty made another certificate and other passwords, and released them."""
+def test_every_controller_derives_the_same_edge_secrets(tmp_path: Path) -> None:
+    """A controller without a credentials folder deploys no new certificate or password."""
     given = {**VALUES, **NAMED, "edge_ca_key": EDGE_CA.key}
     given["edge_ca_certificate"] = EDGE_CA.certificate
     names = []
@@ -424,8 +427,8 @@ def test_an_edge_is_the_same_from_every_controller(tmp_path: Path) -> None:
     assert dict(names[0])["peers"] == "edge_peers_1a2b3c4d5e6f"
 
 
-def test_all_that_a_controller_lacks_is_named_at_once(controller: Controller) -> None:
-    """The CA of the edge was named by the second refusal, in the words of a lookup."""
+def test_all_missing_credentials_are_reported_at_once(controller: Controller) -> None:
+    """The first rejection lists every missing credential, including the edge's CA."""
     said = words_of(controller.run(stacks=EDGE, secrets=IDLE))
     assert "edge_ca_key, edge_ca_certificate" in said.partition("2. Give each value")[2]
     said = words_of(
@@ -436,7 +439,7 @@ def test_all_that_a_controller_lacks_is_named_at_once(controller: Controller) ->
 
 
 def test_the_edge_can_be_removed_from_the_controller_that_made_it(controller: Controller) -> None:
-    """Its token for the DNS was called a secret that only the swarm knows."""
+    """The edge's DNS token does not count as a secret that only the swarm knows."""
     controller.put()
     (controller.credentials / "edge.peers").write_text("peers-of-the-test\n")
     done = controller.run(stacks=EDGE, secrets=IDLE, given=NAMED, stack="edge", ending=True)
@@ -456,8 +459,8 @@ stack_definition:
 """
 
 
-def test_a_secret_whose_value_the_stacks_own_file_has(controller: Controller) -> None:
-    """It was called missing, and its stack could not be removed. Nobody has a file for it."""
+def test_a_secret_set_by_the_definition_needs_no_credential_file(controller: Controller) -> None:
+    """A secret whose value is in the definition has no file and does not count as missing."""
     folder = controller.folder / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "definition.yml").write_text(SHOP)
@@ -483,7 +486,7 @@ def test_a_secret_whose_value_the_stacks_own_file_has(controller: Controller) ->
     assert not (controller.credentials / "shop.db").exists()
 
 
-def test_a_secret_made_of_one_that_is_only_in_the_cluster(controller: Controller) -> None:
+def test_a_secret_derived_from_a_cluster_only_secret_is_rejected(controller: Controller) -> None:
     controller.put(leave_out=("id_salt",))
     derived = {"derived_secrets": {"pepper": "{{ secret.id_salt | hash('sha256') }}"}}
     stack = yaml.safe_load((PROJECT / "stacks/monsterstack/definition.yml").read_text())
@@ -496,14 +499,14 @@ def test_a_secret_made_of_one_that_is_only_in_the_cluster(controller: Controller
     assert "pepper of the stack monsterstack is made from id_salt" in words_of(done)
 
 
-def test_a_first_run_makes_them(controller: Controller) -> None:
+def test_a_first_run_generates_the_credentials(controller: Controller) -> None:
     done = controller.run(exists=False, stacks={})
     assert done.returncode == 0, done.stdout
     made = {file.name for file in controller.credentials.iterdir()}
     assert {"secret_key", "monsterstack.redis_password", "monsterstack.id_salt"} <= made
 
 
-def test_another_clusters_folder_is_refused(controller: Controller) -> None:
+def test_another_clusters_credentials_are_rejected(controller: Controller) -> None:
     controller.put(cluster_id="another")
     done = controller.run("-e", "new_credentials=true")
     assert done.returncode == 2, done.stdout
@@ -521,7 +524,7 @@ def test_a_new_cluster_may_reuse_only_the_credentials_of_its_hosts(noted, refuse
     assert [error.partition(":")[0] for error in plan.errors] == (["/kept"] if refused else [])
 
 
-def test_a_new_cluster_beside_the_credentials_of_another(controller: Controller) -> None:
+def test_a_new_cluster_rejects_credentials_recorded_for_other_hosts(controller: Controller) -> None:
     """A second inventory must not create its cluster with the first one's credentials."""
     controller.put(cluster_id=CLUSTER, cluster_hosts="192.0.2.1")
     done = controller.run(exists=False, stacks={})
@@ -531,7 +534,9 @@ def test_a_new_cluster_beside_the_credentials_of_another(controller: Controller)
     assert controller.run(exists=False, stacks={}).returncode == 0
 
 
-def test_a_folder_that_nobody_marked_and_is_another_clusters(controller: Controller) -> None:
+def test_another_clusters_credentials_are_rejected_without_a_cluster_id(
+    controller: Controller,
+) -> None:
     controller.put(secret_key="f" * 64)
     done = controller.run()
     assert done.returncode == 2, done.stdout
@@ -539,7 +544,9 @@ def test_a_folder_that_nobody_marked_and_is_another_clusters(controller: Control
 
 
 @pytest.mark.parametrize("check", [[], ["--check"]], ids=["run", "dry run"])
-def test_an_inventory_file_takes_over_what_its_folder_had(tmp_path: Path, check: list[str]) -> None:
+def test_an_inventory_file_copies_its_credentials_from_the_legacy_folder(
+    tmp_path: Path, check: list[str]
+) -> None:
     earlier, own = tmp_path / "credentials/inventory", tmp_path / "credentials/prod"
     controller = Controller(tmp_path, "inventory/prod.json")
     controller.put(earlier)
@@ -557,7 +564,7 @@ def test_an_inventory_file_takes_over_what_its_folder_had(tmp_path: Path, check:
         assert f"copied from {earlier} to {own}" in words_of(done)
 
 
-def test_a_new_cluster_takes_nothing_over(tmp_path: Path) -> None:
+def test_a_new_cluster_does_not_copy_legacy_credentials(tmp_path: Path) -> None:
     controller = Controller(tmp_path, "inventory/staging.json")
     controller.put(tmp_path / "credentials/inventory")
     done = controller.run(exists=False, stacks={})
@@ -584,7 +591,7 @@ ENDS: dict[str, tuple[dict[str, str] | None, dict[str, Any], list[str] | None, b
 
 
 @pytest.mark.parametrize(("files", "given", "left", "ends"), ENDS.values(), ids=ENDS)
-def test_a_stack_does_not_take_the_only_copy_of_a_secret_with_it(
+def test_a_teardown_is_rejected_if_it_would_delete_a_secrets_only_copy(
     files: dict[str, str] | None,
     given: dict[str, Any],
     left: list[str] | None,
@@ -605,7 +612,7 @@ def test_a_stack_does_not_take_the_only_copy_of_a_secret_with_it(
     assert "redis_password" not in said.partition("names=")[0]
 
 
-def test_teardown_asks_for_that() -> None:
+def test_teardown_enables_the_check_for_irreplaceable_secrets() -> None:
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (survey,) = [p for p in plays if p.get("ansible.builtin.import_playbook") == "preflight.yml"]
     assert survey["vars"]["survey_ending"] is True
@@ -623,7 +630,9 @@ SPOILT: dict[str, tuple[str, bytes | None, str]] = {
 
 
 @pytest.mark.parametrize("exists", [True, False], ids=["running cluster", "new cluster"])
-def test_a_file_without_a_value_is_no_credential(exists: bool, controller: Controller) -> None:
+def test_an_empty_or_unreadable_credential_file_is_rejected(
+    exists: bool, controller: Controller
+) -> None:
     controller.put()
     for name, content, _piece in SPOILT.values():
         file = controller.file(name)

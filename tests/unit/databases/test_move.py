@@ -96,7 +96,7 @@ SECRETS = {
 
 
 @pytest.mark.parametrize("value", SECRETS.values(), ids=SECRETS)
-def test_an_address_beside_other_secrets_is_rejected_without_them(value):
+def test_an_address_mixed_with_secrets_is_rejected_without_printing_them(value):
     with pytest.raises(ValueError, match=r"^OPTS: ") as raised:
         database_clients.Redirection(["db"], SERVER, "main").of({"OPTS": value})
     assert "SECRET" not in str(raised.value)
@@ -142,7 +142,7 @@ def documents(tmp_path_factory):
     return {"old": old.read.document, "new": new.read.document, "override": override}
 
 
-def test_the_new_files_leave_the_service_out_and_have_no_password(documents):
+def test_the_new_files_omit_the_old_database_and_its_password(documents):
     services = documents["new"]["services"]
     assert set(services) == {"web", "worker", "cache", "postgres-proxy"}
     assert services["web"]["environment"]["DATABASE_URL"].endswith("@postgres-proxy:5432/shop_main")
@@ -202,7 +202,9 @@ RELEASES = {
 
 
 @pytest.mark.parametrize(("files", "running", "given", "expected"), RELEASES.values(), ids=RELEASES)
-def test_no_release_takes_the_older_data(documents, files, running, given, expected):
+def test_a_release_that_would_use_outdated_data_is_rejected(
+    documents, files, running, given, expected
+):
     rejected = database_move.rejections(
         StackConfig("shop", "1", **given), documents[files], running
     )
@@ -235,7 +237,9 @@ MEMBERS = {
 
 
 @pytest.mark.parametrize(("labels", "existing", "written"), MEMBERS.values(), ids=MEMBERS)
-def test_managers_become_members_where_that_hides_nothing(tmp_path, labels, existing, written):
+def test_managers_are_labelled_as_members_only_without_conflicts(
+    tmp_path, labels, existing, written
+):
     file = tmp_path / "group_vars" / (existing or "all.yml")
     file.parent.mkdir(parents=True)
     file.touch()

@@ -29,7 +29,7 @@ TARGETS = {
 
 
 @pytest.mark.parametrize(("facts", "added", "warnings"), TARGETS.values(), ids=TARGETS)
-def test_an_unbuilt_image_is_judged_by_its_packages(facts, added, warnings):
+def test_an_unbuilt_image_is_validated_by_its_package_list(facts, added, warnings):
     database = database_copy.Database("shop", **facts)
     if warnings is None:
         with pytest.raises(database_copy.CopyError):
@@ -65,7 +65,7 @@ class Swarm:
         return move_record.recorded("shop", self.objects["/configs"], {})
 
 
-def test_the_record_outlasts_teardowns_until_the_volume_goes_or_returns():
+def test_the_move_record_survives_teardowns_until_a_purge_or_a_move_back():
     swarm = Swarm()
     swarm.deploy("postgres-proxy", {f"{LABEL}db": "main"})
     assert swarm.tear_down() == swarm.tear_down() == {"db": "shop_main"}
@@ -78,7 +78,7 @@ def test_the_record_outlasts_teardowns_until_the_volume_goes_or_returns():
     assert swarm.tear_down(keep=False) == {}
 
 
-def test_a_new_node_gets_a_second_projects_newest_commands(tmp_path, monkeypatch):
+def test_a_new_node_gets_a_guest_projects_newest_backup_commands(tmp_path, monkeypatch):
     path = guest_commands.path_of("blog")
     assert guest_commands.uneven(["blog", "wiki"], {"m1": {path: "a"}, "m2": {}}) == ["blog"]
     assert guest_commands.uneven(["blog"], {"m1": {path: "a"}, "m2": {path: "a"}}) == []
@@ -159,13 +159,13 @@ FAULTS = {
 
 @pytest.mark.extended
 @pytest.mark.parametrize(("case", "named"), FAULTS.values(), ids=FAULTS)
-def test_a_dry_run_rejects_what_the_real_run_would(tmp_path, monkeypatch, case, named):
+def test_a_dry_run_rejects_a_move_that_would_fail(tmp_path, monkeypatch, case, named):
     done = dry_run(tmp_path, monkeypatch, **case)
     assert (done.code, named in done.output) == (2, True), done.output
 
 
 @pytest.mark.extended
-def test_apply_turns_off_the_page_of_an_interrupted_move(tmp_path, monkeypatch):
+def test_apply_removes_the_maintenance_page_of_an_interrupted_move(tmp_path, monkeypatch):
     page = {"Spec": {"Name": "shop-maintenance", "Labels": {move_record.PAGE_LABEL: "true"}}}
     staged(
         monkeypatch,

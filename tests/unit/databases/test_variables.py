@@ -60,7 +60,9 @@ VALUES = {
 
 
 @pytest.mark.parametrize(("written", "options", "expected"), VALUES.values(), ids=VALUES)
-def test_a_variable_gets_its_value(tmp_path, written, options, expected):
+def test_database_variables_are_substituted_unless_the_user_sets_them(
+    tmp_path, written, options, expected
+):
     stack = read(tmp_path, web={"environment": [f"A={written}"]}, **options)
     assert stack.findings == []
     assert stack.document["services"]["web"]["environment"] == {"A": expected}
@@ -95,7 +97,7 @@ def test_a_variable_in_a_wrong_place_is_rejected(tmp_path, options, place):
     assert finding.where.endswith(place)
 
 
-def test_a_secret_gets_the_password_and_a_binary_one_stays(tmp_path):
+def test_a_text_secret_gets_the_password_and_a_binary_one_is_unchanged(tmp_path):
     stack = read(tmp_path, web={"secrets": ["dsn"]}, top=SECRET)
     assert stack.findings == []
     filled = databases.secret_with_passwords(stack.secrets["dsn"], "shop", "k")
@@ -112,7 +114,7 @@ def test_the_files_own_sysctl_wins(tmp_path, own):
 
 
 @pytest.mark.parametrize("setting", [{"extensions": ["vector"]}, {"connections": 5}])
-def test_a_setting_alone_is_a_change_that_keeps_all_tasks(tmp_path, setting):
+def test_changing_only_a_database_setting_restarts_no_task(tmp_path, setting):
     before, after = read(tmp_path).document, read(tmp_path, **setting).document
     assert changes.changed_settings(before, after)[databases.PROXY]
     assert all(deferred.keeps_tasks(before, after, name) for name in after["services"])
@@ -133,7 +135,7 @@ def test_a_setting_is_not_deferred_with_the_update_of_an_earlier_proxy(tmp_path)
 @pytest.mark.parametrize(
     ("running", "count"), [(f"a:{PASSWORD}@b", 0), (f"a:{PASSWORD}@c", 1), ("a:guess@b", 1)]
 )
-def test_the_password_is_no_drift(running, count):
+def test_the_substituted_password_is_not_reported_as_drift(running, count):
     specs = [
         {"TaskTemplate": {"ContainerSpec": {"Image": "web:1", "Env": [f"A={value}"]}}}
         for value in (f"a:{HELD}@b", running)
@@ -156,7 +158,7 @@ def test_dockers_client_needs_the_password_for_the_stored_file(tmp_path, monkeyp
         assert web["environment"] == {"A": "$" + FULL.replace(HELD, PASSWORD)}
 
 
-def test_another_key_is_recognised():
+def test_a_different_secret_key_is_detected():
     names = objects.full_names("shop", databases.secret_values("shop", ["main"], "k"), "k")
     assert [databases.is_key_of(f"{HELD} {names}", "shop", key) for key in "kx"] == [True, False]
 

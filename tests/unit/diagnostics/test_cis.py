@@ -80,13 +80,13 @@ def problems(of: dict[str, Any]) -> dict[str, list[str]]:
 ALWAYS = {"4.5": ["tags are not signed"], "5.15": ["shop_page"]}
 
 
-def test_numbers_are_there_once_and_exceptions_are_of_checks() -> None:
+def test_check_numbers_are_unique_and_exceptions_refer_to_checks() -> None:
     numbers = [check.number for check in cis.CHECKS]
     assert len(set(numbers)) == len(numbers)
     assert set(audit.EXCEPTIONS) <= set(numbers)
 
 
-def test_a_good_node() -> None:
+def test_a_hardened_node_has_only_the_unavoidable_problems() -> None:
     assert problems(facts()) == ALWAYS
 
 
@@ -180,13 +180,15 @@ BAD: dict[str, tuple[str, Any, str, str]] = {
 
 
 @pytest.mark.parametrize(("path", "value", "number", "said"), BAD.values(), ids=BAD)
-def test_each_problem(path: str, value: Any, number: str, said: str) -> None:
+def test_each_misconfiguration_is_reported_under_its_check_number(
+    path: str, value: Any, number: str, said: str
+) -> None:
     found = problems(facts(value) if path == C else change(path, value))
     assert said in "; ".join(found[number])
     assert "hunter2" not in str(found), "a value is never shown"
 
 
-def test_a_worker_is_not_asked_what_managers_know() -> None:
+def test_manager_checks_do_not_apply_to_a_worker() -> None:
     rows = {row["number"]: row["problems"] for row in cis.evaluate(facts() | {"manager": False})}
     assert rows["7.1"] is None
     assert rows["2.5"] == []
@@ -217,25 +219,27 @@ RESULTS: dict[str, tuple[dict[str, Any], str, str, str]] = {
 
 
 @pytest.mark.parametrize(("of", "number", "result", "reason"), RESULTS.values(), ids=RESULTS)
-def test_results(of: dict[str, Any], number: str, result: str, reason: str) -> None:
+def test_a_check_passes_fails_is_excused_or_does_not_apply(
+    of: dict[str, Any], number: str, result: str, reason: str
+) -> None:
     row = table(m1=of)[number]
     assert row["result"] == result
     assert reason in row["reason"]
     assert bool(row["reason"]) == (result == "exception")
 
 
-def test_what_all_have_is_said_once_and_what_one_has_with_its_name() -> None:
+def test_a_problem_names_its_node_unless_all_nodes_have_it() -> None:
     rows = table(m1=facts(), w1=change("engine_ports", [2375]))
     assert rows["2.7"]["problems"] == ["w1: dockerd listens on 2375/tcp"]
     assert rows["4.5"]["problems"] == ["tags are not signed"]
 
 
-def test_tasks_of_a_service_are_said_once() -> None:
+def test_a_problem_is_reported_once_for_all_tasks_of_a_service() -> None:
     two = facts(container(), container("shop_page.2.def"))
     assert problems(two) == ALWAYS
 
 
-def test_an_inventory_may_excuse_what_it_names_and_why() -> None:
+def test_an_inventory_exception_needs_a_matching_pattern_and_a_reason() -> None:
     checks = {"m1": cis.evaluate(change("engine_ports", [2375]))}
     own = {"2.7": {"problems": ".*2375/tcp", "reason": "a laboratory"}}
     found = audit.table(checks, own)
@@ -262,8 +266,8 @@ SEEN = {
 }
 
 
-def test_the_edge_is_no_reason_to_fail_and_hides_nothing() -> None:
-    """A fresh cluster with the edge failed, and the lines named what is excused, too."""
+def test_the_edge_passes_the_audit_without_hiding_other_failures() -> None:
+    """A fresh cluster with the edge passes, and a failed check lists only unexcused problems."""
     checks = [{"number": check.number, "title": "", "problems": []} for check in cis.CHECKS]
     seen = [{**row, "problems": SEEN.get(str(row["number"]), [])} for row in checks]
     assert audit.table({"m1": seen})["failed"] == []
@@ -282,7 +286,7 @@ def test_the_table_is_markdown() -> None:
 
 
 @pytest.mark.parametrize("text", [None, "", "{", "[]"])
-def test_settings_that_cannot_be_read_are_none(text: str | None) -> None:
+def test_unreadable_daemon_settings_count_as_empty(text: str | None) -> None:
     assert cis.settings_of(text) == {}
 
 

@@ -258,7 +258,7 @@ def third_manager(cluster: Cluster) -> None:
 
 
 def homeless(cluster: Cluster) -> None:
-    """As it was seen after the node of a database had been away during a release."""
+    """Leave a task pending, as Swarm does if its only node is away during a release."""
     cluster.status["services"][0].update(running=0, desired=1, ports=[])
     said = "scheduling constraints not satisfied on 5 nodes; 1 node not available for new tasks"
     waiting = {"state": "pending", "node": "", "error": f"no suitable node ({said})"}
@@ -285,8 +285,8 @@ def forgets_a_task(cluster: Cluster) -> None:
 
 
 def as_the_edge(cluster: Cluster) -> None:
-    """A second network, and ports of the nodes themselves. Seen of edge_proxy: in its network
-    `edge_engine` the name led to its address in `edge`."""
+    """Add a second network and host-mode ports, as edge_proxy has. In one network, Docker can
+    resolve the service's name to its address in the other."""
     for name in ("w1", "w2"):
         networks = cluster.checkups[name]["networks"]
         second = copy.deepcopy(networks[NET])
@@ -591,7 +591,9 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
 
 
 @pytest.mark.parametrize(("spoil", "expected"), CASES.values(), ids=CASES)
-def test_findings(spoil: Spoil, expected: list[tuple[str, list[str]]]) -> None:
+def test_each_failure_is_reported_once_with_its_cause_and_remedy(
+    spoil: Spoil, expected: list[tuple[str, list[str]]]
+) -> None:
     cluster = Cluster()
     spoil(cluster)
     findings = [
@@ -625,7 +627,7 @@ def test_lost_dnsrr_endpoints_are_found_while_another_node_is_down(lost: int) ->
     assert "swarm_repair_endpoints: true" in found.remedy
 
 
-def test_raft() -> None:
+def test_an_unreachable_manager_is_reported_with_the_quorum_margin() -> None:
     cluster = Cluster()
     third_manager(cluster)
     said = [str(finding) for finding in doctor.diagnose(cluster.case())]
@@ -634,7 +636,7 @@ def test_raft() -> None:
     )
 
 
-def test_without_quorum_everything_else_is_still_told() -> None:
+def test_other_problems_are_still_reported_without_a_quorum() -> None:
     cluster = Cluster()
     cluster.status = {"answers": False, "error": "no leader", "nodes": []}
     cluster.infos["m1"]["swarm"] |= {"nodes": [], "error": "The swarm does not have a leader."}
@@ -644,7 +646,7 @@ def test_without_quorum_everything_else_is_still_told() -> None:
     assert any("w2: / has 0 MiB left" in one for one in said)
 
 
-def test_before_there_is_a_cluster() -> None:
+def test_a_missing_cluster_is_one_finding_that_advises_site_yml() -> None:
     cluster = Cluster()
     for name, info in cluster.infos.items():
         info["swarm"].update(state="inactive", cluster_id=None, node_id=None, nodes=[])
@@ -665,7 +667,9 @@ ISLANDS: dict[str, tuple[list[tuple[str, str]], list[set[str]]]] = {
 
 
 @pytest.mark.parametrize(("joined", "expected"), ISLANDS.values(), ids=ISLANDS)
-def test_islands(joined: list[tuple[str, str]], expected: list[set[str]]) -> None:
+def test_connected_nodes_are_grouped_into_partitions(
+    joined: list[tuple[str, str]], expected: list[set[str]]
+) -> None:
     assert doctor_network.partitions("abcd", joined) == expected
 
 
@@ -685,11 +689,13 @@ WORDS: dict[str, tuple[set[tuple[str, str]], list[tuple[str, str]]]] = {
 
 
 @pytest.mark.parametrize(("pairs", "expected"), WORDS.values(), ids=WORDS)
-def test_pairs_in_words(pairs: set[tuple[str, str]], expected: list[tuple[str, str]]) -> None:
+def test_node_pairs_are_summarised_by_node_and_direction(
+    pairs: set[tuple[str, str]], expected: list[tuple[str, str]]
+) -> None:
     assert doctor_network.describe_pairs(pairs) == expected
 
 
-def test_the_report_is_json_and_counts() -> None:
+def test_the_report_is_valid_json_and_counts_the_findings() -> None:
     cluster = Cluster()
     stopped(cluster)
     case = cluster.case()
@@ -715,7 +721,7 @@ def test_only_a_scheduled_run_may_end_during_the_checkup(job: str, errors: int) 
 
 
 def test_a_node_outside_the_swarm_is_one_finding() -> None:
-    """Seen after a removal from another computer: the registry's mesh port was a second one."""
+    """A removed node cannot reach the registry's mesh port; that is not a second finding."""
     cluster = Cluster()
     cluster.infos["w2"].update(machine("w2"))
     del cluster.status["nodes"][2]
@@ -731,7 +737,7 @@ def test_a_node_outside_the_swarm_is_one_finding() -> None:
     ("on", "said"),
     [(["m1"], ""), (["m1", "w1"], "m1, w1 have it at the same time"), ([], "no node has it")],
 )
-def test_an_address_that_moves_is_on_one_node(on: list[str], said: str) -> None:
+def test_a_virtual_ip_on_no_node_or_on_several_is_reported(on: list[str], said: str) -> None:
     """In a network that drops VRRP every node takes it, and the smoke test is content."""
     cluster = Cluster()
     for name in on:

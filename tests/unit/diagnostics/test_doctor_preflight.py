@@ -38,7 +38,7 @@ def load(path):
     return yaml.safe_load((PROJECT / path).read_text("utf-8"))
 
 
-def test_the_steps_that_the_doctor_leaves_out_check_nothing():
+def test_the_doctor_skips_only_preflight_steps_without_checks():
     """A stopped stack is rejected there, but only for playbooks that set survey_started."""
     assert "survey_started" not in load("playbooks/site.yml")[0]["vars"]
     for step in _preflight_report.PREPARING:
@@ -61,14 +61,14 @@ def test_the_doctor_repeats_the_same_steps_for_each_stack():
     assert tuple(steps) == _preflight_report.OF_EACH_STACK
 
 
-def test_the_doctor_asks_every_role_that_can_reject_a_setting():
+def test_the_doctor_checks_every_role_that_can_reject_a_setting():
     roles = load("playbooks/site.yml")[0]["vars"]["survey_roles"]
     needs = {role: str(load(f"roles/{role}/vars/main.yml")[f"{role}_needs"]) for role in roles}
     rejecting = [role for role, text in needs.items() if "refusals" in text]
     assert tuple(rejecting) == _preflight_report.REJECTING
 
 
-def test_the_pool_is_checked_without_the_inventory_too():
+def test_the_address_pool_is_checked_without_the_inventory():
     cluster = Cluster()
     cluster.infos["m1"]["swarm"]["address_pool"] = ["10.201.0.0/16"]
     cluster.infos["w1"]["routes"] = [ROUTE]
@@ -106,7 +106,7 @@ def test_each_problem_is_reported_once(finding, nodes_out, count):
 
 
 @pytest.mark.extended
-def test_the_doctor_reports_what_site_yml_warns_of_and_rejects(tmp_path):
+def test_the_doctor_reports_the_warnings_and_errors_of_site_yml(tmp_path):
     """site.yml prints its warnings, and stops where it compares the stacks."""
     cluster = Cluster()
     for facts in cluster.infos.values():
@@ -168,7 +168,7 @@ def test_the_doctor_reports_what_site_yml_warns_of_and_rejects(tmp_path):
 
 
 @pytest.mark.extended
-def test_the_doctor_names_the_commands_of_waiting_updates(tmp_path):
+def test_the_doctor_prints_the_command_for_each_pending_update(tmp_path):
     cluster, image = Cluster(), "registry.example.org/postgres/pgcluster"
     digest = f"@sha256:{'ab' * 32}"
     running = [
@@ -198,7 +198,7 @@ def test_the_doctor_names_the_commands_of_waiting_updates(tmp_path):
     ], done.output
 
 
-def test_a_run_knows_an_open_loopback_port_and_the_secrets_in_a_build_context(tmp_path):
+def test_a_run_detects_an_exposed_loopback_port_and_build_context_secrets(tmp_path):
     cluster, folder = Cluster(), tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "Dockerfile").write_text("FROM scratch\n")

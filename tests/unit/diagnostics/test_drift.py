@@ -114,7 +114,7 @@ def test_a_change_by_hand_is_named_without_secret_values(key):
     assert ("scale.yml" in found["remedy"]) == (key == "deploy.replicas")
 
 
-def test_all_changes_are_named_with_one_rehearsal():
+def test_all_changes_are_found_with_one_client_dry_run():
     stack = Stack()
     for change in CHANGES.values():
         stack.set(*change)
@@ -166,7 +166,7 @@ NO_DRIFT = {
 
 
 @pytest.mark.parametrize("happen", NO_DRIFT.values(), ids=NO_DRIFT)
-def test_what_is_no_drift(happen):
+def test_changes_made_by_the_playbooks_are_not_drift(happen):
     stack = Stack()
     happen(stack)
     assert stack.found() == []
@@ -205,20 +205,20 @@ OTHERS = {
 
 
 @pytest.mark.parametrize(("happen", "expected"), OTHERS.values(), ids=OTHERS)
-def test_other_drift(happen, expected):
+def test_removed_added_and_redeployed_services_are_drift(happen, expected):
     stack = Stack()
     happen(stack)
     (found,) = stack.found()
     assert (found.service, found.kind.value, found.keys, found.deployed) == expected
 
 
-def test_a_stack_whose_services_are_all_gone():
+def test_every_service_of_a_deleted_stack_is_reported_as_removed():
     stack = Stack()
     stack.services.clear()
     assert [one.kind for one in stack.found()] == [drift.Kind.REMOVED] * 3
 
 
-def test_a_stopped_stack_is_started_first():
+def test_the_remedy_for_drift_in_a_stopped_stack_names_start_yml():
     stack = Stack()
     stop(stack)
     stack.set("~/User", "root", "frontend")
@@ -316,7 +316,7 @@ def test_a_release_that_is_under_way_is_no_drift(locked, age, count):
     assert len(drift.look(swarm, None)) == count
 
 
-def test_doctor_status_and_result_json_have_it():
+def test_drift_appears_in_doctor_status_and_result_json():
     stack = Stack()
     stack.set(*CHANGES["environment TOKEN"])
     entries = [one.as_data() for one in stack.found()]

@@ -26,7 +26,7 @@ KERNEL = {
 
 
 @pytest.mark.parametrize(("name", "wanted", "now", "holds"), KERNEL.values(), ids=KERNEL)
-def test_kernel_settings(name, wanted, now, holds):
+def test_changed_sysctls_are_detected_and_higher_limits_accepted(name, wanted, now, holds):
     assert sysctl.in_force(sysctl.text_of({name: wanted}), {sysctl.place(name): now}.get) is holds
 
 

@@ -33,7 +33,7 @@ PIECES = {"at once": 10**6, "in pieces": 7, "byte by byte": 1}
 
 
 @pytest.mark.parametrize("size", PIECES.values(), ids=PIECES)
-def test_frames_are_whole_however_they_come(size: int) -> None:
+def test_frames_are_reassembled_from_chunks_of_any_size(size: int) -> None:
     def pieces(data: bytes) -> list[bytes]:
         return [data[at : at + size] for at in range(0, len(data), size)]
 
@@ -42,7 +42,7 @@ def test_frames_are_whole_however_they_come(size: int) -> None:
     assert list(frames(pieces(TERMINAL))) == [(1, line) for line in lines]
 
 
-def test_demultiplex() -> None:
+def test_demultiplex_strips_frame_headers_and_passes_tty_output() -> None:
     framed = b"\1\0\0\0\0\0\0\3ab\n" + b"\2\0\0\0\0\0\0\2c\n"
     assert demultiplex(framed) == "ab\nc\n"
     assert demultiplex(framed[:-1]) == "ab\nc"
@@ -50,15 +50,15 @@ def test_demultiplex() -> None:
     assert demultiplex(b"") == ""
 
 
-def test_lines_for_people() -> None:
+def test_log_lines_are_split_into_a_timestamp_and_printable_text() -> None:
     found = list(logs.read_lines([FRAMED], "web.1")) + list(logs.read_lines([TERMINAL], "term.1"))
     texts = [line["text"] for line in found]
     assert texts == ["out 45 é", "bin \ufffd\\x00 red", "x" * 16384, "tty 38", "tty 39"]
     assert found[0]["when"] == "2026-12-18T16:25:41.012509243Z"
 
 
-def test_what_the_engine_cannot_read_is_said() -> None:
-    """Seen: a damaged log seemed to end there."""
+def test_a_log_read_error_of_the_engine_is_shown_as_a_line() -> None:
+    """A damaged log shows the engine's error, so that it does not seem to end there."""
     local = b"2026-12-18T17:25:41.5+01:00 from an older engine\n"
     broken = b"Error grabbing logs: invalid character\n"
     found = list(logs.read_lines([frame(1, local) + frame(3, broken)], "web.1"))
@@ -79,7 +79,7 @@ PLAIN = {
 
 
 @pytest.mark.parametrize(("data", "text"), PLAIN.values(), ids=PLAIN)
-def test_what_a_terminal_would_obey_is_gone(data: bytes, text: str) -> None:
+def test_terminal_control_sequences_are_removed_or_escaped(data: bytes, text: str) -> None:
     assert logs.plain(data) == text
 
 
@@ -90,7 +90,7 @@ LABELS = {
 
 
 @pytest.mark.parametrize(("task", "name"), LABELS.values(), ids=LABELS)
-def test_names_of_tasks(task: str, name: str) -> None:
+def test_a_task_name_is_shortened_to_its_service_and_slot(task: str, name: str) -> None:
     labels = {"com.docker.swarm.service.name": "s_web", "com.docker.swarm.task.name": task}
     assert logs.task_name("s", labels) == name
 
@@ -142,11 +142,13 @@ MERGED: dict[str, tuple[dict[str, Any], int, str, list[str]]] = {
 
 
 @pytest.mark.parametrize(("nodes", "count", "service", "lines"), MERGED.values(), ids=MERGED)
-def test_merged(nodes: dict[str, Any], count: int, service: str, lines: list[str]) -> None:
+def test_logs_of_all_nodes_are_merged_by_time_or_explained_if_empty(
+    nodes: dict[str, Any], count: int, service: str, lines: list[str]
+) -> None:
     assert logs.merged(nodes, count, service) == lines
 
 
-def test_the_command_gets_a_subcommand_as_advice_and_logs_stay_unchanged(monkeypatch):
+def test_advice_is_rewritten_for_the_cli_and_log_lines_are_not(monkeypatch):
     for name, value in Invocation().environment().items():
         monkeypatch.setenv(name, value)
     line = {**W1["lines"][0], "text": logs.JOB_ADVICE}

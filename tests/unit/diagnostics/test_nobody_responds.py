@@ -13,7 +13,7 @@ UNREACHABLE = {"unreachable": True, "msg": "no route"}
 
 
 @pytest.mark.extended
-def test_the_doctor_names_every_node(tmp_path):
+def test_the_doctor_reports_every_unreachable_node(tmp_path):
     stage = Stage(tmp_path, {f"{OURS}.host_info": [({}, UNREACHABLE)]})
     done = stage.play("doctor.yml", hosts=HOSTS)
     assert done.code != 0
@@ -26,7 +26,7 @@ def test_the_doctor_names_every_node(tmp_path):
     ("playbook", "module"), [("status", "swarm_info"), ("locks", "stack_lock")]
 )
 @pytest.mark.extended
-def test_the_others_point_to_the_doctor(tmp_path, playbook, module):
+def test_status_and_locks_fail_and_suggest_the_doctor(tmp_path, playbook, module):
     stage = Stage(tmp_path, {f"{OURS}.{module}": [({}, UNREACHABLE)]})
     done = stage.play(f"{playbook}.yml", hosts=HOSTS)
     assert done.code != 0

@@ -134,7 +134,7 @@ def random_topology(seed):
     return topology.extract(nodes, services, tasks)
 
 
-def test_the_map_knows_the_same_network_file_systems():
+def test_the_map_and_the_collection_list_the_same_network_file_systems():
     assert model.NETWORK_TYPES == mounts.NETWORK_TYPES
 
 
@@ -176,7 +176,7 @@ def record(number, verdict="converged"):
     }
 
 
-def test_the_last_two_good_releases_go_to_the_nodes_that_may_run_them():
+def test_standby_images_of_the_last_two_good_releases_go_to_eligible_nodes():
     records = [record(4, "rolled_back"), record(3), record(2), record(1)]
     nodes = [node("m1"), node("w1"), node("w2", availability="drain"), node("w3", "down")]
     assert standby.by_hostname(records, nodes, [task("w1", "reg/web:3@d3")]) == {
@@ -187,7 +187,7 @@ def test_the_last_two_good_releases_go_to_the_nodes_that_may_run_them():
 
 
 @pytest.mark.extended
-def test_only_a_node_that_lacks_an_own_image_pulls_and_a_failure_only_warns(tmp_path):
+def test_only_missing_standby_images_are_pulled_and_a_failure_only_warns(tmp_path):
     image = "registry.swarm.internal:5443/web@d1"
     releases = {"portainer": {"standby": {name: [image, "redis@d2"] for name in ("a", "b")}}}
     outcome = {"verdict": "converged", "services": {}, "stack": "portainer", "deployed": False}

@@ -59,13 +59,15 @@ PACKETS: dict[str, tuple[bytes, tuple[str, str, Probe | None] | None]] = {
 
 
 @pytest.mark.parametrize(("packet", "expected"), PACKETS.values(), ids=PACKETS)
-def test_packets(packet: bytes, expected: tuple[str, str, Probe | None] | None) -> None:
+def test_read_packet_recognises_only_probes_and_gossip(
+    packet: bytes, expected: tuple[str, str, Probe | None] | None
+) -> None:
     seen = read_packet(packet, PORT)
     assert (seen and (seen.kind, seen.source, seen.probe)) == expected
 
 
 @pytest.mark.parametrize("size", [576, 1400, 1500, 9000])
-def test_long_packets_have_their_length(size: int) -> None:
+def test_a_padded_packet_has_the_requested_length(size: int) -> None:
     packet = ip(17, vxlan_packet(PROBE, PORT, size))
     assert len(packet) == size
     seen = read_packet(packet, PORT)
@@ -73,7 +75,7 @@ def test_long_packets_have_their_length(size: int) -> None:
     assert seen.length == size
 
 
-def test_nobody_takes_the_vxlan_packet() -> None:
+def test_the_vxlan_probe_has_no_valid_vni_flag() -> None:
     flags = vxlan_packet(PROBE, PORT)[8]
     assert flags & 0x08 == 0
 
@@ -87,7 +89,7 @@ SIZES = {
 
 
 @pytest.mark.parametrize(("mtu", "first"), SIZES.values(), ids=SIZES)
-def test_sizes(mtu: int, first: list[int]) -> None:
+def test_probe_sizes_descend_from_the_mtu_to_576(mtu: int, first: list[int]) -> None:
     sizes = sizes_for(mtu)
     assert sizes[:2] == first
     assert sizes == sorted(sizes, reverse=True)
@@ -112,14 +114,16 @@ HEARD = {
 
 
 @pytest.mark.parametrize(("packets", "complete"), HEARD.values(), ids=HEARD)
-def test_what_is_complete(packets: list[Seen], complete: bool) -> None:
+def test_a_peer_is_complete_after_gossip_and_enough_vxlan_and_esp_bursts(
+    packets: list[Seen], complete: bool
+) -> None:
     peers = {"a": Peer()}
     for packet in packets:
         note(peers, packet)
     assert peers["a"].complete() == complete
 
 
-def test_what_is_remembered_of_a_peer() -> None:
+def test_a_peer_records_its_largest_packet_its_source_and_its_done_flag() -> None:
     peers = {"a": Peer()}
     note(peers, Seen("vxlan", "10.0.0.9", 1400, Probe("a", 0, False)))
     note(peers, Seen("vxlan", "10.0.0.9", 60, Probe("a", 1, True)))
@@ -170,7 +174,7 @@ def run_filter(code: list[tuple[int, int, int, int]], packet: bytes) -> bool:
 
 
 @pytest.mark.parametrize("name", [name for name in PACKETS if name != "nothing"])
-def test_the_kernels_filter_agrees(name: str) -> None:
+def test_the_bpf_filter_passes_the_packets_that_the_parser_accepts(name: str) -> None:
     packet, expected = PACKETS[name]
     code = ESP_FILTER if packet[9] == 50 else udp_filter(PORT)
     passed = run_filter(code, packet)

@@ -52,7 +52,9 @@ RELEASES: dict[str, tuple[dict[str, Any], int, list[str]]] = {
 
 @pytest.mark.parametrize(("status", "code", "lines"), RELEASES.values(), ids=RELEASES)
 @pytest.mark.extended
-def test_releases(tmp_path: Path, status: dict[str, Any], code: int, lines: list[str]) -> None:
+def test_releases_yml_lists_the_history_or_explains_why_there_is_none(
+    tmp_path: Path, status: dict[str, Any], code: int, lines: list[str]
+) -> None:
     done = run(tmp_path, "releases.yml", {f"{OURS}.swarm_info": [({}, status)]})
     assert done.code == code, done.output
     for line in lines:
@@ -60,7 +62,7 @@ def test_releases(tmp_path: Path, status: dict[str, Any], code: int, lines: list
 
 
 @pytest.mark.extended
-def test_status(tmp_path: Path) -> None:
+def test_status_yml_prints_the_health_and_writes_an_html_page(tmp_path: Path) -> None:
     page = tmp_path / "pages/status.html"
     answers: Answers = {f"{OURS}.swarm_info": [({}, RUNS)]}
     done = run(tmp_path, "status.yml", answers, "-e", f"page={page}")
@@ -71,7 +73,7 @@ def test_status(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_newer_images_are_asked_for_where_they_are_built_by_others(tmp_path: Path) -> None:
+def test_status_checks_only_third_party_images_for_updates(tmp_path: Path) -> None:
     redis = next(one for one in RUNS["services"] if one["name"] == "redis")
     there = {"name": redis["image"], "tag": redis["tag"], "digest": "sha256:" + "ab" * 32}
     answers: Answers = {
@@ -94,7 +96,9 @@ FREED = "freed shop_lock: ann@desk, for 3 s"
 
 
 @pytest.mark.parametrize("frees", [False, True], ids=["shown", "freed"])
-def test_one_manager_that_answers_tells_the_locks(tmp_path: Path, frees: bool) -> None:
+def test_locks_are_listed_and_freed_through_a_manager_that_responds(
+    tmp_path: Path, frees: bool
+) -> None:
     answers: Answers = {
         f"{OURS}.stack_lock": [({"state": "read"}, DOWN), ({"state": "read"}, HELD), ({}, {})]
     }
@@ -106,7 +110,7 @@ def test_one_manager_that_answers_tells_the_locks(tmp_path: Path, frees: bool) -
     assert asked == [("m1", "read"), ("m2", "read"), *([("m2", "freed")] if frees else [])]
 
 
-def test_what_hosts_say_is_no_template(tmp_path: Path) -> None:
+def test_text_from_hosts_is_never_evaluated_as_a_template(tmp_path: Path) -> None:
     """An answer, a label and a log may hold braces; Ansible would run what stands in them."""
     bad = "{{ lookup('ansible.builtin.pipe', 'touch " + str(tmp_path / "ran") + "') }}{% raw %}"
     line = {"when": "2026-12-18T16:25:41.012345678", "task": "web.1", "text": f"log {bad}"}
@@ -136,7 +140,7 @@ module.exit_json(changed=True, lines=["freed " + str(module.params["name"])])
 """
 
 
-def test_a_lock_that_was_freed_is_named(tmp_path: Path) -> None:
+def test_a_freed_lock_is_reported_once(tmp_path: Path) -> None:
     stage = Stage(tmp_path, {}, {"stack_lock": FREEING})
     done = stage.play("locks.yml", "-e", "release_lock=shop_lock")
     assert done.code == 0, done.output
@@ -146,7 +150,9 @@ def test_a_lock_that_was_freed_is_named(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("fails", [False, True], ids=["all pass", "one fails"])
 @pytest.mark.extended
-def test_the_audit(tmp_path: Path, fails: bool) -> None:
+def test_the_audit_prints_its_table_and_fails_on_a_failed_check(
+    tmp_path: Path, fails: bool
+) -> None:
     seen = change("engine_ports", [2375]) if fails else facts()
     table = tmp_path / "tables/cis.md"
     answers: Answers = {f"{OURS}.cis_checks": [({}, {"checks": cis.evaluate(seen)})]}
@@ -159,7 +165,7 @@ def test_the_audit(tmp_path: Path, fails: bool) -> None:
 
 @pytest.mark.parametrize("works", [True, False], ids=["well", "a manager is silent"])
 @pytest.mark.extended
-def test_the_doctor_says_what_is_wrong_once(tmp_path: Path, works: bool) -> None:
+def test_the_doctor_prints_each_finding_once(tmp_path: Path, works: bool) -> None:
     seen = Cluster()
     if not works:
         seen.infos["m1"]["engine"] |= {"running": False, "problem": "failed", "remedy": "Mend it."}

@@ -91,7 +91,7 @@ def ran_for_hours(_service, tasks):
     [{deferred.LABEL: restarts.PATH}, {modes.RUNS_ONCE: "true", status.STACK_LABEL: "shop"}],
     ids=["restart: no", "job"],
 )
-def test_long_work_has_completed(labels):
+def test_a_long_job_that_completed_has_no_finding(labels):
     def change(service, tasks):
         service["Spec"]["Labels"] = labels
         ran_for_hours(service, tasks)
@@ -142,7 +142,7 @@ def test_a_port_without_a_listener_is_not_blamed_on_the_mesh(listening, level):
     assert "--force" not in found.remedy
 
 
-def test_a_port_with_a_listener_that_responds_nowhere_is_the_meshs_fault():
+def test_a_published_port_that_fails_despite_a_listener_is_blamed_on_the_mesh():
     cluster = cluster_with("unused")
     cluster.checkups["w1"]["listening"] = {"forms_unused": [8000, 9000]}
     (found,) = diagnosed(cluster)
@@ -158,7 +158,7 @@ def test_a_truncated_dns_response_may_have_only_some_tasks(answer, right):
 
 
 @pytest.mark.parametrize(("labels", "missing"), [({}, 0), ({status.STACK_LABEL: "shop"}, 1)])
-def test_a_one_off_command_misses_no_task_while_a_stacks_job_does(labels, missing):
+def test_a_missing_task_counts_for_a_stack_job_but_not_a_one_off_command(labels, missing):
     spec = {"Name": "shop_job", "Labels": {modes.RUNS_ONCE: "true", **labels}}
     counts = {"RunningTasks": 0, "DesiredTasks": 1}
     summary = status.summarise_service({"ID": "s1", "Spec": spec, "ServiceStatus": counts})

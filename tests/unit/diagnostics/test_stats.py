@@ -30,7 +30,7 @@ def task(**more: Any) -> dict[str, Any]:
     return {**stats.identity(RECORDED["container"]), **numbers, **more}
 
 
-def test_a_recorded_task() -> None:
+def test_resource_use_is_computed_from_recorded_engine_stats() -> None:
     assert task() == {
         "stack": "",
         "service": "registry",
@@ -56,7 +56,9 @@ def test_a_recorded_task() -> None:
     ],
     ids=["none", "a quota"],
 )
-def test_limits(config: dict[str, int], limits: tuple[Any, ...]) -> None:
+def test_cpu_memory_and_pid_limits_are_read_from_the_host_config(
+    config: dict[str, int], limits: tuple[Any, ...]
+) -> None:
     found = stats.measure(FIRST, SECOND, config) or {}
     assert (found["cpus_limit"], found["memory_limit"], found["pids_limit"]) == limits
 
@@ -71,7 +73,7 @@ def test_limits(config: dict[str, int], limits: tuple[Any, ...]) -> None:
         ("shop", "db", False),
     ],
 )
-def test_choosing_tasks(stack: str, service: str, wanted: bool) -> None:
+def test_tasks_are_filtered_by_stack_and_service(stack: str, service: str, wanted: bool) -> None:
     assert stats.is_wanted({"stack": "shop", "service": "shop_web"}, stack, service) == wanted
 
 
@@ -80,7 +82,9 @@ def test_choosing_tasks(stack: str, service: str, wanted: bool) -> None:
     [(SECOND, [task()]), (ENDED, []), (None, []), (ValueError(), [])],
     ids=["runs", "ended", "removed", "empty response"],
 )
-def test_the_module(monkeypatch: pytest.MonkeyPatch, second: Any, expected: list[Any]) -> None:
+def test_the_module_skips_tasks_that_end_between_samples(
+    monkeypatch: pytest.MonkeyPatch, second: Any, expected: list[Any]
+) -> None:
     monkeypatch.setattr(task_stats_info, "SAMPLE_SECONDS", 0)
     engine = Mock()
     engine.get.return_value = [RECORDED["container"]]
@@ -105,5 +109,5 @@ def test_the_report_marks_limits_and_names_missing_nodes() -> None:
 @pytest.mark.parametrize(
     ("count", "text"), [(0, "0 B"), (1000, "0.977 KiB"), (2**28, "256 MiB"), (3 * 2**39, "1.5 TiB")]
 )
-def test_size(count: int, text: str) -> None:
+def test_sizes_are_formatted_in_binary_units(count: int, text: str) -> None:
     assert stats.size(count) == text

@@ -12,7 +12,7 @@ from tests.unit.stand_ins import OURS, Answers, Stage
 
 
 @pytest.mark.extended
-def test_a_node_that_fails_is_named_and_the_others_are_shown(tmp_path: Path) -> None:
+def test_a_failing_node_is_reported_and_the_other_nodes_are_shown(tmp_path: Path) -> None:
     answers: Answers = {
         f"{OURS}._task_stats_info": [
             ({}, {"tasks": [task()]}),

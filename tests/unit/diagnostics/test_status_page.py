@@ -34,7 +34,7 @@ AGES = {
 
 
 @pytest.mark.parametrize(("when", "expected"), AGES.values(), ids=AGES)
-def test_ages(when: str, expected: str) -> None:
+def test_an_age_is_formatted_in_a_suitable_unit(when: str, expected: str) -> None:
     assert status_page.age(when, NOW) == expected
 
 
@@ -52,7 +52,7 @@ TASKS: dict[str, tuple[dict[str, Any], tuple[int, int, int], tuple[int, int]]] =
 
 
 @pytest.mark.parametrize(("mode", "said", "expected"), TASKS.values(), ids=TASKS)
-def test_a_finished_job_is_whole(
+def test_completed_job_tasks_count_as_running(
     mode: dict[str, Any], said: tuple[int, int, int], expected: tuple[int, int]
 ) -> None:
     keys = ("RunningTasks", "DesiredTasks", "CompletedTasks")
@@ -67,7 +67,7 @@ def test_a_finished_job_is_whole(
     ("number", "expected"),
     [(800 * 2**20, "0.8 GB"), (2**30, "1 GB"), (3900 * 2**20, "3.8 GB"), (2**34, "16 GB")],
 )
-def test_gigabytes(number: int, expected: str) -> None:
+def test_memory_is_formatted_in_gigabytes(number: int, expected: str) -> None:
     assert status_page.gigabytes(number) == expected
 
 
@@ -75,7 +75,7 @@ def view(status: dict[str, Any]) -> dict[str, Any]:
     return status_page.make_view(status, "m1", NOW)
 
 
-def test_a_cluster_that_is_well() -> None:
+def test_a_healthy_cluster_shows_no_problems() -> None:
     seen = view(status_sample.well())
     assert (seen["level"], seen["problems"]) == ("good", [])
     tiles = {tile["label"]: (tile["value"], tile["of"], tile["note"]) for tile in seen["tiles"]}
@@ -95,7 +95,7 @@ def test_a_cluster_that_is_well() -> None:
     ]
 
 
-def test_a_cluster_that_is_not() -> None:
+def test_an_unhealthy_cluster_lists_its_problems_and_events() -> None:
     seen = view(status_sample.ill())
     assert seen["level"] == "bad"
     assert [problem["text"] for problem in seen["problems"]] == [
@@ -115,8 +115,8 @@ def test_a_cluster_that_is_not() -> None:
     assert ("shop_frontend", "paused") in titles
 
 
-def test_a_global_service_that_fits_no_node_is_not_well() -> None:
-    """Swarm counts 0 of 0 tasks, which looked complete."""
+def test_a_global_service_that_fits_no_node_is_a_problem() -> None:
+    """Swarm counts 0 of 0 tasks for such a service, which looks complete."""
     status = status_sample.well()
     status["services"].append(status_sample.service("shop", "agent", 0, mode="global"))
     seen = view(status)
@@ -126,8 +126,8 @@ def test_a_global_service_that_fits_no_node_is_not_well() -> None:
     ]
 
 
-def test_who_works_on_a_node_is_told() -> None:
-    """Seen: of a node in maintenance it said only that it takes no new tasks."""
+def test_a_node_in_maintenance_shows_the_lock_owner_or_how_to_reactivate_it() -> None:
+    """The status says why a node in maintenance takes no new tasks."""
     status = status_sample.well()
     status["nodes"][6].update(availability="pause", labels={MAINTENANCE: "active"})
     beginning = "w4 takes no new tasks (pause): it is in maintenance, "
@@ -155,7 +155,9 @@ NEWER: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("answer", "said"), NEWER.values(), ids=NEWER)
-def test_newer_images(answer: dict[str, Any], said: str) -> None:
+def test_the_table_shows_whether_a_newer_image_is_available(
+    answer: dict[str, Any], said: str
+) -> None:
     status = status_sample.well()
     one = next(one for one in status["services"] if one["full_name"] == "shop_frontend")
     found = {"name": one["image"], "tag": one["tag"], "digest": one["digest"], **answer}
@@ -164,11 +166,11 @@ def test_newer_images(answer: dict[str, Any], said: str) -> None:
     assert line.endswith(f"  {said}")
 
 
-def test_the_view_is_plain_data() -> None:
+def test_the_view_is_json_serialisable() -> None:
     json.dumps(view(status_sample.ill()))
 
 
-def test_the_table() -> None:
+def test_the_table_lists_problems_nodes_and_services() -> None:
     table = status_page.table(view(status_sample.ill()))
     lines = table.splitlines()
     assert lines[0].startswith("2026-11-24 22:40:00 UTC, as m1 sees it: unhealthy")
@@ -212,7 +214,7 @@ class Resources(HTMLParser):
 
 
 @pytest.mark.parametrize("status", [status_sample.well(), status_sample.ill()], ids=["well", "ill"])
-def test_the_page_stands_alone(status: dict[str, Any]) -> None:
+def test_the_page_is_well_formed_and_loads_no_external_resource(status: dict[str, Any]) -> None:
     text = page(status)
     parser = Resources()
     parser.feed(text)
@@ -222,7 +224,7 @@ def test_the_page_stands_alone(status: dict[str, Any]) -> None:
     assert "@import" not in text
 
 
-def test_nothing_gets_out_of_its_place() -> None:
+def test_the_page_escapes_html_in_cluster_data() -> None:
     status = status_sample.ill()
     for evil in ("<script>alert(1)</script>", '"><img src=x onerror=alert(1)>'):
         status["nodes"][0]["hostname"] = evil
@@ -241,7 +243,7 @@ def test_an_empty_swarm_has_a_page() -> None:
     assert "NODE" in status_page.table(view(status))
 
 
-def test_a_misspelt_name_in_a_template_is_no_empty_place() -> None:
+def test_an_undefined_template_variable_raises_an_error() -> None:
     with pytest.raises(jinja2.UndefinedError):
         status_page.render(view(status_sample.well()), "{{ view.nodess }}")
 
@@ -256,7 +258,7 @@ NEWEST: dict[str, tuple[dict[str, str], list[str], str]] = {
 
 
 @pytest.mark.parametrize(("images", "without", "text"), NEWEST.values(), ids=NEWEST)
-def test_what_the_newest_good_release_is_now(
+def test_the_newest_good_release_is_marked_as_running_only_if_it_runs(
     images: dict[str, str], without: list[str], text: str
 ) -> None:
     status = status_sample.well()
@@ -268,7 +270,7 @@ def test_what_the_newest_good_release_is_now(
     assert ("runs now" in said[0]) == ("runs now" in text)
 
 
-def test_the_release_of_a_stopped_stack_does_not_run() -> None:
+def test_the_release_of_a_stopped_stack_is_shown_as_stopped() -> None:
     status = status_sample.well()
     status["releases"]["shop"][0]["images"] = IMAGES
     for service in status["services"]:
@@ -278,7 +280,7 @@ def test_the_release_of_a_stopped_stack_does_not_run() -> None:
 
 
 @pytest.mark.parametrize(("other", "label"), [("blog_db", "web.1"), ("blog_web", "shop_web.1")])
-def test_a_task_has_its_stack_in_its_label_where_that_is_needed(other, label):
+def test_a_task_label_includes_the_stack_only_if_the_name_is_ambiguous(other, label):
     assert status_page._task_label({"service": "shop_web", "slot": 1}, ["shop_web", other]) == label
 
 

@@ -40,7 +40,7 @@ def has_ended(image, today=REVIEWED):
         ("redis", False),
     ],
 )
-def test_versions(image, ended):
+def test_an_image_version_past_its_end_of_life_is_detected(image, ended):
     assert has_ended(image) is ended
 
 
@@ -49,7 +49,7 @@ def test_support_includes_its_last_day():
     assert [has_ended("grafana/grafana:12.4.1", day) for day in days] == [False, True]
 
 
-def test_every_default_is_maintained():
+def test_every_default_image_is_still_supported():
     text = "".join(path.read_text() for path in STACKS.glob("*/.env"))
     text += (STACKS / "monsterstack/definition.yml").read_text()
     defaults = [*re.findall(r"(?:_IMAGE=|redis: )(\w\S+)", text), registry.DEFAULT_IMAGE]
@@ -66,7 +66,7 @@ def test_every_default_is_maintained():
         ("registry", "", "registry", "registry_image: docker.io/library/registry:3"),
     ],
 )
-def test_the_finding_says_how_to_move_on(name, stack, image, advice):
+def test_the_end_of_life_warning_explains_how_to_upgrade(name, stack, image, advice):
     service = {"full_name": name, "stack": stack, "image": image, "tag": "2.8"}
     other = {"full_name": "shop_web", "stack": "shop", "image": "shop/web", "tag": "2.8"}
     now = datetime(2026, 12, 30, tzinfo=UTC).timestamp()

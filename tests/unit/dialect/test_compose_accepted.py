@@ -47,7 +47,7 @@ def rules(stack):
         ("pid-host", ["compose-unsupported"]),
     ],
 )
-def test_a_case_has_its_one_finding(tmp_path, name, expected):
+def test_each_sample_stack_gets_only_its_expected_finding(tmp_path, name, expected):
     assert rules(case(tmp_path, name)) == expected
 
 
@@ -109,7 +109,7 @@ FINDINGS = {
 
 
 @pytest.mark.parametrize(("files", "expected"), FINDINGS.values(), ids=FINDINGS)
-def test_only_what_needs_an_action_is_a_finding(tmp_path, files, expected):
+def test_the_lint_reports_only_problems_that_need_an_action(tmp_path, files, expected):
     assert rules(read(tmp_path, files)) == expected
 
 
@@ -118,7 +118,7 @@ def test_the_plan_names_the_volume_of_a_data_folder(tmp_path):
     assert "dir-data" in dialect.plan_lines(document, {"web": "new"})[0]
 
 
-def test_a_path_is_no_warning_once_the_nodes_can_be_asked(tmp_path):
+def test_a_host_path_gets_no_warning_once_the_nodes_can_be_checked(tmp_path):
     document = compose.parse(case(tmp_path, "absolute-bind").document)
     (node,) = lint.planned([InventoryHost("m1", "managers")], {}).free
     assert lint.lint(document, "shop", lint.Swarm(free=[replace(node, os="linux")])) == []

@@ -52,7 +52,9 @@ def test_a_dotenv_that_an_env_file_names_gets_no_warning(tmp_path):
 @pytest.mark.parametrize(
     ("copied", "ignored", "is_read"), [(".", "", True), (".", ".env", False), ("src", "", False)]
 )
-def test_a_dotenv_in_the_image_counts_as_settings(tmp_path, copied, ignored, is_read):
+def test_a_dotenv_is_checked_only_if_it_is_copied_into_the_image(
+    tmp_path, copied, ignored, is_read
+):
     files = {
         "compose.yml": compose(web={"build": ".", "ports": ["3000:3000"]}),
         "Dockerfile": f"FROM node\nCOPY {copied} /app\n",

@@ -178,13 +178,13 @@ def test_a_running_service_keeps_its_earlier_check_until_its_next_image(manager,
 
 
 @pytest.mark.parametrize(("has_shell", "named"), [(None, ["web"]), (False, [])])
-def test_a_check_waits_until_the_image_is_known_to_lack_a_shell(has_shell, named):
+def test_a_health_check_is_pending_unless_the_image_is_known_to_lack_a_shell(has_shell, named):
     notes = dialect.Notes(ready_port=80, image=dialect.ImageConfig("a:1", has_shell=has_shell))
     document = dialect.with_notes({"services": {"web": {"image": "a:1"}}}, {"web": notes})
     assert image_configs.awaiting_check(document) == named
 
 
-def test_the_check_of_version_1_0_is_named_as_a_waiting_update():
+def test_the_health_check_of_version_1_0_is_listed_as_a_pending_update():
     old = ["CMD", "/bin/sh", "-c", "for table in /proc/net/tcp /proc/net/tcp6; do while read …"]
     checks = {"old": old, "new": dialect_images.listening_check(80)["test"]}
     specs = [

@@ -75,19 +75,19 @@ def lost_by(folder, case, dialect="compose", recorded=True):
 
 
 @pytest.mark.parametrize("case", RELEASES)
-def test_only_a_variable_that_had_a_value_is_lost(tmp_path, case):
+def test_only_a_variable_that_had_a_value_is_reported_as_lost(tmp_path, case):
     assert lost_by(tmp_path, case) == RELEASES[case][-1]
 
 
 @pytest.mark.parametrize("case", ["bare-name", "falls-to-its-default", "stale-env-file"])
-def test_a_swarm_stack_file_is_protected_too(tmp_path, case):
+def test_lost_variables_are_detected_in_a_swarm_stack_file_too(tmp_path, case):
     assert lost_by(tmp_path, case, "swarm") == ["KEY"]
 
 
 @pytest.mark.parametrize(
     "case", ["no-dotenv", "explicitly-empty", "bare-name", "part-of-a-value", "optional-env-file"]
 )
-def test_a_release_of_an_earlier_version_is_protected_too(tmp_path, case):
+def test_lost_variables_are_detected_against_a_release_of_an_earlier_version(tmp_path, case):
     assert lost_by(tmp_path, case, recorded=False) == RELEASES[case][-1]
 
 
@@ -108,7 +108,7 @@ SECRETS = {
 
 
 @pytest.mark.parametrize(("body", "dotenv"), SECRETS.values(), ids=SECRETS)
-def test_a_rendering_has_no_supplied_value(tmp_path, body, dotenv):
+def test_a_rendered_stack_file_masks_every_supplied_value(tmp_path, body, dotenv):
     document, supplied = read(tmp_path, body, dotenv)
     text = rendering.OFFLINE + compose.dump(compose.escaped(document))
     masked = rendering.masked_text(text, supplied, ())
@@ -124,7 +124,7 @@ def test_images_and_literal_values_stay_readable(tmp_path):
     assert web["web"]["environment"] == {"MODE": "1", "DEBUG": "********"}
 
 
-def test_a_template_keeps_only_the_environment_that_it_spells_out():
+def test_a_rendered_template_shows_only_literal_environment_values():
     source = "services: {web: {command: [run, '{{ pw }}'], environment: {A: plain, B: '{{ b }}'}}}"
     text = source.replace("{{ pw }}", "zq1").replace("{{ b }}", "looked-up")
     masked = compose.load(rendering.masked_text(text, Supplied(), {"zq1"}, source))

@@ -179,7 +179,7 @@ ADVISED = {
 
 
 @pytest.mark.parametrize("name", ADVISED)
-def test_the_lint_names_the_key_only_while_it_is_missing(tmp_path, name):
+def test_the_lint_advises_the_compose_dialect_only_while_it_is_not_set(tmp_path, name):
     def advised(meaning):
         found = judge.findings(read(tmp_path, FILES[name], {"PASS": "real"}, dialect=meaning))
         return [(item.rule, item.level) for item in found if dialect.ADVICE in item.remedy]
@@ -203,7 +203,7 @@ FOUND = {
 
 
 @pytest.mark.parametrize(("files", "rules"), FOUND.values(), ids=FOUND)
-def test_only_what_needs_the_author_is_a_warning_or_an_error(tmp_path, files, rules):
+def test_only_problems_that_need_a_file_change_are_warnings_or_errors(tmp_path, files, rules):
     assert serious(read(tmp_path, files)) == rules
 
 
@@ -232,7 +232,7 @@ def test_a_filled_folder_is_writable_and_has_its_files(tmp_path):
     assert files == {"/srv/inbox/letter.txt": "hello"}
 
 
-def test_a_volume_keeps_the_name_under_which_running_stacks_have_their_data(tmp_path):
+def test_the_generated_name_of_an_image_volume_is_stable(tmp_path):
     found = service(tmp_path, web({"image": "wordpress:6"}, volumes_from=["other:ro"]))
     assert found.volumes == (compose.Volume("volume", "other-html-69dd2b", "/var/www/html", True),)
 
@@ -254,7 +254,7 @@ def test_platform_and_cpu_quota_move_under_deploy(tmp_path):
         ({"healthcheck": check("web -U web pg://web:1234@db/web")}, ()),
     ],
 )
-def test_a_container_resolves_the_own_name_that_it_calls(tmp_path, body, names):
+def test_a_container_resolves_its_own_name_if_it_connects_to_it(tmp_path, body, names):
     assert service(tmp_path, web(**body)).local_names == names
 
 
@@ -266,7 +266,7 @@ def test_a_running_service_that_calls_itself_is_not_rejected():
 @pytest.mark.parametrize(
     ("deploy", "seconds"), [({}, 300), ({"update_config": {"delay": "1s"}}, 9)]
 )
-def test_a_start_may_be_slow_unless_the_file_is_made_for_swarm(tmp_path, deploy, seconds):
+def test_the_start_period_is_extended_unless_the_file_targets_swarm(tmp_path, deploy, seconds):
     found = service(tmp_path, web(healthcheck=check(start_period="9s"), deploy=deploy))
     assert found.healthcheck.start_period == seconds
 
@@ -293,7 +293,7 @@ def test_a_service_gets_the_update_that_is_safe_for_it(tmp_path, body, definitio
     assert (found.rollback.order, found.may_end) == (update[0], update[1] == "continue")
 
 
-def test_the_advised_monitor_suits_every_service_of_the_line(tmp_path):
+def test_the_advised_monitor_period_suits_every_listed_service(tmp_path):
     said = lint.outcome(judge.findings(read(tmp_path, FILES["monitor-advice"], dialect=None)))
     (line,) = [line for line in said["warnings"] if "[update-monitor]" in line]
     assert "220s" in line

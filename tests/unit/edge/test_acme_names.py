@@ -17,7 +17,7 @@ ADDRESSES = ["192.0.2.10", "2001:db8::1"]
 
 
 @pytest.mark.parametrize(("private_ca", "ordered"), [(False, PUBLIC), (True, PUBLIC + PRIVATE)])
-def test_names(private_ca, ordered):
+def test_acme_orders_private_names_only_from_a_private_ca_and_no_addresses(private_ca, ordered):
     assert acme_names(PUBLIC + PRIVATE + ADDRESSES, private_ca) == ordered
 
 
@@ -37,6 +37,6 @@ SOURCES = {
 
 
 @pytest.mark.parametrize(("env", "given", "ordered", "signed"), SOURCES.values(), ids=SOURCES)
-def test_each_name_has_one_source(env, given, ordered, signed):
+def test_each_name_is_assigned_to_its_certificate_source(env, given, ordered, signed):
     found = route_names([SHOP, LOCAL], ["SHOP.example.com", ADDRESS], given, env, NOW)
     assert (found.all, found.ordered, found.signed) == (NAMES, ordered, signed)

@@ -49,7 +49,7 @@ def shaken(server: Pair, ca: Pair, name: str, folder: Path) -> None:
                 continue
 
 
-def test_a_visitor_trusts_it_for_its_names_alone(tmp_path: Path) -> None:
+def test_a_client_trusts_a_certificate_only_for_its_names_and_its_ca(tmp_path: Path) -> None:
     for name in ("shop.example.com", "pr-12.preview.example.com"):
         shaken(SERVER, CA, name, tmp_path)
         assert certificates.covers(NAMES, name)
@@ -60,7 +60,7 @@ def test_a_visitor_trusts_it_for_its_names_alone(tmp_path: Path) -> None:
         shaken(SERVER, certificates.make_ca("another", NOW), "shop.example.com", tmp_path)
 
 
-def test_an_address_can_be_typed_too(tmp_path: Path) -> None:
+def test_a_certificate_can_be_issued_for_ip_addresses(tmp_path: Path) -> None:
     server = certificates.issue(CA, ["192.0.2.10", "2001:db8::1"], NOW)
     shaken(server, CA, "192.0.2.10", tmp_path)
     shaken(server, CA, "2001:db8::1", tmp_path)
@@ -79,7 +79,9 @@ WRONG = {
 
 
 @pytest.mark.parametrize(("pair", "now", "text"), WRONG.values(), ids=WRONG)
-def test_what_browsers_would_refuse(pair: Pair, now: datetime.datetime, text: str) -> None:
+def test_a_mismatched_malformed_or_expired_certificate_is_rejected(
+    pair: Pair, now: datetime.datetime, text: str
+) -> None:
     with pytest.raises(CertificateError, match=text):
         certificates.read(pair, now)
 
@@ -95,8 +97,8 @@ def looked_up(tmp_path: Path, options: str, **values: Any) -> str:
     return " ".join(done.stdout.split())
 
 
-def test_who_asks_as_a_visitor_needs_no_credentials(tmp_path: Path) -> None:
-    """A restart from another controller ended with the refusal of a CA that it does not need."""
+def test_the_ca_lookup_works_without_credentials_and_creates_none(tmp_path: Path) -> None:
+    """A controller without the CA's files can still restart a stack: the lookup returns nothing."""
     where = tmp_path / "credentials"
     options = "authority=true, folder=folder, running=['edge_certificates_1']"
     assert "<>" in looked_up(tmp_path, options, folder=str(where))
@@ -107,8 +109,8 @@ def test_who_asks_as_a_visitor_needs_no_credentials(tmp_path: Path) -> None:
     assert "BEGIN CERTIFICATE" in looked_up(tmp_path, options, folder=str(where))
 
 
-def test_controllers_that_start_empty_show_browsers_the_same_certificate(tmp_path: Path) -> None:
-    """Each made another one, so that two controllers undid each other's release."""
+def test_controllers_with_the_same_ca_issue_the_same_certificate(tmp_path: Path) -> None:
+    """The certificate is deterministic, so two controllers do not undo each other's release."""
     options = "'shop.example.com', folder=folder, ca_key=key, ca_certificate=pem"
     texts = [
         looked_up(tmp_path, options, folder=str(tmp_path / one), key=CA.key, pem=pem)
@@ -118,7 +120,7 @@ def test_controllers_that_start_empty_show_browsers_the_same_certificate(tmp_pat
     assert texts[0] == texts[1]
 
 
-def test_a_new_one_comes_when_it_is_due_and_for_other_names_alone() -> None:
+def test_a_certificate_changes_only_when_renewal_is_due_or_names_change() -> None:
     later = [NOW + datetime.timedelta(days=days) for days in (1, 540, 560)]
     made = [certificates.issue(CA, NAMES, now) for now in later]
     assert SERVER == made[0] == made[1] != made[2]
@@ -128,7 +130,7 @@ def test_a_new_one_comes_when_it_is_due_and_for_other_names_alone() -> None:
     assert not certificates.is_due(current, NAMES, later[2])
 
 
-def test_given_ones_are_for_every_route(tmp_path: Path) -> None:
+def test_supplied_certificates_must_cover_every_route(tmp_path: Path) -> None:
     given = [{"certificate": SERVER.certificate, "key": SERVER.key}]
 
     def look_up(*names: str) -> str:
@@ -143,14 +145,14 @@ def test_given_ones_are_for_every_route(tmp_path: Path) -> None:
     assert "they are for shop.example.com, *.preview.example.com" in said
 
 
-def test_when_a_new_one_is_due() -> None:
+def test_renewal_is_due_late_in_the_lifetime_or_for_a_new_name() -> None:
     current = certificates.read(SERVER, NOW)
     assert not certificates.is_due(current, NAMES, NOW + datetime.timedelta(days=540))
     assert certificates.is_due(current, NAMES, NOW + datetime.timedelta(days=560))
     assert certificates.is_due(current, [*NAMES, "new.example.com"], NOW)
 
 
-def test_the_file_for_traefik_has_the_first_for_everybody() -> None:
+def test_the_first_certificate_is_the_default_of_traefik() -> None:
     tls = json.loads(certificates.for_traefik([SERVER, OTHER]))["tls"]
     assert [one["keyFile"] for one in tls["certificates"]] == [SERVER.key, OTHER.key]
     assert tls["stores"]["default"]["defaultCertificate"]["certFile"] == SERVER.certificate
@@ -182,7 +184,7 @@ def company(names: list[str]) -> Pair:
 
 
 @pytest.mark.parametrize("server", [SERVER, company(NAMES)], ids=["ours", "given"])
-def test_the_probe_asks_by_https_and_sees_a_wrong_certificate(tmp_path: Path, server: Pair) -> None:
+def test_the_https_probe_detects_a_wrong_certificate(tmp_path: Path, server: Pair) -> None:
     (tmp_path / "key").write_text(server.key)
     (tmp_path / "pem").write_text(server.certificate)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

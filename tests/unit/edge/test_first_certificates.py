@@ -56,7 +56,7 @@ def port(tmp_path):
         server.shutdown()
 
 
-def test_the_wait_ends_once_each_name_is_served_or_refused(port):
+def test_the_wait_ends_once_each_name_is_served_or_rejected_by_the_ca(port):
     started = time.monotonic()
     assert first_certificates.wait(Manager(REFUSAL), [SHOP, BLOG], 60, port) == {BLOG: "NXDOMAIN"}
     assert time.monotonic() - started < 30

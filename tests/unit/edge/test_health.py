@@ -59,7 +59,7 @@ CASES = {
 
 @pytest.mark.parametrize(("own", "other", "spare", "healthy"), CASES.values(), ids=CASES)
 @pytest.mark.waits
-def test_who_gives_the_address_up(
+def test_a_node_is_unhealthy_only_if_its_own_proxy_hangs(
     program: Any,
     monkeypatch: pytest.MonkeyPatch,
     own: float,
@@ -76,7 +76,7 @@ def test_who_gives_the_address_up(
 def test_a_short_burst_of_work_does_not_excuse_a_hung_proxy(
     program: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Seen: a proxy was stopped on a node with time to spare, and kept the address for 3 s."""
+    """A hung proxy on a node with spare CPU time releases the virtual IP without the long wait."""
     spare = iter([False])
     monkeypatch.setattr(program, "had_time", lambda _before: next(spare, True))
     with node(4.0) as mine, node(0.0) as others:
@@ -85,7 +85,9 @@ def test_a_short_burst_of_work_does_not_excuse_a_hung_proxy(
         assert time.monotonic() - begun < program.PATIENCE + program.AGAIN_BUSY
 
 
-def test_whether_the_processors_had_time(program: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_spare_cpu_time_is_computed_from_the_idle_ticks(
+    program: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
     idle, every = program.processor_ticks()
     assert 0 < idle < every
     monkeypatch.setattr(program, "processor_ticks", lambda: (104, 1140))
@@ -95,14 +97,14 @@ def test_whether_the_processors_had_time(program: Any, monkeypatch: pytest.Monke
 
 @pytest.mark.parametrize("seconds", [1.0, 3.0])
 @pytest.mark.waits
-def test_a_machine_that_stood_still_for_a_moment_keeps_it(program: Any, seconds: float) -> None:
-    """Seen: while an image was pushed to a registry beside it a proxy was silent for a second. The
-    address moved four times within four seconds, and 60 answers were lost."""
+def test_a_node_stays_healthy_through_one_slow_response(program: Any, seconds: float) -> None:
+    """A proxy can stall for a second, for example during a push to a registry on its node. The
+    virtual IP stays, because each failover loses requests."""
     with node(seconds, then=0.0) as mine, node(0.0) as others:
         assert program.is_healthy("edge.invalid", mine, [others])
 
 
-def test_a_proxy_that_stops_or_is_gone_gives_it_up_at_once(program: Any) -> None:
+def test_a_stopping_or_missing_proxy_is_unhealthy_at_once(program: Any) -> None:
     with node(0.0, 503) as stopping:
         begun = time.monotonic()
         assert not program.is_healthy("edge.invalid", stopping, [])

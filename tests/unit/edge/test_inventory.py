@@ -45,7 +45,7 @@ ADDRESSES = {
 
 
 @pytest.mark.parametrize(("given", "edge", "wrong"), ADDRESSES.values(), ids=ADDRESSES)
-def test_an_address_that_moves(given: list[str], edge: bool, wrong: list[str]) -> None:
+def test_an_unusable_virtual_ip_is_reported(given: list[str], edge: bool, wrong: list[str]) -> None:
     hold(check_shared_address(given, HOSTS, edge), wrong)
 
 
@@ -62,7 +62,9 @@ NODES = {
 
 
 @pytest.mark.parametrize(("group", "constraint", "wrong"), NODES.values(), ids=NODES)
-def test_nodes_of_its_own(group: list[str], constraint: str, wrong: list[str]) -> None:
+def test_edge_nodes_must_match_the_placement_of_the_proxies(
+    group: list[str], constraint: str, wrong: list[str]
+) -> None:
     found = check_edge_nodes(group, constraint, HOSTS)
     hold(found, wrong)
     # Without the group nobody said who takes visitors: labels may have been given by hand.
@@ -116,7 +118,9 @@ VALUES: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "wrong"), VALUES.values(), ids=VALUES)
-def test_values_that_would_end_the_proxies(given: dict[str, Any], wrong: list[str]) -> None:
+def test_edge_values_that_would_break_the_proxies_are_reported(
+    given: dict[str, Any], wrong: list[str]
+) -> None:
     found = check_edge_values(given, OWN)
     assert len(found) == len(wrong)
     for finding, text in zip(found, wrong, strict=True):
@@ -128,8 +132,10 @@ def test_values_that_would_end_the_proxies(given: dict[str, Any], wrong: list[st
     [(["shop"], True, True), (["shop", "edge"], True, False), (["shop"], False, False)],
     ids=["forgotten", "listed", "no edge"],
 )
-def test_an_edge_that_forgets_a_stack_is_named(listed: list[str], runs: bool, said: bool) -> None:
-    """Seen: the edge was taken out of the inventory's list, and a page was gone without a word."""
+def test_a_running_edge_missing_from_the_stack_list_gets_a_warning(
+    listed: list[str], runs: bool, said: bool
+) -> None:
+    """Removing the edge from the inventory's list can take a site offline, so it gets a warning."""
     info: dict[str, Any] = {"stacks": {"edge": {"services": {}}} if runs else {}}
     hosts = [InventoryHost("m1", "managers", "192.0.2.1", info=info)]
     found = check_led(["shop.example.com"], "shop", listed, hosts)

@@ -183,7 +183,7 @@ MOVES = {
 
 
 @pytest.mark.parametrize(("document", "move", "moved"), MOVES.values(), ids=MOVES)
-def test_a_running_service_moves_only_where_that_loses_nothing(document, move, moved):
+def test_a_running_service_leaves_the_shared_network_only_when_safe(document, move, moved):
     found = isolate(document, running(OLD), move)
     assert {name for name, joined in places(found.document).items() if joined == OWN} == moved
     assert moved or (found.document, found.steps) == (document, [])
@@ -217,13 +217,13 @@ def test_services_that_have_only_the_shared_network_move_in_two_releases():
     assert places(second) == {"web": OWN, "api": OWN, RELAY: BOTH}
 
 
-def test_a_service_that_another_stack_calls_stays():
+def test_a_service_that_another_stack_calls_stays_in_the_shared_network():
     found = isolate(NEW, running(OLD, linked={"web": "blog_web"}))
     assert places(found.document)["web"] == BOTH
     assert any("blog_web" in line for line in found.lines)
 
 
-def test_a_rollback_to_a_release_without_a_relay_stays_separate():
+def test_a_rollback_to_a_release_without_a_relay_keeps_the_isolation():
     moved = isolate(NEW, running(OLD), Move.ALL).document
     found = isolate(OLD, running(moved), Move.NONE)
     assert places(found.document) == places(moved)
@@ -245,7 +245,7 @@ def test_the_relay_follows_the_edges_nodes():
     assert relay.placed_on(after.document) == "node.labels.edge == true"
 
 
-def test_a_relay_that_starts_before_the_edge_has_the_image_of_later_ones():
+def test_the_relay_gets_the_same_image_whether_or_not_the_edge_runs():
     edge = replace(EDGE, image="docker.io/library/haproxy:3.2")
     task = {"ContainerSpec": {"Image": "haproxy:3.2@sha256:1"}}
     pages = {"Spec": {"Name": "edge_pages", "TaskTemplate": task}}

@@ -159,7 +159,7 @@ def test_a_guest_keeps_the_owners_names_that_have_no_route(cluster):
     assert names.all == [WILDCARD, BLOG, SHOP]
 
 
-def test_an_unlisted_stack_brings_its_host(cluster):
+def test_the_host_of_an_unlisted_stack_is_added_to_the_certificate(cluster):
     cluster.apply("shop", SHOP)
     names = cluster.seen_by("preview", PREVIEW, listed=False, survey_new_hosts=[PREVIEW])
     assert names.route_names().signed == [PREVIEW, SHOP]
@@ -180,7 +180,7 @@ SETTINGS = {
 
 
 @pytest.mark.parametrize(("first", "second", "loses"), SETTINGS.values(), ids=SETTINGS)
-def test_settings_that_end_the_certificate_of_another_project_are_found(
+def test_settings_that_drop_the_certificate_of_another_project_are_found(
     cluster, first, second, loses
 ):
     cluster.apply("shop", SHOP, **first)

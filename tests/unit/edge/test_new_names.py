@@ -34,7 +34,7 @@ def deployed(done):
     return [one["args"]["name"] for one in done.calls if one["module"].endswith(".docker_stack")]
 
 
-def test_a_new_name_replaces_only_the_secrets_with_names(tmp_path, monkeypatch):
+def test_a_new_host_name_replaces_only_the_edges_name_and_tls_secrets(tmp_path, monkeypatch):
     done = deploy(tmp_path, monkeypatch, "store.test")
     assert deployed(done) == ["edge", "shop"]
     records = [one["args"] for one in done.calls if one["args"].get("state") == "recorded"]
@@ -47,7 +47,7 @@ def test_a_new_name_replaces_only_the_secrets_with_names(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("host", "options", "expected"), [("shop.test", [], ["shop"]), ("store.test", ["--check"], [])]
 )
-def test_a_covered_name_and_a_dry_run_leave_the_edge(
+def test_a_covered_host_name_or_a_dry_run_does_not_redeploy_the_edge(
     tmp_path, monkeypatch, host, options, expected
 ):
     done = deploy(tmp_path, monkeypatch, host, *options)

@@ -121,7 +121,7 @@ def swarm_service(name, network="edge-id", labels=(), args=()):
     return {"ID": name, "Spec": {"Name": name, "Labels": labels, "TaskTemplate": template}}
 
 
-def test_the_site_has_the_running_proxies_and_the_routes_that_they_reach():
+def test_the_site_lists_the_running_proxies_and_the_routes_that_they_reach():
     labels = routes.labels_of("shop", [WEB])["web"]
     services = [
         swarm_service("edge_proxy", args=["--providers.swarm.refreshseconds=9"]),
@@ -165,7 +165,9 @@ def test_the_site_has_the_running_proxies_and_the_routes_that_they_reach():
         ("unknown_issuer", 200, True, "none"),
     ],
 )
-def test_a_response_has_its_effect_on_the_run(now, before, changed, effect):
+def test_a_route_response_decides_between_warning_failure_and_rollback(
+    now, before, changed, effect
+):
     worked = route_verdict.worked_before(OK, [RESPONSES[before]] if before else [])
     result = route_verdict.judged(RESPONSES[now], worked, changed)
     assert (result.effect, bool(result.message)) == (effect, effect != "none")
@@ -179,7 +181,7 @@ def test_a_response_has_its_effect_on_the_run(now, before, changed, effect):
     assert [route["effect"] for route in Release.of(outcome).routes] == [effect]
 
 
-def test_a_certificate_behind_another_proxy_is_a_warning():
+def test_an_invalid_certificate_behind_another_proxy_is_only_a_warning():
     assert route_verdict.judged(RESPONSES["invalid"], True, True, True).effect == "warning"
 
 
@@ -212,7 +214,7 @@ def test_only_a_real_release_with_a_route_sends_requests(asked, document, reques
         (200, []),
     ],
 )
-def test_the_doctor_reports_a_response(response, levels):
+def test_the_doctor_reports_each_route_response_at_the_right_level(response, levels):
     found = route_status.findings({"routes": [encode(RESPONSES[response])]})
     assert [str(finding.level) for finding in found] == levels
 
@@ -318,5 +320,7 @@ ROLLOUTS = {
 
 
 @pytest.mark.parametrize(("respond", "more", "end", "effect"), ROLLOUTS.values(), ids=ROLLOUTS)
-def test_a_rollout_ends_with_its_effect(monkeypatch, respond, more, end, effect):
+def test_the_route_watch_ends_at_the_expected_time_with_the_expected_effect(
+    monkeypatch, respond, more, end, effect
+):
     assert rollout(monkeypatch, respond, **more) == (end, [effect])

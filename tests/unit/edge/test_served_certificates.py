@@ -64,7 +64,7 @@ SHOWN: dict[str, tuple[list[str], datetime.datetime, str | None]] = {
 
 
 @pytest.mark.parametrize(("names", "made", "expected"), SHOWN.values(), ids=SHOWN)
-def test_what_a_visitor_is_shown(
+def test_the_expiry_and_errors_of_a_served_certificate_are_reported(
     tmp_path: Path, names: list[str], made: datetime.datetime, expected: str | None
 ) -> None:
     with server(tmp_path, names, made) as port:
@@ -75,7 +75,7 @@ def test_what_a_visitor_is_shown(
     assert bool(found["error"]) == bool(expected)
 
 
-def test_nobody_there() -> None:
+def test_a_closed_port_is_reported_as_a_refused_connection() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
     found = served_certificates.shown("127.0.0.1", HOST, port)
@@ -113,14 +113,16 @@ JUDGED: dict[str, tuple[list[dict[str, Any]], list[tuple[list[str], str]]]] = {
 
 
 @pytest.mark.parametrize(("shown", "expected"), JUDGED.values(), ids=JUDGED)
-def test_judged(shown: list[dict[str, Any]], expected: list[tuple[list[str], str]]) -> None:
+def test_overdue_renewals_and_errors_are_reported_by_node(
+    shown: list[dict[str, Any]], expected: list[tuple[list[str], str]]
+) -> None:
     found = served_certificates.judge(shown, NOW.timestamp())
     assert [(one["nodes"], one["problem"]) for one in found] == expected
     # What an authority said once is no news where all is well.
     assert all(bool(one["refused"]) == bool(one["problem"]) for one in found)
 
 
-def test_who_is_asked() -> None:
+def test_hosts_come_from_labels_and_addresses_from_running_proxies() -> None:
     """Names come from the labels of services, addresses from the nodes with a running proxy."""
     labels = {
         "traefik.enable": "true",

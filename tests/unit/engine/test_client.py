@@ -70,7 +70,7 @@ def server(tmp_path: Path) -> Iterator[str]:
         thread.join()
 
 
-def test_requests_and_filters(server: str) -> None:
+def test_the_client_encodes_filters_and_json_bodies(server: str) -> None:
     engine = Engine(server)
     assert engine.get("/echo", filters={"a": ["b"]}) == {
         "path": "/v1.41/echo?filters=%7B%22a%22%3A+%5B%22b%22%5D%7D"
@@ -79,8 +79,8 @@ def test_requests_and_filters(server: str) -> None:
     assert engine.post("/quiet", {}) is None
 
 
-def test_what_a_manager_dropped_is_sent_again(server: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The words are those of a manager that lost its leader (scenario edge, engine 26.1.5)."""
+def test_a_dropped_raft_proposal_is_retried(server: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A manager that loses its leader returns this message (Docker Engine 26.1.5)."""
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     said = "rpc error: code = Unknown desc = raft proposal dropped"
     monkeypatch.setattr(Handler, "dropped", [said, said])
@@ -95,7 +95,7 @@ VERSIONS = {"older than ours": ("1.41", "/v1.41/"), "newer than ours": ("1.52", 
 
 
 @pytest.mark.parametrize(("version", "prefix"), VERSIONS.values(), ids=VERSIONS)
-def test_negotiation(
+def test_the_client_uses_the_lower_of_its_own_and_the_engine_api_version(
     server: str, monkeypatch: pytest.MonkeyPatch, version: str, prefix: str
 ) -> None:
     monkeypatch.setattr(Handler, "version", version)
@@ -121,29 +121,29 @@ def test_a_spec_is_written_with_the_engines_own_version(
     assert asked == [f"/v{version}{path}/update?version=7"]
 
 
-def test_the_engines_own_words(server: str) -> None:
+def test_an_engine_error_keeps_its_message_and_status(server: str) -> None:
     with pytest.raises(EngineError, match=r"^no such thing$") as caught:
         Engine(server).get("/services/x")
     assert caught.value.status == 404
 
 
-def test_no_engine(tmp_path: Path) -> None:
+def test_a_missing_socket_is_reported_as_an_unresponsive_engine(tmp_path: Path) -> None:
     with pytest.raises(EngineError, match=r"does not respond.*is it running") as caught:
         Engine(f"unix://{tmp_path}/none.sock").get("/info")
     assert caught.value.status == 0
 
 
-def test_only_local_sockets() -> None:
+def test_a_tcp_docker_host_is_rejected() -> None:
     with pytest.raises(EngineError, match="is not a local socket: use unix://"):
         Engine("tcp://198.18.0.11:2375")
 
 
-def test_short_name() -> None:
+def test_short_name_strips_only_the_prefix_of_its_own_stack() -> None:
     assert short_name("shop", "shop_web") == "web"
     assert short_name("shop", "other_web") == "other_web"
 
 
-def test_an_engine_that_speaks_newer_interfaces_only_is_named(
+def test_an_engine_whose_minimum_api_version_is_too_new_is_rejected(
     server: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(Handler, "version", "1.60")

@@ -14,7 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.commands
 )
 
 
-def test_what_a_slow_program_prints_last_is_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_last_output_of_a_slow_program_is_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
     """On a busy machine the look whether it has ended comes late.
 
     Ansible's run_command, which looks for output each second and not again after that, then returns
@@ -30,7 +30,7 @@ def test_what_a_slow_program_prints_last_is_not_lost(monkeypatch: pytest.MonkeyP
     assert run(["sh", "-c", "sleep 1.2; echo all of it"]) == (0, "all of it\n", "")
 
 
-def test_what_it_answers() -> None:
+def test_run_returns_the_exit_code_stdout_and_stderr() -> None:
     assert run(["sh", "-c", "cat; echo wrong >&2; exit 3"], "given") == (3, "given", "wrong\n")
     code, out, problem = run(["/nowhere/program"])
     assert (code, out) == (NOT_STARTED, "")

@@ -46,7 +46,9 @@ OS_CASES = {
 
 
 @pytest.mark.parametrize(("text", "version", "supported"), OS_CASES.values(), ids=OS_CASES)
-def test_os_release(text: str, version: str, supported: bool) -> None:
+def test_os_release_gives_the_version_and_whether_it_is_supported(
+    text: str, version: str, supported: bool
+) -> None:
     found = host_parsers.parse_os_release(text)
     assert (found["version_id"], is_supported(found)) == (version, supported)
 
@@ -73,11 +75,13 @@ IMAGES: dict[str, tuple[dict[str, Any], bool]] = {
 
 
 @pytest.mark.parametrize(("image", "ours"), IMAGES.values(), ids=IMAGES)
-def test_images_that_were_put_there(image: dict[str, Any], ours: bool) -> None:
+def test_only_images_of_services_and_our_builds_count_as_managed(
+    image: dict[str, Any], ours: bool
+) -> None:
     assert list(host.managed_images([image])) == (image["RepoDigests"] if ours else [])
 
 
-def test_memory() -> None:
+def test_total_memory_is_parsed_into_bytes() -> None:
     assert host_parsers.parse_memory("MemTotal:        1004 kB\nMemFree: 1 kB\n") == 1004 * 1024
     assert host_parsers.parse_memory("") == 0
 
@@ -105,7 +109,7 @@ def test_addresses_leave_out_loopback_and_link_local() -> None:
     assert host_parsers.parse_addresses("") == []
 
 
-def test_routes() -> None:
+def test_routes_are_parsed_without_the_default_route() -> None:
     # Of a lab machine with two networks, with Docker: `ip -j route`.
     text = json.dumps(
         [
@@ -132,7 +136,9 @@ def test_routes() -> None:
     ],
     ids=["no file", "another", "of a plugin"],
 )
-def test_where_containerd_keeps_its_data(config: str | None, root: str) -> None:
+def test_the_containerd_root_is_read_from_its_config_or_defaulted(
+    config: str | None, root: str
+) -> None:
     assert dockerd.containerd_root(config) == root
 
 
@@ -163,11 +169,13 @@ SOCKET_CASES = {
 
 
 @pytest.mark.parametrize(("line", "protocol", "expected"), SOCKET_CASES.values(), ids=SOCKET_CASES)
-def test_sockets(line: str, protocol: str, expected: list[tuple[int, str, str]]) -> None:
+def test_only_listening_sockets_are_parsed_from_proc_net(
+    line: str, protocol: str, expected: list[tuple[int, str, str]]
+) -> None:
     assert host_parsers.parse_sockets(HEADER + line, protocol) == expected
 
 
-def test_certificate_tells_the_subject_not_the_issuer() -> None:
+def test_the_node_identity_is_read_from_the_certificate_subject() -> None:
     found = node_certificate.parse_certificate(CERTIFICATE)
     life = found.pop("not_before"), found.pop("not_after")
     assert found == {
@@ -181,7 +189,7 @@ def test_certificate_tells_the_subject_not_the_issuer() -> None:
 @pytest.mark.parametrize(
     "text", ["", "-----BEGIN CERTIFICATE-----\n!!\n-----END"], ids=["no", "bad"]
 )
-def test_certificate_unreadable(text: str) -> None:
+def test_an_unreadable_certificate_gives_none_for_every_field(text: str) -> None:
     assert set(node_certificate.parse_certificate(text).values()) == {None}
 
 
@@ -195,7 +203,9 @@ DAEMON_CASES = {
 
 
 @pytest.mark.parametrize(("text", "value", "wrong"), DAEMON_CASES.values(), ids=DAEMON_CASES)
-def test_daemon_json(text: str | None, value: object, wrong: bool) -> None:
+def test_daemon_json_is_parsed_or_reported_as_invalid(
+    text: str | None, value: object, wrong: bool
+) -> None:
     settings, problem = dockerd.parse_daemon_json(text)
     assert settings == value
     assert (problem is not None) == wrong
@@ -235,7 +245,7 @@ SWARM_CASES = {
 
 
 @pytest.mark.parametrize(("info", "certificate", "expected"), SWARM_CASES.values(), ids=SWARM_CASES)
-def test_swarm(
+def test_the_swarm_summary_combines_engine_info_and_node_certificate(
     info: dict[str, object], certificate: dict[str, str | None], expected: tuple[object, ...]
 ) -> None:
     found = host.summarise_swarm(info, certificate, "-----BEGIN PRIVATE KEY-----")
@@ -255,7 +265,7 @@ ASKED = {"ID": "c1", "Spec": {"EncryptionConfig": {"AutoLockManagers": True}}}
         ({}, "", False),
     ],
 )
-def test_autolock_is_read_from_the_key_where_nobody_can_be_asked(
+def test_autolock_is_read_from_the_key_file_without_a_cluster_spec(
     cluster: dict[str, object], key: str, locks: bool
 ) -> None:
     info = {"Swarm": {"LocalNodeState": "active", "Cluster": cluster}}
@@ -267,7 +277,7 @@ def service(name: str, stack: str = "", **more: object) -> dict[str, object]:
     return {"ID": name, "Spec": {"Name": name, "Labels": labels, **more}}
 
 
-def test_services_by_stack() -> None:
+def test_services_are_summarised_by_stack_without_their_environment() -> None:
     web = service(
         "shop_web",
         "shop",
@@ -307,7 +317,7 @@ def test_services_by_stack() -> None:
     assert "PASSWORD" not in json.dumps(found)
 
 
-def test_an_update_that_has_not_ended_is_seen() -> None:
+def test_a_running_or_paused_update_counts_as_under_way() -> None:
     def under_way(state: str) -> bool:
         one = {**service("shop_web", "shop"), "UpdateStatus": {"State": state}}
         return bool(host.summarise_services([one])["shop"]["services"]["web"]["under_way"])
@@ -346,7 +356,7 @@ def test_reserved_counts_only_placed_tasks_that_are_to_run() -> None:
     }
 
 
-def test_hosts() -> None:
+def test_the_hosts_file_is_parsed_and_the_first_entry_wins() -> None:
     text = "127.0.0.1 localhost lo # a comment\n\n# 192.0.2.1 no\n192.0.2.2 registry\n::1 localhost"
     assert host_parsers.parse_hosts(text) == {
         "localhost": "127.0.0.1",
@@ -355,7 +365,7 @@ def test_hosts() -> None:
     }
 
 
-def test_flags_of_an_engine() -> None:
+def test_dockerd_flags_are_mapped_to_daemon_json_keys() -> None:
     words = ["/usr/sbin/dockerd", "-H", "fd://", "--log-opt", "tag=x", "--log-driver=journald", ""]
     assert dockerd.flags_of("\0".join(words)) == ["log-driver", "log-opts"]
     for old in ("-g\0/srv", "--graph=/srv"):

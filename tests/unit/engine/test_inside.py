@@ -46,29 +46,31 @@ ANSWERS: dict[str, tuple[bytes, list[str] | str]] = {
 
 
 @pytest.mark.parametrize(("packet", "expected"), ANSWERS.values(), ids=ANSWERS)
-def test_answers(packet: bytes, expected: list[str] | str) -> None:
+def test_a_dns_response_gives_sorted_addresses_or_an_error_text(
+    packet: bytes, expected: list[str] | str
+) -> None:
     assert inside.dns_answer(packet, 7) == expected
 
 
-def test_the_question() -> None:
+def test_a_dns_query_is_encoded_in_wire_format() -> None:
     assert QUERY == b"\0\7\1\0\0\1\0\0\0\0\0\0" + NAME + b"\0\1\0\1"
     assert inside.dns_query("a.bc", 1)[12:-4] == b"\1a\2bc\0"
 
 
-def test_knocking() -> None:
+def test_knock_reports_a_port_as_open_or_closed() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
         assert inside.knock("127.0.0.1", port) == "open"
     assert inside.knock("127.0.0.1", port) == "closed"
 
 
-def test_outside_every_item_has_its_answer() -> None:
+def test_each_inside_without_a_process_returns_a_result_for_every_item() -> None:
     assert inside.each_inside(None, len, ["a", "bb"]) == {"a": 1, "bb": 2}
     assert inside.each_inside(None, len, []) == {}
 
 
-def test_a_process_that_has_ended_is_an_error_of_the_system() -> None:
-    """It was a BrokenThreadPool, which ended the whole checkup of the node."""
+def test_entering_an_ended_process_raises_file_not_found() -> None:
+    """The error is an OSError, not a BrokenThreadPool, which would end the node's whole checkup."""
     with subprocess.Popen(["true"]) as process:
         process.wait()
     with pytest.raises(FileNotFoundError):

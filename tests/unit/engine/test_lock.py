@@ -61,11 +61,13 @@ NOW = 1_800_000_000.0
         "nothing can be known",
     ],
 )
-def test_gone(holder: lock.Owner, here: lock.Owner, runs: bool, gone: bool) -> None:
+def test_an_owner_is_gone_only_if_its_process_ended_on_this_system(
+    holder: lock.Owner, here: lock.Owner, runs: bool, gone: bool
+) -> None:
     assert (lock.gone(holder, here, runs) is not None) == gone
 
 
-def test_a_process_that_proc_hides_is_no_dead_one(tmp_path: Path) -> None:
+def test_a_process_hidden_in_proc_still_counts_as_running(tmp_path: Path) -> None:
     """With hidepid, /proc has no folder for another user's process; kill() knows better."""
     me, gone = os.getpid(), subprocess.Popen(["true"])
     gone.wait()
@@ -74,7 +76,7 @@ def test_a_process_that_proc_hides_is_no_dead_one(tmp_path: Path) -> None:
     assert not lock.runs(gone.pid, "123", tmp_path)
 
 
-def test_a_dead_process_that_nobody_asks_about_has_ended() -> None:
+def test_a_zombie_process_counts_as_ended() -> None:
     """In a container whose first process is `sleep infinity` its number is never given back."""
     gone = subprocess.Popen(["true"])
     os.waitid(os.P_PID, gone.pid, os.WEXITED | os.WNOWAIT)
@@ -84,7 +86,7 @@ def test_a_dead_process_that_nobody_asks_about_has_ended() -> None:
     gone.wait()
 
 
-def test_a_number_that_was_given_again() -> None:
+def test_a_reused_pid_does_not_count_as_the_same_process() -> None:
     me = os.getpid()
     assert lock.runs(me, lock.begun(me))
     assert not lock.runs(me, lock.begun(me) + "0")
@@ -95,7 +97,9 @@ def test_a_number_that_was_given_again() -> None:
     [(None, True), (PermissionError(), True), (ProcessLookupError(), False)],
     ids=["ours", "another user's", "none"],
 )
-def test_exists(error: OSError | None, there: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_process_exists_unless_kill_reports_no_such_process(
+    error: OSError | None, there: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def kill(pid: int, number: int) -> None:
         assert (pid, number) == (7, 0)
         if error:
@@ -105,7 +109,7 @@ def test_exists(error: OSError | None, there: bool, monkeypatch: pytest.MonkeyPa
     assert lock.exists(7) == there
 
 
-def test_begun_survives_odd_names(tmp_path: Path) -> None:
+def test_the_start_time_is_parsed_despite_parentheses_in_the_process_name(tmp_path: Path) -> None:
     (tmp_path / "7").mkdir()
     fields = " ".join(str(n) for n in range(3, 53))
     (tmp_path / "7" / "stat").write_text(f"7 (a) b (c)) {fields}\n")
@@ -113,13 +117,13 @@ def test_begun_survives_odd_names(tmp_path: Path) -> None:
     assert lock.begun(8, tmp_path) == ""
 
 
-def test_a_real_process() -> None:
+def test_the_owner_has_the_process_start_time_and_survives_serialisation() -> None:
     me = lock.this_owner(os.getpid())
     assert lock.begun(os.getpid()) == me.begun != ""
     assert lock.owner_from(dataclasses.asdict(me)) == me
 
 
-def test_the_machine_is_part_of_the_name(tmp_path: Path) -> None:
+def test_the_machine_id_is_part_of_the_owner_identity(tmp_path: Path) -> None:
     (tmp_path / "machine-id").write_text("0123456789abcdef\n")
     one = lock.this_owner(os.getpid(), etc=tmp_path)
     other = lock.this_owner(os.getpid(), etc=tmp_path / "nowhere")
@@ -134,7 +138,7 @@ def test_the_machine_is_part_of_the_name(tmp_path: Path) -> None:
     + [{**dataclasses.asdict(ANN), "pid": pid} for pid in (0, -1, 2**40, "1e9")],
     ids=str,
 )
-def test_no_lock_of_ours(data: dict[str, Any]) -> None:
+def test_invalid_owner_data_is_rejected(data: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match="cannot be read"):
         lock.owner_from(data)
 
@@ -262,7 +266,7 @@ def old_lock(swarm: Swarm, who: lock.Owner, age: float = 0.0) -> None:
 # Who gets it
 
 
-def test_one_of_two_gets_it(swarm: Swarm) -> None:
+def test_only_one_of_two_runs_holds_the_lock_until_it_releases_it(swarm: Swarm) -> None:
     assert take(swarm, ANN)["held"]
     assert take(swarm, ANN)["held"], "taking twice is not an obstacle"
     refused = take(swarm, BOB)
@@ -274,19 +278,19 @@ def test_one_of_two_gets_it(swarm: Swarm) -> None:
     assert take(swarm, BOB)["held"]
 
 
-def test_who_is_quicker_between_question_and_creation_has_it(swarm: Swarm) -> None:
+def test_the_run_that_creates_the_lock_first_wins_a_race(swarm: Swarm) -> None:
     swarm.before_create = lambda: take(swarm, ANN)
     assert take(swarm, BOB)["others"][0]["holder"]["user"] == "ann"
 
 
-def test_only_the_lock_that_was_judged_is_replaced(swarm: Swarm) -> None:
+def test_only_the_lock_with_the_given_id_is_replaced(swarm: Swarm) -> None:
     take(swarm, ANN)
     assert take(swarm, BOB, replace=["id1"])["held"]
     carl = dataclasses.replace(ANN, user="carl", pid=300)
     assert take(swarm, carl, replace=["id1"])["others"][0]["holder"]["user"] == "bob"
 
 
-def test_two_stacks_are_no_obstacle(swarm: Swarm) -> None:
+def test_locks_of_different_stacks_do_not_conflict(swarm: Swarm) -> None:
     assert take(swarm, ANN, "shop")["held"]
     assert take(swarm, BOB, "blog")["held"]
     assert swarm.names() == ["blog_lock", "shop_lock"]
@@ -297,7 +301,7 @@ def test_two_stacks_are_no_obstacle(swarm: Swarm) -> None:
     [("shop", None), (None, "shop"), (None, None)],
     ids=["a release, then the cluster", "the cluster, then a release", "the cluster twice"],
 )
-def test_the_cluster_excludes_the_stacks(
+def test_the_cluster_lock_conflicts_with_every_other_lock(
     swarm: Swarm, first: str | None, second: str | None
 ) -> None:
     assert take(swarm, ANN, first)["held"]
@@ -307,36 +311,36 @@ def test_the_cluster_excludes_the_stacks(
     assert swarm.names() == [lock.config_name(first)], "whoever is refused leaves nothing"
 
 
-def test_one_run_may_have_both(swarm: Swarm) -> None:
+def test_one_run_may_hold_the_cluster_lock_and_a_stack_lock(swarm: Swarm) -> None:
     assert take(swarm, ANN, None)["held"]
     assert take(swarm, ANN, "shop")["held"]
     assert take(swarm, ANN, None)["held"]
 
 
-def test_both_at_the_same_moment_never_both_work(swarm: Swarm) -> None:
+def test_a_stack_lock_yields_to_a_concurrently_created_cluster_lock(swarm: Swarm) -> None:
     swarm.before_create = lambda: take(swarm, ANN, None)
     assert not take(swarm, BOB, "shop")["held"]
     assert swarm.names() == [lock.CLUSTER]
 
 
 @pytest.mark.parametrize("name", ["cluster", "monsterstack.swarm.", "monsterstack.swarm"])
-def test_no_stack_is_called_like_the_cluster(name: str) -> None:
+def test_no_stack_lock_has_the_name_of_the_cluster_lock(name: str) -> None:
     assert lock.config_name(name) != lock.config_name(None)
 
 
-def test_a_longer_name_is_another_stack(swarm: Swarm) -> None:
+def test_a_config_whose_name_extends_the_lock_name_does_not_conflict(swarm: Swarm) -> None:
     labels = {lock.LABEL: "1"}
     swarm.post("/configs/create", {"Name": "shop_locksmith", "Labels": labels, "Data": ""})
     assert take(swarm, ANN)["held"]
 
 
-def test_a_config_that_is_no_lock(swarm: Swarm) -> None:
+def test_a_foreign_config_with_the_lock_name_is_an_error(swarm: Swarm) -> None:
     swarm.post("/configs/create", {"Name": "shop_lock", "Labels": {}, "Data": ""})
     with pytest.raises(stack_lock.LockError, match="shop_lock is not a lock"):
         take(swarm, ANN)
 
 
-def test_check_mode_takes_nothing(swarm: Swarm) -> None:
+def test_check_mode_neither_takes_nor_releases_a_lock(swarm: Swarm) -> None:
     assert not take(swarm, ANN, check=True)["held"]
     assert not swarm.configs
     take(swarm, ANN)
@@ -345,7 +349,7 @@ def test_check_mode_takes_nothing(swarm: Swarm) -> None:
     assert swarm.configs
 
 
-def test_whoever_has_it_sees_what_runs(swarm: Swarm) -> None:
+def test_only_the_holder_of_a_stack_lock_receives_the_stack_state(swarm: Swarm) -> None:
     seen = stack_state("shop", call(swarm, stack_lock.take, ANN, envelope_key="k")["sealed"], "k")
     assert (seen["secrets"], seen["running"], seen["current"]) == (["shop_pin"], {}, None)
     assert "sealed" not in call(swarm, stack_lock.take, BOB)
@@ -355,7 +359,7 @@ def test_whoever_has_it_sees_what_runs(swarm: Swarm) -> None:
 # How long it holds
 
 
-def test_a_lease_ends_by_itself(swarm: Swarm) -> None:
+def test_an_expired_lease_can_be_taken_over(swarm: Swarm) -> None:
     take(swarm, ANN)
     swarm.now += lock.LEASE_SECONDS - 1
     before = swarm.now
@@ -377,7 +381,7 @@ def test_a_renewed_lease_holds(swarm: Swarm) -> None:
     assert lock.renew(swarm, dataclasses.asdict(BOB)) == []
 
 
-def test_a_wrong_clock_steals_nothing(swarm: Swarm) -> None:
+def test_a_wrong_manager_clock_does_not_expire_a_renewed_lock(swarm: Swarm) -> None:
     """The clock of this manager is an hour ahead, and the owner is alive."""
     swarm.now -= 3600
     take(swarm, ANN)
@@ -394,7 +398,7 @@ def test_controllers_clocks_are_not_compared(swarm: Swarm) -> None:
     assert not take(swarm, BOB)["held"]
 
 
-def test_locks_of_older_versions(swarm: Swarm) -> None:
+def test_a_lock_without_a_lease_holds_until_its_fixed_age_limit(swarm: Swarm) -> None:
     old_lock(swarm, ANN, age=lock.OLD_SECONDS - 10)
     assert not take(swarm, BOB)["held"]
     assert not take(swarm, BOB, None)["held"]
@@ -415,7 +419,7 @@ RECORDED: dict[str, Any] = json.loads(
 )
 
 
-def test_a_recorded_lock_is_understood() -> None:
+def test_a_recorded_lock_of_an_older_version_is_parsed() -> None:
     made = lock.from_config(RECORDED)
     assert (made.name, made.stack, made.lease) == ("monsterstack_lock", "monsterstack", None)
     assert made.end == pytest.approx(made.created + lock.OLD_SECONDS)
@@ -428,7 +432,7 @@ ODD_LEASES = ["nan", "inf", "-inf", "-5", "0", "", "soon", "1e300", "9" * 400, "
 
 
 @pytest.mark.parametrize("lease", ODD_LEASES, ids=lambda text: text[:9])
-def test_a_lease_that_is_no_length_of_time_is_none(swarm: Swarm, lease: str) -> None:
+def test_an_invalid_lease_falls_back_to_the_fixed_age_limit(swarm: Swarm, lease: str) -> None:
     """The lock holds neither for ever nor for no time, and is shown like any other."""
     take(swarm, ANN)
     swarm.configs["id1"]["Spec"]["Labels"][lock.LEASE] = lease
@@ -454,7 +458,9 @@ ODD_CONTENTS = [
 
 
 @pytest.mark.parametrize("content", ODD_CONTENTS, ids=lambda content: str(content[:9]))
-def test_a_lock_whose_content_is_no_owner_is_shown_and_holds(swarm: Swarm, content: bytes) -> None:
+def test_a_lock_with_unreadable_content_is_shown_and_still_holds(
+    swarm: Swarm, content: bytes
+) -> None:
     take(swarm, ANN)
     swarm.configs["id1"]["Spec"]["Data"] = base64.b64encode(content).decode()
     (told,) = take(swarm, BOB)["others"]
@@ -464,7 +470,7 @@ def test_a_lock_whose_content_is_no_owner_is_shown_and_holds(swarm: Swarm, conte
 # Texts
 
 
-def test_the_refusal_says_who_and_what_to_do(swarm: Swarm) -> None:
+def test_the_rejection_names_the_holder_and_a_safe_remedy(swarm: Swarm) -> None:
     take(swarm, ANN)
     swarm.now += 30
     text = lock.refusal("cluster", take(swarm, BOB, None)["others"], 0)
@@ -484,8 +490,8 @@ def test_the_refusal_says_who_and_what_to_do(swarm: Swarm) -> None:
     assert "release_lock" not in text
 
 
-def test_the_refusal_says_once_which_lock_and_what_plays(swarm: Swarm) -> None:
-    """Seen: "the stack shop is not locked for this run: the stack shop is locked by ..."."""
+def test_the_rejection_names_the_lock_once_and_the_playbook_of_its_holder(swarm: Swarm) -> None:
+    """The message starts with the lock and its holder, and names the stack only once."""
     take(swarm, dataclasses.replace(ANN, playbook="maintenance.yml"))
     others = take(swarm, BOB)["others"]
     text = lock.refusal("stack shop", others, 0)
@@ -497,14 +503,16 @@ def test_the_refusal_says_once_which_lock_and_what_plays(swarm: Swarm) -> None:
     assert "; this run needs the cluster. Nothing was changed." in other
 
 
-def test_a_run_is_known_by_its_playbook(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_owner_description_includes_the_playbook(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(context, "CLIARGS", {"args": ("playbooks/maintenance.yml",)})
     owner = lock.owner_from(RunLocks(os.getpid(), tmp_path).owner())
     assert str(owner).endswith(f"process {os.getpid()}, maintenance.yml")
 
 
-def test_who_has_no_lock_frees_none(tmp_path: Path) -> None:
-    """Seen: after the refusal the task that unlocks was shown as if it had freed a lock."""
+def test_releasing_a_lock_that_is_not_held_reports_no_change(tmp_path: Path) -> None:
+    """After a rejected run, the unlock task does not claim to have released a lock."""
     run = cast("ActionModule", SimpleNamespace(_run_locks=RunLocks(os.getpid(), tmp_path)))
     result = ActionModule._release(run, {}, "shop_lock", None)
     assert (result["changed"], result["held"], "skipped" in result) == (False, False, False)
@@ -522,7 +530,7 @@ ANOTHER: dict[str, Any] = {"scope": "stack", "owner": "bob@desk", "holder": {}, 
     ],
     ids=["free", "after another run", "left by a run that was killed"],
 )
-def test_whether_what_was_seen_before_the_lock_still_counts(
+def test_taking_a_lock_reports_whether_another_run_held_it_meanwhile(
     monkeypatch: pytest.MonkeyPatch, answers: list[dict[str, Any]], worked: bool
 ) -> None:
     monkeypatch.setattr(f"{ActionModule.__module__}.PAUSE", (0.01, 0.02))
@@ -536,20 +544,20 @@ def test_whether_what_was_seen_before_the_lock_still_counts(
     assert taken["others_worked"] is worked
 
 
-def test_read_lists_all(swarm: Swarm) -> None:
+def test_read_lists_all_locks(swarm: Swarm) -> None:
     take(swarm, ANN, "shop")
     take(swarm, BOB, "blog")
     lines = call(swarm, stack_lock.read, ANN)["lines"]
     assert [line.split()[0] for line in lines] == ["blog_lock", "shop_lock"]
 
 
-def test_the_stacks_name_is_not_the_locks(swarm: Swarm) -> None:
+def test_freeing_by_stack_name_suggests_the_lock_name(swarm: Swarm) -> None:
     take(swarm, ANN)
     with pytest.raises(stack_lock.LockError, match="Did you mean shop_lock"):
         call(swarm, stack_lock.free, BOB, name="shop")
 
 
-def test_free_only_what_nobody_renews(swarm: Swarm) -> None:
+def test_free_removes_only_a_lock_that_is_not_being_renewed(swarm: Swarm) -> None:
     take(swarm, ANN)
     swarm.while_waiting = lambda: lock.renew(swarm, dataclasses.asdict(ANN))  # type: ignore[attr-defined]
     with pytest.raises(stack_lock.LockError, match="in use"):
@@ -567,7 +575,7 @@ def test_free_only_what_nobody_renews(swarm: Swarm) -> None:
 # Renewing
 
 
-def test_a_module_that_waits_renews_and_notices(swarm: Swarm) -> None:
+def test_a_waiting_module_renews_its_lock_and_stops_if_it_is_lost(swarm: Swarm) -> None:
     take(swarm, ANN)
     renewal = lock.Renewal(swarm, dataclasses.asdict(ANN))
     for _round in range(60):
@@ -601,7 +609,7 @@ def test_a_lock_that_a_new_leader_does_not_list_yet_is_not_lost(
     assert lock.find_all(swarm)[0].renewed == pytest.approx(caught_up, abs=1)
 
 
-def test_the_keeper_lives_as_long_as_the_run(
+def test_the_keeper_renews_until_the_run_ends_and_then_releases(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lock, "RENEW_SECONDS", 0.01)
@@ -629,7 +637,7 @@ def test_the_keeper_lives_as_long_as_the_run(
     assert not folder.exists()
 
 
-def test_locks_that_are_taken_at_the_same_time_are_all_known(tmp_path: Path) -> None:
+def test_concurrently_taken_locks_are_all_recorded(tmp_path: Path) -> None:
     """The releases of several stacks take theirs in one task, each in a process of its own."""
     names = {f"shop{number}_lock" for number in range(8)}
     for _number in range(20):
@@ -642,10 +650,10 @@ def test_locks_that_are_taken_at_the_same_time_are_all_known(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize(("name", "said"), [("shop_lock", True), (lock.CLUSTER, False)])
-def test_a_run_that_ends_in_the_middle_of_an_update_says_so(
+def test_a_run_interrupted_with_a_stack_lock_prints_a_warning(
     tmp_path: Path, name: str, said: bool
 ) -> None:
-    """Seen: after Ctrl-C nobody said that Swarm goes on with the update."""
+    """Swarm continues an update after Ctrl-C, so the keeper warns on the run's terminal."""
     folder = tmp_path / "run"
     folder.mkdir()
     there, terminal = os.openpty()
@@ -702,7 +710,7 @@ def test_the_keeper_is_a_process_of_its_own(tmp_path: Path) -> None:
     run.wait()
 
 
-def test_a_killed_run_leaves_its_lease(tmp_path: Path) -> None:
+def test_the_keeper_does_not_release_the_lock_of_a_killed_run(tmp_path: Path) -> None:
     """One of its tasks may be at work still."""
     run = subprocess.Popen(["true"])
     locks = RunLocks(run.pid, tmp_path)
@@ -713,9 +721,7 @@ def test_a_killed_run_leaves_its_lease(tmp_path: Path) -> None:
     assert back == []
 
 
-def test_a_lock_that_is_somebody_elses_is_noticed(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_keeper_detects_a_lost_lock(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lock, "RENEW_SECONDS", 0.01)
     run = subprocess.Popen(["sleep", "60"])
     locks = RunLocks(run.pid, tmp_path)

@@ -30,7 +30,9 @@ STATES = {
 
 
 @pytest.mark.parametrize(("recorded", "state"), STATES.items(), ids=STATES)
-def test_the_state_of_a_silent_engine(recorded: str, state: str) -> None:
+def test_an_unresponsive_engines_state_comes_from_its_systemd_unit(
+    recorded: str, state: str
+) -> None:
     unit = dockerd.parse_unit(RECORDED["unit"][recorded])
     assert dockerd.engine_state(True, False, unit) == state
     assert dockerd.engine_state(True, True, unit) == "running"
@@ -39,14 +41,14 @@ def test_the_state_of_a_silent_engine(recorded: str, state: str) -> None:
     assert remedy
 
 
-def test_without_systemd_nothing_is_claimed() -> None:
+def test_without_systemd_an_unresponsive_engine_gets_no_specific_state() -> None:
     assert dockerd.engine_state(True, False, dockerd.parse_unit("")) == "silent"
     assert dockerd.engine_state(False, False, {}) == "absent"
     assert dockerd.engine_problem("running", []) == (None, None)
 
 
 @pytest.mark.parametrize("state", ["stopped", "hung", "failed", "crash-looping"])
-def test_a_silent_engine_keeps_its_name(state: str) -> None:
+def test_an_unresponsive_engine_keeps_its_node_id_cluster_id_and_role(state: str) -> None:
     swarm = machine("w1", "A", engine=state)["swarm"]
     assert (swarm["state"], swarm["node_id"], swarm["cluster_id"], swarm["role"]) == (
         "unknown",
@@ -56,14 +58,14 @@ def test_a_silent_engine_keeps_its_name(state: str) -> None:
     )
 
 
-def test_an_engine_that_says_it_is_in_no_swarm_is_believed() -> None:
+def test_an_inactive_swarm_state_overrides_a_leftover_node_certificate() -> None:
     info = {"Swarm": {"LocalNodeState": "inactive"}}
     certificate = node_certificate.parse_certificate(RECORDED["certificate"])
     swarm = host.summarise_swarm(info, certificate, "")
     assert (swarm["state"], swarm["node_id"], swarm["cluster_id"]) == ("inactive", None, None)
 
 
-def test_the_journal_says_why_and_says_it_once() -> None:
+def test_the_cause_of_an_engine_failure_is_read_from_the_journal_once() -> None:
     said = dockerd.journal_lines(RECORDED["journal"]["failed"])
     assert len(said) == 1
     assert said[0].startswith("unable to configure the Docker daemon with file")
@@ -88,7 +90,7 @@ ROOTS: dict[str, tuple[str | None, list[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("text", "units", "expected"), ROOTS.values(), ids=ROOTS)
-def test_where_a_silent_engine_keeps_its_data(
+def test_the_data_root_is_read_from_daemon_json_or_the_systemd_unit(
     text: str | None, units: list[str], expected: list[str]
 ) -> None:
     assert dockerd.data_roots(text, units) == expected
@@ -104,19 +106,19 @@ FSTAB = """\
 MOUNTED = "/dev/vda1 / ext4 rw 0 0\n"
 
 
-def test_a_disk_that_did_not_come_back_is_missed() -> None:
+def test_an_unmounted_data_disk_is_detected() -> None:
     assert host_parsers.missing_mounts(FSTAB, MOUNTED, "/var/lib/docker") == ["/var/lib/docker"]
     assert host_parsers.missing_mounts(FSTAB, MOUNTED, "/srv/docker") == ["/srv"]
     there = f"{MOUNTED}/dev/vdb /var/lib/docker ext4 rw 0 0\n"
     assert host_parsers.missing_mounts(FSTAB, there, "/var/lib/docker") == []
 
 
-def test_volumes_that_people_named() -> None:
+def test_only_named_volumes_are_listed() -> None:
     names = ["metadata.db", "backingFsBlockDev", "a" * 64, "shop_data", "registry_data"]
     assert host.named_volumes(names) == ["registry_data", "shop_data"]
 
 
-def test_an_engine_that_takes_a_request_and_hangs_is_given_up_soon(
+def test_a_request_to_a_hung_engine_times_out_quickly(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """As under SIGSTOP: the kernel opens the connection, and nobody answers."""
@@ -131,7 +133,7 @@ def test_an_engine_that_takes_a_request_and_hangs_is_given_up_soon(
         assert time.monotonic() - begun < 5
 
 
-def test_all_requests_together_end_in_time(tmp_path: Path) -> None:
+def test_all_requests_share_one_overall_deadline(tmp_path: Path) -> None:
     """An engine that answers its ping, and then nothing that needs a leader."""
     path = tmp_path / "docker.sock"
     with socket.socket(socket.AF_UNIX) as server:

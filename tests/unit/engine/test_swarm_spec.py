@@ -75,7 +75,9 @@ ZEROS: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("spec", "found"), ZEROS.values(), ids=ZEROS)
-def test_zeros(spec: dict[str, Any], found: list[str]) -> None:
+def test_zeroed_swarm_settings_are_detected_and_repaired(
+    spec: dict[str, Any], found: list[str]
+) -> None:
     assert sorted(swarm_spec.zeros(spec)) == found
     mended = swarm_spec.repaired(spec)
     assert swarm_spec.zeros(mended) == []
@@ -83,7 +85,7 @@ def test_zeros(spec: dict[str, Any], found: list[str]) -> None:
     assert (mended == spec) == (not found)
 
 
-def test_what_was_emptied_becomes_what_a_new_swarm_has() -> None:
+def test_zeroed_settings_are_repaired_to_the_defaults_of_a_new_swarm() -> None:
     assert swarm_spec.repaired(EMPTIED) == LOCKED
     assert swarm_spec.autolocked(LOCKED, False) == NEW
     assert swarm_spec.autolocked(NEW, True) == LOCKED
@@ -91,7 +93,7 @@ def test_what_was_emptied_becomes_what_a_new_swarm_has() -> None:
 
 @pytest.mark.parametrize("spec", [NEW, LOCKED, EMPTIED, {}], ids=["new", "locked", "zeros", "no"])
 @pytest.mark.parametrize("wanted", [True, False])
-def test_only_the_lock_changes(spec: dict[str, Any], wanted: bool) -> None:
+def test_autolocked_changes_only_the_autolock_setting(spec: dict[str, Any], wanted: bool) -> None:
     before = copy.deepcopy(spec)
     after = swarm_spec.autolocked(spec, wanted)
     assert spec == before
@@ -112,7 +114,7 @@ WORDS: dict[str, tuple[str, Any, str]] = {
 
 
 @pytest.mark.parametrize(("key", "value", "text"), WORDS.values(), ids=WORDS)
-def test_in_words(key: str, value: Any, text: str) -> None:
+def test_setting_values_are_formatted_with_their_units(key: str, value: Any, text: str) -> None:
     assert swarm_spec.in_words(key, value) == text
 
 
@@ -186,7 +188,7 @@ def test_switching_autolock_keeps_the_other_settings(
     assert engine.posts == 1
 
 
-def test_repair_says_what_it_puts_back_and_does_it_once() -> None:
+def test_repair_reports_the_restored_settings_and_is_idempotent() -> None:
     engine = Engine(EMPTIED)
     dry = settings(engine, repair=True, check_mode=True)
     assert (dry["changed"], engine.spec) == (True, EMPTIED)
@@ -205,7 +207,7 @@ def test_a_new_ca_keeps_the_other_settings() -> None:
 
 
 @pytest.mark.parametrize(("spec", "said"), [(NEW, 0), (EMPTIED, 1)], ids=["new", "emptied"])
-def test_the_plan_names_the_zeros(spec: dict[str, Any], said: int) -> None:
+def test_the_plan_reports_zeroed_swarm_settings(spec: dict[str, Any], said: int) -> None:
     """site.yml warns with the plan's notices, doctor.yml lists them."""
     answer = {"Swarm": {"LocalNodeState": "active", "NodeID": "n1", "ControlAvailable": True,
                         "Cluster": {"ID": "c1", "Spec": spec}}}  # fmt: skip

@@ -48,7 +48,7 @@ def modes():
     return {str(path): path.stat().st_mode & 0o777 for path in Path().rglob("*")}
 
 
-def test_folders_and_files_get_their_modes_and_only_changed_files_are_named(call):
+def test_modes_are_applied_and_only_changed_files_are_reported(call):
     args = {"folders": {"a/b": "0700"}, "files": {"a/z": "1\r\n", "a/y": ""}}
     args["modes"] = {"a/z": "0755"}
     assert call(**args, commands=[["touch", "ran"]], _ansible_check_mode=True)["changed"]

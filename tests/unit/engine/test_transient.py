@@ -19,7 +19,7 @@ def _no_pause(monkeypatch):
 
 
 @pytest.mark.parametrize("late", [TAKEN, GONE])
-def test_a_late_write_is_retried(late):
+def test_a_conflict_or_404_after_a_timeout_is_retried(late):
     assert transient.retried(Mock(side_effect=[TIMEOUT, late, "done"])) == "done"
 
 

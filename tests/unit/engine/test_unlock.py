@@ -37,7 +37,7 @@ class Locked:
 # Each row: the engine's answer, the states that it is in after it, and which one is told.
 UNLOCKS: dict[str, tuple[EngineError | None, list[str], str]] = {
     "at once": (None, ["active"], "active"),
-    # Seen: it was told as pending, so nobody saw that its engine never opened the network.
+    # An engine that is reported as pending gets no check of its network.
     "when a quorum is back": (SILENT, ["pending", "pending", "active"], "active"),
     "just when the answer was given up": (SILENT, ["active"], "active"),
     "never": (SILENT, ["pending"], "pending"),
@@ -57,7 +57,7 @@ def test_an_unlocked_manager_is_waited_for(
     assert swarm_unlock.unlock(module, engine) == told
 
 
-def test_an_engine_that_refuses_is_no_slow_one() -> None:
+def test_an_engine_error_during_unlock_is_raised_without_waiting() -> None:
     module: Any = SimpleNamespace(params={"keys": ["SWMKEY-1"], "timeout": 120})
     engine: Any = Locked(EngineError(500, "disk full"), ["pending"])
     began = time.monotonic()
@@ -66,8 +66,8 @@ def test_an_engine_that_refuses_is_no_slow_one() -> None:
     assert time.monotonic() - began < 5
 
 
-def test_the_next_key_is_tried() -> None:
-    """Seen: a controller had an older key in its folder, and the inventory the right one."""
+def test_the_next_key_is_tried_after_an_invalid_one() -> None:
+    """The controller's folder can hold an outdated key while the inventory has the right one."""
 
     class Choosy(Locked):
         def post(self, _path: str, body: dict[str, str]) -> None:

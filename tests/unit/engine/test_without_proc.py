@@ -21,7 +21,7 @@ def process(monkeypatch):
         started.kill()
 
 
-def test_a_killed_owner_is_known_to_be_gone(process):
+def test_a_killed_lock_owner_is_detected_as_gone(process):
     since = lock.begun(process.pid)
     assert lock.runs(process.pid, since)
     assert not lock.runs(process.pid, "Thu_Jan_1_00:00:00_1970"), "another one has its id"
@@ -32,11 +32,11 @@ def test_a_killed_owner_is_known_to_be_gone(process):
     assert not lock.runs(process.pid, since)
 
 
-def test_the_keeper_of_the_locks_is_ended(process, tmp_path):
+def test_end_keeper_terminates_the_lock_keeper_process(process, tmp_path):
     (tmp_path / "monsterstack-locks.keeper").write_text(f"{process.pid} {lock.begun(process.pid)}")
     RunLocks(os.getpid(), tmp_path).end_keeper()
     assert process.wait(10) == -15
 
 
-def test_a_process_without_a_terminal(process, tmp_path):
+def test_a_process_without_a_terminal_has_an_empty_terminal_name(process, tmp_path):
     assert RunLocks(process.pid, tmp_path).terminal() == ""

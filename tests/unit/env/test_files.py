@@ -63,7 +63,7 @@ def test_a_clone_releases_the_same_from_the_exported_files(root, has_repository)
     assert not env_files.check_copies("shop", after.env_files, stored)
 
 
-def test_a_laptops_file_is_reported_and_replaces_the_copy_only_on_request(root):
+def test_a_differing_local_file_replaces_the_vault_copy_only_on_request(root):
     before, _stored = read(root, PRIVATE)
     (root / ".env").write_text("KEY=laptop\n")
     after, stored = read(root, PRIVATE)
@@ -75,7 +75,7 @@ def test_a_laptops_file_is_reported_and_replaces_the_copy_only_on_request(root):
 
 
 @pytest.mark.parametrize("given", ["A=1", [".env"], {".env": {"A": 1}}])
-def test_anything_but_texts_by_path_is_an_error(given):
+def test_env_files_must_be_a_mapping_of_paths_to_strings(given):
     assert env_files.check_variable("shop_env_files", given)
 
 

@@ -41,7 +41,7 @@ def test_a_value_is_read_as_it_was_given(value):
     assert env_text.with_value(text, "A", value, [DOTENV]) == text
 
 
-def test_a_file_that_keeps_quotes_gets_none_or_rejects_the_value():
+def test_a_raw_env_file_gets_no_quotes_and_rejects_values_needing_them():
     text = env_text.with_value("", "A", "a b!", [DOTENV, RAW])
     assert read_env_file(text, {}) == read_dotenv(text, {}, {}).values == {"A": "a b!"}
     for value, kinds in (("se$cret", [DOTENV, RAW]), ("se\ncret", [RAW])):
@@ -50,6 +50,6 @@ def test_a_file_that_keeps_quotes_gets_none_or_rejects_the_value():
         assert "cret" not in str(caught.value).replace("a secret", "")
 
 
-def test_only_other_values_count_as_a_difference():
+def test_only_changed_values_count_as_a_difference():
     one, other = "A=1\nB=$X\nC=1\nE\n", "# note\nB=$Y\nA='1'\nD=\n"
     assert env_text.differing_names(one, other, DOTENV) == ["B", "C", "E", "D"]

@@ -66,7 +66,7 @@ UNKNOWN = {
 
 
 @pytest.mark.parametrize(("change", "interface"), UNKNOWN.values(), ids=UNKNOWN)
-def test_no_rules_are_expected(change, interface):
+def test_no_iptables_rules_are_expected_if_docker_may_not_manage_them(change, interface):
     engine = machine("w1", "c1")["engine"]
     assert docker_rules.expected(engine, ["docker0"])
     assert not docker_rules.expected(engine | change, [interface])
@@ -95,5 +95,5 @@ def test_the_doctor_names_the_cause_and_no_symptom(names):
     assert typed["do"] in refusals.WORKS
 
 
-def test_preflight_lets_the_repair_run():
+def test_lost_iptables_rules_are_only_a_warning_in_preflight():
     assert [one.level for one in servers.check_rules(flushed("w2").hosts)] == ["warning"]

@@ -32,13 +32,13 @@ HOSTS = [
     ],
     ids=["the stack's own", "free", "a plain container's", "SSH's"],
 )
-def test_published_ports(port, expected):
+def test_only_foreign_or_reserved_ports_are_errors_on_docker_29_8(port, expected):
     document = compose.parse({"services": {"web": {"ports": [f"{port}:80"]}}})
     found = check_node_ports(HOSTS, document, [5443])
     assert [(one.level, one.where, one.rule) for one in found] == expected
 
 
-def test_the_rules_are_whole_without_the_chain_docker_ingress():
+def test_the_iptables_rules_are_complete_without_the_docker_ingress_chain():
     rules = RECORDED["iptables_save"]
     flushed = [one for one in rules if not one.startswith("-A FORWARD")]
     assert not docker_rules.lacks_rules(0, "\n".join(rules), "")

@@ -42,9 +42,10 @@ DRY = {"ours": ["work"]}
 
 @pytest.mark.parametrize("dry", [False, True], ids=["done", "dry run"])
 @pytest.mark.extended
-def test_which_engines_get_new_settings(dry: bool, tmp_path: Path) -> None:
-    """Seen: after adopt.yml the next site.yml restarted the engines of a swarm made by hand, and
-    with them all tasks."""
+def test_running_engines_set_up_by_others_keep_their_settings_by_default(
+    dry: bool, tmp_path: Path
+) -> None:
+    """An engine restart restarts all its tasks, so an adopted swarm keeps its engine settings."""
     hosts = {}
     for name, (cluster, files, inputs, _groups) in ENGINES.items():
         facts = machine(
@@ -91,7 +92,7 @@ def test_which_engines_get_new_settings(dry: bool, tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_settings_that_cannot_work_are_refused_for_the_host_that_has_them(tmp_path: Path) -> None:
+def test_invalid_engine_settings_are_rejected_for_the_affected_host(tmp_path: Path) -> None:
     facts = machine("m1", None, daemon_json="{}", files={}, python_libraries={"docker": True})
     hosts = {"m1": {}, "w1": {"docker_engine_config": {"live-restore": "{{ true }}"}}}
     task = {
@@ -106,7 +107,7 @@ def test_settings_that_cannot_work_are_refused_for_the_host_that_has_them(tmp_pa
 
 
 @pytest.mark.extended
-def test_new_settings_need_no_inputs_of_a_firewall_that_is_on(tmp_path: Path) -> None:
+def test_planning_engine_changes_needs_no_firewall_inputs(tmp_path: Path) -> None:
     """maintenance.yml and the role node_turn give none."""
     facts = machine(
         "m1",
@@ -136,7 +137,7 @@ TAGS: dict[str, tuple[list[str], list[str], bool]] = {
 
 @pytest.mark.parametrize(("options", "inherited", "planned"), TAGS.values(), ids=TAGS)
 @pytest.mark.extended
-def test_a_role_is_planned_where_it_runs(
+def test_a_role_is_planned_only_if_the_tags_select_it(
     tmp_path: Path, options: list[str], inherited: list[str], planned: bool
 ) -> None:
     """Without a plan it would restart the engines without draining them."""
@@ -166,7 +167,7 @@ def replaced(task: dict[str, Any]) -> dict[str, Any]:
 
 
 @pytest.mark.extended
-def test_an_engine_that_does_not_start_costs_the_others_nothing(tmp_path: Path) -> None:
+def test_only_the_host_whose_engine_fails_to_start_is_rolled_back(tmp_path: Path) -> None:
     """A failure under any_errors_fatal sends every host of the block into its rescue."""
     tasks = yaml.safe_load((PROJECT / "roles/docker_engine/tasks/configure.yml").read_text())
     first = next(number for number, task in enumerate(tasks) if "block" in task)

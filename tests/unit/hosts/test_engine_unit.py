@@ -37,7 +37,7 @@ def systemd(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("words", [["start"], ["restart"], ["enable", "--now"]], ids=" ".join)
-def test_a_start_succeeds_at_the_limit(systemd, words):
+def test_the_engine_starts_even_at_the_systemd_start_limit(systemd, words):
     systemd.starts = 3
     unit.systemctl(*words, unit.SERVICE)
     assert systemd.memberships == [True]
@@ -55,7 +55,7 @@ def test_a_failure_outside_the_swarm_restarts_the_member(systemd, tmp_path):
     assert systemd.memberships == [False, True]
 
 
-def test_no_task_starts_the_engine_by_itself():
+def test_no_ansible_task_starts_the_engine_directly():
     start = re.compile(r"name: docker(\.service)?\n +state: (re)?started|(re)?start,? docker\.s")
     files = [file for top in ("roles", "playbooks") for file in (PROJECT / top).rglob("*.yml")]
     assert len(files) > 100

@@ -63,7 +63,9 @@ def rules(**more: Any) -> str:
 
 
 @pytest.mark.parametrize(("more", "there", "absent"), RULES.values(), ids=RULES)
-def test_rules(more: dict[str, Any], there: list[str], absent: list[str]) -> None:
+def test_the_firewall_rules_reflect_each_setting(
+    more: dict[str, Any], there: list[str], absent: list[str]
+) -> None:
     text = rules(**more)
     lines = [line.strip() for line in text.splitlines()]
     assert [line for line in there if line not in lines] == []
@@ -71,7 +73,7 @@ def test_rules(more: dict[str, Any], there: list[str], absent: list[str]) -> Non
 
 
 @pytest.mark.parametrize("more", [one[0] for one in RULES.values()], ids=RULES)
-def test_nftables_takes_the_rules_twice(more: dict[str, Any]) -> None:
+def test_nftables_loads_the_rules_twice_without_an_error(more: dict[str, Any]) -> None:
     """In a network namespace of its own, so nothing of this computer's is touched."""
     if os.geteuid() or not shutil.which("nft"):
         pytest.skip("needs root and nft, as the step lab of bin/test has them")
@@ -88,7 +90,7 @@ def test_nftables_takes_the_rules_twice(more: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("where", ["nodes", "published_from"])
-def test_a_name_is_refused(where: str) -> None:
+def test_a_host_name_instead_of_an_address_is_rejected(where: str) -> None:
     """nftables would look it up at every boot, and load nothing where there is no answer."""
     with pytest.raises(ValueError, match=re.escape("'m1.example.org' is neither an address")):
         rules(**{where: ["192.0.2.1", "m1.example.org"]})
@@ -109,7 +111,9 @@ CONNECTIONS = {
 
 
 @pytest.mark.parametrize(("environ", "expected"), CONNECTIONS.values(), ids=CONNECTIONS)
-def test_ssh_connection(environ: str, expected: dict[str, Any] | None) -> None:
+def test_ssh_connection_is_parsed_from_the_environment(
+    environ: str, expected: dict[str, Any] | None
+) -> None:
     assert host_parsers.parse_ssh_connection(environ) == expected
 
 

@@ -98,7 +98,7 @@ def test_a_new_login_keeps_the_rules(kept: Path) -> None:
     assert kept.read_text() == "new rules\n"
 
 
-def test_a_login_after_the_host_went_back_keeps_nothing(kept: Path) -> None:
+def test_a_login_after_the_automatic_revert_keeps_the_old_rules(kept: Path) -> None:
     kept.write_text("old rules\n")
     host = armed(kept)
     host_firewall.NEXT.rename(host_firewall.REVERTED)  # what the timer does first
@@ -106,7 +106,7 @@ def test_a_login_after_the_host_went_back_keeps_nothing(kept: Path) -> None:
     assert kept.read_text() == "old rules\n"
 
 
-def test_an_interrupted_run_goes_back_to_what_was_before_it(kept: Path) -> None:
+def test_an_interrupted_run_reverts_to_the_original_rules(kept: Path) -> None:
     kept.write_text("old rules\n")
     armed(kept)
     kept.unlink()

@@ -44,7 +44,7 @@ HOSTS = {
 
 
 @pytest.mark.parametrize(("seen", "timeout", "work"), HOSTS.values(), ids=HOSTS)
-def test_where_there_is_work(seen, timeout, work):
+def test_a_host_needs_work_only_if_its_installation_differs(seen, timeout, work):
     plan = idle.plan(seen, timeout, "source")
     assert (plan.work, plan.refusals) == (work, [])
     assert set(plan.files) == ({idle.UNIT, idle.PROGRAM} if timeout else set())

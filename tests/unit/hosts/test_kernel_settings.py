@@ -8,7 +8,7 @@ from tests.unit.stand_ins import OURS, Stage
 
 
 @pytest.mark.extended
-def test_a_setting_that_cannot_be_set_is_skipped_and_named(tmp_path):
+def test_an_unavailable_kernel_setting_is_skipped_and_reported(tmp_path):
     file, results = tmp_path / "sysctl.conf", tmp_path / "results.json"
     task = {f"{OURS}._kernel_settings": {"settings": {"net.no_such.key": 1}, "path": str(file)}}
     keep = {"content": "{{ [first, second] | to_json }}", "dest": str(results), "mode": "0600"}

@@ -47,7 +47,7 @@ def test_only_the_masqueraded_tasks_of_one_service_are_read(program, mark, weigh
         pytest.param([{"new": 1}], 600, False, [], id="already removed"),
     ],
 )
-def test_a_task_is_held_only_while_others_serve(
+def test_a_stopping_task_gets_weight_zero_only_while_others_serve(
     program, monkeypatch, tables, seconds, ends, written
 ):
     monkeypatch.setattr(program, "HOLD_SECONDS", seconds)
@@ -72,7 +72,9 @@ def test_only_changed_files_are_written_and_only_with_systemd():
     [(1, True, True), (0, True, False), (1, False, False)],
     ids=["old engine", "fixed engine", "stopped engine"],
 )
-def test_a_stopped_service_is_started_where_it_has_work(program, behind, running, starts):
+def test_the_stopped_workaround_starts_only_on_a_running_affected_engine(
+    program, behind, running, starts
+):
     texts = workarounds.plan({"metrics_timer": False, "files": {}}, {"a.py": "1"})
     seen = {
         "metrics_timer": True,

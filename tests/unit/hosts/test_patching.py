@@ -35,7 +35,7 @@ PLANS = {
 
 
 @pytest.mark.parametrize(("mode", "state", "expected"), PLANS.values(), ids=PLANS)
-def test_the_plan(mode, state, expected):
+def test_automatic_updates_are_planned_from_the_mode_and_the_hosts_state(mode, state, expected):
     plan = auto_updates.plan({"auto_updates": state, "os": {"package_manager": "apt"}}, mode)
     assert (plan.work, plan.packages, bool(plan.refusals)) == expected
 
@@ -125,7 +125,7 @@ REBOOTS = {
 
 
 @pytest.mark.parametrize(("files", "needed"), REBOOTS.values(), ids=REBOOTS)
-def test_whether_a_reboot_is_needed(tmp_path, files, needed):
+def test_a_reboot_flag_a_new_kernel_or_a_replaced_library_needs_a_reboot(tmp_path, files, needed):
     for name, text in files.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
@@ -169,7 +169,7 @@ def test_only_nodes_with_updates_or_a_pending_reboot_are_patched(tmp_path):
 
 
 @pytest.mark.extended
-def test_the_status_asks_only_nodes_whose_updates_are_managed(tmp_path):
+def test_status_queries_updates_only_on_nodes_where_they_are_managed(tmp_path):
     answers = {
         f"{OURS}.swarm_info": [({}, status_sample.well())],
         f"{OURS}._patches_info": [({}, {"pending": asdict(NODES["m2"]), "summary": "<ssl>"})],
@@ -183,7 +183,7 @@ def test_the_status_asks_only_nodes_whose_updates_are_managed(tmp_path):
 
 
 @pytest.mark.extended
-def test_an_engine_that_others_set_up_is_protected_and_nothing_else_changes(tmp_path):
+def test_an_unmanaged_engine_is_only_excluded_from_automatic_updates(tmp_path):
     facts = machine("m1", "c1", daemon_json="{}", files={}, python_libraries={}, commands={})
     inputs = {"docker_engine_idle_timeout": 0, "docker_engine_firewall_data_port": 4789}
     plays = role("docker_engine", docker_engine_host=facts | {"auto_updates": BARE}, **inputs)

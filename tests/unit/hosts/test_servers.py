@@ -108,7 +108,9 @@ INSTALLS = {
 @pytest.mark.parametrize(
     ("seen", "asked", "missing", "repository"), INSTALLS.values(), ids=INSTALLS
 )
-def test_what_is_installed(seen, asked, missing, repository):
+def test_the_package_plan_follows_the_distribution_and_requested_source(
+    seen, asked, missing, repository
+):
     plan = planned(seen, **asked)
     assert (plan.missing, plan.repository, plan.refusals) == (missing, repository, [])
     assert plan.pip == ("python3-pip" in missing)
@@ -143,7 +145,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize(("seen", "asked", "why"), REFUSED.values(), ids=REFUSED)
-def test_what_cannot_be_installed(seen, asked, why):
+def test_an_impossible_engine_installation_is_rejected_with_the_reason(seen, asked, why):
     (refusal,) = planned(seen, **asked).refusals
     assert why in refusal
 
@@ -179,7 +181,7 @@ OFFERED = [f"5:{one}-1" for one in ["29.2.0", "28.10.0", "28.5.2", "28.2.2", "29
         ("26.1.4", True, "26.1.4"),
     ],
 )
-def test_the_version_that_is_chosen(pin, encrypted, chosen):
+def test_the_engine_version_is_chosen_by_pin_and_encryption(pin, encrypted, chosen):
     assert versions.choose(OFFERED, pin, encrypted) == f"5:{chosen}-1"
 
 
@@ -187,12 +189,12 @@ def test_the_version_that_is_chosen(pin, encrypted, chosen):
     ("pin", "why"),
     [("29.2", "moby#51798"), ("28.2", "moby#50129"), ("2", "has no"), ("28.1", "has no")],
 )
-def test_versions_that_are_not_installed(pin, why):
+def test_a_known_bad_or_unavailable_engine_version_is_rejected(pin, why):
     with pytest.raises(ValueError, match=why):
         versions.choose(OFFERED, pin)
 
 
-def test_versions_as_the_package_managers_write_them():
+def test_package_versions_are_parsed_and_pinned_in_apt_and_dnf_syntax():
     madison = [
         " docker-ce | 5:28.5.2-1~debian.12~bookworm | http://x bookworm/stable amd64 Packages"
     ]
@@ -253,7 +255,9 @@ RELEASES = {
 
 
 @pytest.mark.parametrize(("hosts", "file", "registry", "levels"), RELEASES.values(), ids=RELEASES)
-def test_kernels_and_engines_count_where_the_stack_needs_them(hosts, file, registry, levels):
+def test_kernel_and_engine_defects_are_reported_only_if_they_affect_the_stack(
+    hosts, file, registry, levels
+):
     found = servers.check_release(hosts, compose.parse(file), "shop", registry)
     assert [(one.level, one.where) for one in found] == [(one, hosts[-1].name) for one in levels]
 
@@ -267,17 +271,17 @@ def test_kernels_and_engines_count_where_the_stack_needs_them(hosts, file, regis
         (1, "", False),
     ],
 )
-def test_modules_that_can_be_loaded(code, plan, loadable):
+def test_a_kernel_module_is_loadable_unless_missing_or_disabled(code, plan, loadable):
     assert system.is_loadable(code, plan) is loadable
 
 
-def test_what_an_esp_association_says():
+def test_the_esp_probe_distinguishes_supported_unsupported_and_unknown():
     assert system.esp_answer(0, "") is True
     assert system.esp_answer(2, "Error: Requested type not found.") is False
     assert system.esp_answer(1, "unshare: unshare failed: Operation not permitted") is None
 
 
-def test_who_holds_a_lock():
+def test_lock_holder_returns_the_pid_that_locks_the_file():
     locks = (
         "1: POSIX  ADVISORY  WRITE 812 fe:01:77 0 EOF\n2: POSIX  ADVISORY  WRITE 9 fe:01:7 0 EOF\n"
     )
@@ -289,7 +293,7 @@ WANTED = {"vm.overcommit_memory": 1, "fs.inotify.max_user_instances": 1024}
 LIMIT = "fs.inotify.max_user_instances"
 
 
-def test_the_file_of_earlier_versions_is_as_wanted():
+def test_the_sysctl_file_of_earlier_versions_counts_as_up_to_date():
     earlier = (
         "# Written by monsterstack.swarm: edits are lost with its next run.\n"
         "fs.inotify.max_user_instances = 1024\nvm.overcommit_memory = 1\n"
@@ -297,7 +301,7 @@ def test_the_file_of_earlier_versions_is_as_wanted():
     assert sysctl.made_for(earlier) == sysctl.digest(WANTED)
 
 
-def test_a_higher_limit_stays_and_a_mode_is_set():
+def test_sysctl_keeps_a_higher_limit_of_the_host_but_not_a_different_mode():
     now = {LIMIT: "8192", "vm.overcommit_memory": "2"}
     kept = sysctl.higher(WANTED, now, "")
     assert kept == {LIMIT: "8192"}
@@ -323,7 +327,7 @@ FIREWALLD = """\
 </zone>"""
 
 
-def test_our_rules_are_told_from_others():
+def test_only_our_own_ufw_and_firewalld_rules_are_parsed():
     ours = ["192.0.2.21 2377/tcp", "192.0.2.21 esp"]
     assert peer_rules.parse_ufw(UFW) == peer_rules.parse_firewalld(FIREWALLD) == ours
 
@@ -358,12 +362,12 @@ MTUS = {
 
 
 @pytest.mark.parametrize(("hosts", "mtu"), MTUS.values(), ids=MTUS)
-def test_the_clusters_mtu(hosts, mtu):
+def test_a_new_cluster_uses_the_smallest_mtu_and_a_running_one_keeps_its_own(hosts, mtu):
     hostvars = {one["survey_host"]["hostname"]: one for one in hosts}
     assert swarm_mtu(hostvars, hostvars) == mtu
 
 
-def test_the_mtu_in_the_engines_settings():
+def test_only_a_reduced_mtu_is_written_to_the_engine_settings():
     plain = engine_settings({}, {})
     assert engine_settings(plain, {}, mtu=1500) == plain, "no engine of a running cluster restarts"
     small = engine_settings(plain, {}, mtu=1450)
@@ -407,7 +411,9 @@ def test_images_of_the_containerd_store_can_be_removed():
         ("m1", "locked", [], False),
     ],
 )
-def test_who_waits_for_peers_after_a_restart(name, state, others, expected):
+def test_only_an_active_node_with_live_peers_waits_for_them_after_a_restart(
+    name, state, others, expected
+):
     nodes = [{"id": "id-m1", "status": "ready"}, *({"id": "w", "status": one} for one in others)]
     facts = machine(name, "c1", nodes if name == "m1" else [], state=state)
     assert host.expects_peers(facts["swarm"]) is expected

@@ -77,7 +77,7 @@ ROWS: dict[str, tuple[dict[str, Any] | None, dict[str, Any], dict[str, Any]]] = 
 
 
 @pytest.mark.parametrize(("existing", "inputs", "expected"), ROWS.values(), ids=ROWS)
-def test_settings(
+def test_engine_settings_merge_with_the_existing_file_and_are_idempotent(
     existing: dict[str, Any] | None, inputs: dict[str, Any], expected: dict[str, Any]
 ) -> None:
     once = engine_settings(existing, **{"config": {}, **inputs})
@@ -108,7 +108,7 @@ PARTED: dict[str, tuple[str, dict[str, Any], str, str]] = {
 
 
 @pytest.mark.parametrize(("written", "wished", "root", "refusal"), PARTED.values(), ids=PARTED)
-def test_no_setting_parts_an_engine_from_its_data(
+def test_a_setting_that_cuts_an_engine_off_from_its_data_or_swarm_is_rejected(
     written: str, wished: dict[str, Any], root: str, refusal: str
 ) -> None:
     member = machine("w1", "A", daemon_json=written)
@@ -130,19 +130,21 @@ def test_nftables_needs_an_engine_with_the_feature(version, feature, rejections)
     assert len(engine_refusals(wished, facts, "w1")) == rejections
 
 
-def test_an_empty_engine_gets_any_folder() -> None:
+def test_an_empty_engine_accepts_any_data_root() -> None:
     assert engine_refusals({"data-root": "/srv/docker"}, machine("w1"), "w1") == []
 
 
-def test_a_file_that_nobody_has_read_yet_moves_no_data() -> None:
-    """Somebody wrote another folder into daemon.json, and the next run would restart the engine."""
+def test_a_data_root_edit_that_the_engine_has_not_loaded_yet_is_rejected() -> None:
+    """If someone edits data-root in daemon.json, the next restart separates the engine from its
+    data."""
     member = machine("w1", "A", daemon_json='{"data-root": "/srv/docker"}')
     (said,) = engine_refusals({"data-root": "/srv/docker"}, member, "w1")
     assert f"Set data-root to {DOCKER} in docker_engine_config" in said
 
 
-def test_a_stopped_engine_keeps_the_folder_of_its_unit() -> None:
-    """With the folder in daemon.json too, as the refusal advised, dockerd does not start."""
+def test_a_stopped_engine_keeps_the_data_root_of_its_systemd_unit() -> None:
+    """dockerd does not start if both its unit and daemon.json set data-root, so the check must not
+    ask for it in daemon.json."""
     member = machine("w1", "A", engine="stopped", daemon_json="{}", volumes=["shop_data"])
     member["engine"]["data_root"] = "/srv/docker"
     assert engine_refusals({"debug": True}, member, "w1") == []

@@ -18,7 +18,7 @@ from tests.unit.fake_builder import received
 from tests.unit.stand_ins import OURS, Stage
 
 
-def test_sources_arrive_as_they_are(tmp_path: Path) -> None:
+def test_the_builder_receives_sources_with_their_modes_and_symlinks(tmp_path: Path) -> None:
     """Two images of one folder, which is reached by a link."""
     app = tmp_path / "app"
     for folder in (".git", "lib/__pycache__"):
@@ -65,7 +65,7 @@ def test_only_old_folders_of_builds_are_removed(tmp_path: Path) -> None:
     assert sorted(os.listdir(tmp_path)) == ["loaded.tar", "theirs"]
 
 
-def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
+def test_a_failed_build_is_reported_once_and_leaves_no_files(tmp_path: Path) -> None:
     client = tmp_path / "bin/docker"
     client.parent.mkdir()
     layer = f"#6 sha256:{'c' * 64} 69MB / 184MB 7.9s"
@@ -90,7 +90,7 @@ def test_a_failed_build_is_told_once_and_leaves_nothing(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("code", "after"), [(0, ["tag r/web:src-1 r/web:2", "push r/web:2"]), (1, [])]
 )
-def test_the_tag_is_given_only_when_all_is_built(
+def test_the_release_tag_is_pushed_only_after_a_successful_build(
     tmp_path: Path, code: int, after: list[str]
 ) -> None:
     client = tmp_path / "bin/docker"

@@ -18,6 +18,6 @@ OURS = [
 @pytest.mark.parametrize(
     ("limit", "gone"), [(30, []), (29, ["old"]), (0, ["old", "new", "reused"])]
 )
-def test_only_our_least_recently_used_records_go(limit, gone):
+def test_only_our_least_recently_used_cache_records_are_pruned(limit, gone):
     records = [*OURS, Record("by hand", 99, created=5, used=5)]
     assert excess(records, [record.id for record in OURS], limit) == gone

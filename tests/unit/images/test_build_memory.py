@@ -16,7 +16,7 @@ MB = 2**20
     [(0, 600, 500 * MB), (300, 300, 500 * MB), (300, 50, 250 * MB), (0, 80, LEAST)],
     ids=["at the start", "half-way", "a task has grown", "a full node"],
 )
-def test_a_step_leaves_a_tenth_of_the_memory(own, available, limit):
+def test_the_build_memory_limit_leaves_a_tenth_of_the_memory_free(own, available, limit):
     assert limit_of(own * MB, available * MB, 1000 * MB) == limit
 
 
@@ -31,7 +31,7 @@ def test_a_step_leaves_a_tenth_of_the_memory(own, available, limit):
         ("docker/0a1b", False),
     ],
 )
-def test_only_a_step_is_confined(tmp_path, cgroup, is_step):
+def test_only_the_cgroups_of_build_steps_get_a_memory_limit(tmp_path, cgroup, is_step):
     files = {
         f"{cgroup}/cgroup.procs": "6\n7\n",  # the first one has ended
         f"{cgroup}/memory.stat": f"anon {90 * MB}\nfile {500 * MB}\nshmem {10 * MB}\n",

@@ -48,7 +48,7 @@ def packed(app, registry="ghcr.io/acme", **keys):
         pytest.param((0o755, 0o777, 0o644, 0o755), (0o755, 0o777, 0o644, 0o755), id="on purpose"),
     ],
 )
-def test_a_checkout_without_a_umask_gives_no_writable_code(app, given, sent):
+def test_a_world_writable_checkout_is_sent_with_safe_file_modes(app, given, sent):
     chmod(app, *given)
     assert packed(app)[1] == sent
 
@@ -88,7 +88,7 @@ def test_provenance_is_off_unless_the_file_asks_for_it(app, value, attested, war
         ("", ""),
     ],
 )
-def test_the_repository_of_a_remote(remote, url):
+def test_the_source_url_is_derived_from_a_matching_github_remote(remote, url):
     assert repository_url("ghcr.io/acme/web:1", remote) == url
 
 

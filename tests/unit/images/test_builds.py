@@ -53,7 +53,7 @@ class Stack:
         return got.targets["web-1"], got.private | {f"web-1/{p}": c for p, c in got.files.items()}
 
 
-def test_secrets_and_keys_lie_beside_the_context(tmp_path):
+def test_build_secrets_and_ssh_keys_are_sent_outside_the_context(tmp_path):
     build = {"context": "web", "secrets": [{"source": "token", "target": "npm"}], "ssh": ["git=id"]}
     files = {"web/Dockerfile": "FROM scratch\nRUN --mount=type=ssh,id=git x\n", "id": "a key"}
     stack = Stack(tmp_path, build, files)
@@ -63,7 +63,7 @@ def test_secrets_and_keys_lie_beside_the_context(tmp_path):
     assert "hush" not in json.dumps(stack.planned())
 
 
-def test_an_agent_that_the_dockerfile_does_not_use_is_no_obstacle(tmp_path):
+def test_an_ssh_agent_that_the_dockerfile_does_not_use_is_ignored(tmp_path):
     assert "ssh" not in Stack(tmp_path, {"ssh": ["default"]}, {}).sent()[0]
 
 
@@ -92,14 +92,14 @@ def test_the_platforms_of_the_nodes_are_built(tmp_path, nodes, built):
         ("git@git.example:shop.git", "build.context"),
     ],
 )
-def test_what_cannot_be_built_is_rejected_by_name(tmp_path, build, named):
+def test_an_unsupported_build_option_is_rejected_with_its_key(tmp_path, build, named):
     stack = Stack(tmp_path, build, {"Dockerfile": "FROM scratch\nRUN --mount=type=ssh x\n"})
     with pytest.raises(ValueError, match=named):
         stack.planned()
 
 
 @pytest.mark.parametrize("key", ["network", "shm_size", "cache_from", "additional_contexts"])
-def test_the_lint_hears_of_keys_that_do_not_reach_the_build(tmp_path, key):
+def test_ignored_build_keys_get_a_lint_finding(tmp_path, key):
     value = ["a=b"] if key in ("cache_from", "additional_contexts") else "1"
     (remark,) = Stack(tmp_path, {key: value}, {}).read.remarks
     assert (remark.rule, key in remark.problem) == ("build-ignored", True)
@@ -110,14 +110,14 @@ def test_the_lint_hears_of_keys_that_do_not_reach_the_build(tmp_path, key):
     [{"dockerfile": "../Dockerfile"}, {"dockerfile_inline": "FROM scratch\nLABEL a=$${B}\n"}],
     ids=["outside the context", "inline"],
 )
-def test_a_dockerfile_that_is_not_in_the_context(tmp_path, build):
+def test_a_dockerfile_outside_the_context_is_sent_inline(tmp_path, build):
     files = {"web/page": "", "Dockerfile": "FROM scratch\nLABEL a=${B}\n"}
     target, sent = Stack(tmp_path, {"context": "web", **build}, files).sent()
     assert target["dockerfile-inline"] == "FROM scratch\nLABEL a=$${B}\n"
     assert list(sent) == ["web-1/page"]
 
 
-def test_labels_and_no_cache(tmp_path):
+def test_labels_and_no_cache_reach_the_bake_target(tmp_path):
     stack = Stack(tmp_path, {"labels": ["team=shop"], "no_cache": True}, {})
     target = stack.sent()[0]
     assert (target["labels"]["team"], target["no-cache"]) == ("shop", True)
@@ -136,7 +136,9 @@ VERSIONS = {
 
 
 @pytest.mark.parametrize(("text", "plain", "defined"), VERSIONS.values(), ids=VERSIONS)
-def test_who_gets_the_tag_as_version(tmp_path, text, plain, defined):
+def test_version_is_set_to_the_tag_unless_the_dockerfile_needs_its_default(
+    tmp_path, text, plain, defined
+):
     stack = Stack(tmp_path, ".", {"Dockerfile": text})
     plans = [stack.planned()]
     stack.build = {"web": {"context": str(tmp_path), "repository": "web"}}
@@ -150,7 +152,7 @@ def test_who_gets_the_tag_as_version(tmp_path, text, plain, defined):
     [("web/page", True, ["web"]), ("web/notes", True, []), ("web/page", False, [])],
     ids=["a source", "an ignored file", "an image that no node has"],
 )
-def test_changed_sources_under_a_running_tag(tmp_path, edited, known, changed):
+def test_source_changes_under_the_running_tag_are_detected(tmp_path, edited, known, changed):
     files = {"web/Dockerfile": "FROM scratch\nARG VERSION", "web/.dockerignore": "notes"}
     stack = Stack(tmp_path, "web", {**files, "web/page": "one"})
     labels = stack.planned(tag="7")["bake"]["target"]["labels"]
@@ -161,7 +163,7 @@ def test_changed_sources_under_a_running_tag(tmp_path, edited, known, changed):
     assert images.changed_sources(stack.build, running, seeds, "/", {}) == changed
 
 
-def test_forbidden_does_not_prevent_a_build():
+def test_a_forbidden_lookup_is_no_error_for_an_image_that_will_be_built():
     answer = {"name": "reg/web", "tag": "1", "exists": False, "error": "unauthorized"}
     answer["message"] = "unknown: Forbidden"
     assert images.refusals([answer], ["reg/web"], "m1") == []
@@ -173,7 +175,7 @@ def test_forbidden_does_not_prevent_a_build():
     [("\ufefftoken\r\n", set()), ("token\n!.git", {"web-1/.git/HEAD"}), ("", {"web-1/token"})],
     ids=["a BOM", "git by name", "git by default"],
 )
-def test_what_stays_on_the_controller(tmp_path, patterns, sent):
+def test_ignored_files_and_git_are_not_sent_to_the_builder_by_default(tmp_path, patterns, sent):
     files = Stack(tmp_path, ".", {".dockerignore": patterns, ".git/HEAD": ""}).sent()[1]
     assert {"web-1/token", "web-1/.git/HEAD"} & set(files) == sent
 
@@ -216,7 +218,7 @@ def random_patterns(rng):
 
 
 @pytest.mark.skipif(not shutil.which("docker"), reason="Docker's client is the oracle")
-def test_dockerignore_as_dockers_client_reads_it(tmp_path):
+def test_dockerignore_selects_the_same_files_as_the_docker_client(tmp_path):
     for folder in ("", "x/", "a/", "a/a/", "a/x/", "x/a/"):
         (tmp_path / folder).mkdir(exist_ok=True)
         for name in NAMES[1:]:

@@ -95,7 +95,9 @@ def images(document):
         pytest.param(DB2, [{**DATA, "read_only": True}], DB1, id="read-only"),
     ],
 )
-def test_a_rollback_leaves_data_on_the_newer_image_of_its_tag(newer, mounts, expected):
+def test_a_rollback_keeps_a_stateful_service_on_the_newer_digest_of_its_tag(
+    newer, mounts, expected
+):
     shop = Shop()
     shop.deploy(stack(1, DB1, mounts))
     shop.deploy(stack(2, newer, mounts))
@@ -115,7 +117,7 @@ def test_a_rollback_leaves_data_on_the_newer_image_of_its_tag(newer, mounts, exp
         pytest.param([("rejected", LONG_AGO)], DB1, id="cannot-be-pulled"),
     ],
 )
-def test_after_a_failed_release_only_an_image_that_fails_goes_back(states, expected):
+def test_after_a_failed_release_only_a_failing_image_is_rolled_back(states, expected):
     shop = Shop()
     shop.deploy(stack(1, DB1))
     shop.deploy(stack(2, DB2), "failed")
@@ -123,7 +125,7 @@ def test_after_a_failed_release_only_an_image_that_fails_goes_back(states, expec
     assert images(shop.read(1)["redeployable"]) == ["web:1", expected]
 
 
-def test_the_volume_for_a_new_volume_of_the_image_stays_with_it():
+def test_a_rollback_keeps_the_volume_that_the_newer_image_added():
     moved = {"type": "volume", "source": volume_key("db", "/db"), "target": "/db"}
     shop = Shop()
     shop.deploy({**stack(1, DB1), dialect.KEY: {}})
@@ -166,7 +168,7 @@ def test_the_run_after_an_interrupted_one_does_not_downgrade(update, expected):
     ("image", "mounts", "count"),
     [(DB2, [DATA], 1), (DB1, [DATA], 0), (DB2, [], 0), (DB2.replace(":8", ":9"), [DATA], 0)],
 )
-def test_a_tag_that_moves_under_data_gets_a_warning(image, mounts, count):
+def test_a_new_digest_for_the_tag_of_a_stateful_service_gets_a_warning(image, mounts, count):
     shop = Shop()
     shop.run(stack(1, DB1, mounts))
     running = history.running_state(shop.services, "shop")

@@ -49,22 +49,24 @@ BASES: dict[str, tuple[str, dict[str, str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("text", "given", "bases"), BASES.values(), ids=BASES)
-def test_bases(text: str, given: dict[str, str], bases: list[str]) -> None:
+def test_all_external_base_images_are_found(
+    text: str, given: dict[str, str], bases: list[str]
+) -> None:
     assert list(read(text, given).bases) == bases
 
 
-def test_arguments() -> None:
+def test_only_declared_build_arguments_are_listed() -> None:
     text = "ARG A='1 2' B\nFROM a:1\nARG\tC\nRUN echo $D\n"
     assert read(text, {"D": "x"}).arguments == ("A", "B", "C")
 
 
-def test_a_from_without_an_image() -> None:
+def test_a_from_without_an_image_is_rejected() -> None:
     with pytest.raises(ValueError, match="names no image"):
         read("ARG B\nFROM $B", {})
 
 
 @pytest.mark.parametrize("folder", ["app", "imagebackend"])
-def test_ours(folder: str) -> None:
+def test_the_demo_dockerfiles_have_the_expected_base_and_arguments(folder: str) -> None:
     found = read((Path(__file__).parents[3] / folder / "Dockerfile").read_text(), {})
     assert found.bases == ("docker.io/library/python:3.13-slim",)
     assert found.arguments == ("PYTHON_IMAGE", "VERSION")

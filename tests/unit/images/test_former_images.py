@@ -31,7 +31,9 @@ CASES = {
 
 @pytest.mark.parametrize("service", ["redis", "cache"])
 @pytest.mark.parametrize(("runs", "named", "asked", "image", "stays"), CASES.values(), ids=CASES)
-def test_redis(runs, named, asked, image, stays, service):
+def test_a_running_stack_keeps_the_former_redis_image_until_an_update(
+    runs, named, asked, image, stays, service
+):
     own = yaml.safe_load(FILE.read_text())["stack_definition"]
     definition = {key: own[key] for key in ("images", "former_images")}
     current = {"tag": "1.0", "images": {service: f"{runs}@sha256:{'ab' * 32}"}} if runs else None

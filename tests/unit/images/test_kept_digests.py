@@ -45,7 +45,7 @@ def answer(reference, digest):
         pytest.param(True, Asked(pull=True, pull_is_default=True), "8", "", id="older-project"),
     ],
 )
-def test_an_upstream_image_moves_only_when_asked(auto_pull, asked, tag, kept):
+def test_an_upstream_digest_changes_only_on_a_pull_or_a_new_tag(auto_pull, asked, tag, kept):
     definition = Definition(auto_pull=auto_pull, images={"db": f"db:{tag}", "job": f"job:{tag}"})
     current = {"images": {"db": f"db:8@{OLD}"}, "job_images": {"job": f"job:8@{OLD}"}}
     known = stack_inputs("shop", definition, {}, asked, {"current": current}).known
@@ -74,7 +74,7 @@ def build(folder, text, newest, kept):
         pytest.param(f"python:3@{OWN}", OWN, "", "", id="own-digest"),
     ],
 )
-def test_a_build_stays_on_its_base(tmp_path, base, newest, label, context):
+def test_a_build_keeps_the_digest_of_its_base_image(tmp_path, base, newest, label, context):
     kept = {"web": dict.fromkeys(("python:3", "node", "docker.io/library/node:latest"), OLD)}
     target = build(tmp_path, f"FROM {base}", newest, kept)["bake"]["target"]
     assert target["labels"][BASES] == (label and f"{base}@{label}")

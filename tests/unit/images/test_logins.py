@@ -46,13 +46,15 @@ CASES: dict[str, tuple[dict[str, Any], bool, bool]] = {
 
 
 @pytest.mark.parametrize(("one", "gets", "named"), CASES.values(), ids=CASES)
-def test_at_registries(one: dict[str, Any], gets: bool, named: bool) -> None:
+def test_only_settled_services_of_the_registry_get_the_new_login(
+    one: dict[str, Any], gets: bool, named: bool
+) -> None:
     renewed, left = at_registries([one], [REGISTRY, "ghcr.io"])
     assert renewed == ({"id": ("shop_web", REGISTRY)} if gets else {})
     assert [line.partition(":")[0] for line in left] == (["shop_web"] if named else [])
 
 
-def test_a_plugin_has_no_image() -> None:
+def test_a_plugin_service_without_an_image_is_skipped() -> None:
     one = service("")
     one["Spec"]["TaskTemplate"] = {"Runtime": "plugin"}
     assert at_registries([one], [REGISTRY, "docker.io"]) == ({}, [])

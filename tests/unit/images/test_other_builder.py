@@ -64,12 +64,12 @@ def builders_order(architectures=(), seed="1", **target):
         ([], {}, None),
     ],
 )
-def test_the_builder_builds_for_the_nodes(architectures, target, platforms):
+def test_the_build_platforms_default_to_the_node_architectures(architectures, target, platforms):
     (build,) = builders_order(architectures, **target).builds
     assert build["bake"]["target"].get("platforms") == platforms
 
 
-def test_the_builder_gets_no_login():
+def test_the_builder_receives_no_registry_password():
     assert "sesame" not in json.dumps(vars(builders_order()))
 
 

@@ -34,7 +34,7 @@ PATHS = {
 
 
 @pytest.mark.parametrize(("reference", "path"), PATHS.values(), ids=PATHS)
-def test_path_in_registry(reference: str, path: str) -> None:
+def test_the_repository_path_excludes_the_registry_and_the_tag(reference: str, path: str) -> None:
     assert path_in_registry(reference) == path
 
 
@@ -67,7 +67,9 @@ IGNORED = {
 
 
 @pytest.mark.parametrize(("path", "dockerignore", "ignored"), IGNORED.values(), ids=IGNORED)
-def test_is_ignored(path: str, dockerignore: str, ignored: bool) -> None:
+def test_dockerignore_patterns_match_as_in_docker(
+    path: str, dockerignore: str, ignored: bool
+) -> None:
     assert is_ignored(path, ignore_patterns(dockerignore)) is ignored
 
 
@@ -142,20 +144,22 @@ EDITS = {
 
 
 @pytest.mark.parametrize(("edit", "changes"), EDITS.values(), ids=EDITS)
-def test_tree_hash(context: Path, edit: object, changes: bool) -> None:
+def test_the_tree_hash_changes_only_with_edits_that_affect_the_build(
+    context: Path, edit: object, changes: bool
+) -> None:
     before = tree_hash(context)
     edit(context)  # type: ignore[operator]
     assert (tree_hash(context) != before) is changes
 
 
-def test_a_dockerfile_that_docker_ignores_is_a_source_all_the_same(context: Path) -> None:
+def test_an_ignored_dockerfile_still_changes_the_tree_hash(context: Path) -> None:
     (context / ".dockerignore").write_text("**\n!*.py\n")  # as app/ has it
     before = tree_hash(context)
     (context / "Dockerfile").write_text("FROM scratch\nLABEL patched=yes\n")
     assert tree_hash(context) != before
 
 
-def test_a_checkout_below_a_hidden_folder_has_sources_too(tmp_path: Path) -> None:
+def test_a_checkout_below_a_hidden_folder_is_hashed(tmp_path: Path) -> None:
     folder = tmp_path / ".git" / "app"
     folder.mkdir(parents=True)
     (folder / "Dockerfile").write_text("FROM scratch\n")
@@ -164,8 +168,8 @@ def test_a_checkout_below_a_hidden_folder_has_sources_too(tmp_path: Path) -> Non
     assert tree_hash(folder) != before
 
 
-def test_sources_are_those_that_docker_takes(context: Path) -> None:
-    """Seen: a changed Dockerfile gave one more name to the old image."""
+def test_the_tree_hash_covers_the_dockerfile_and_uses_its_own_ignore_file(context: Path) -> None:
+    """A changed Dockerfile gives a new image, even if .dockerignore lists it."""
     (context / ".dockerignore").write_text("Dockerfile\na.py\n")
     (context / "a.py").write_text("1")
     before = tree_hash(context, "./Dockerfile")
@@ -179,7 +183,7 @@ def test_sources_are_those_that_docker_takes(context: Path) -> None:
     assert tree_hash(context) != own
 
 
-def test_another_dockerfile_of_the_context_is_another_image(context: Path) -> None:
+def test_another_dockerfile_in_the_same_context_gives_another_hash(context: Path) -> None:
     (context / ".dockerignore").write_bytes(b"# caf\xe9\n")
     (context / "Dockerfile.prod").write_text("FROM scratch\n")
     assert tree_hash(context, "Dockerfile.prod") != tree_hash(context)
@@ -189,12 +193,12 @@ def test_patterns_are_cleaned_as_docker_cleans_them() -> None:
     assert not is_ignored("src/a.py", ignore_patterns("*\n!src/."))
 
 
-def test_tree_hash_without_a_dockerfile(tmp_path: Path) -> None:
+def test_a_context_without_a_dockerfile_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(ValueError, match="there is no Dockerfile"):
         tree_hash(tmp_path)
 
 
-def test_wanted_images(context: Path) -> None:
+def test_wanted_images_lists_built_and_upstream_images_but_no_known_ones(context: Path) -> None:
     wanted = wanted_images(
         build={"page": {"context": "app", "repository": "shop/page"}, "kept": {}},
         upstream={"redis": "docker.io/library/redis:8.0"},
@@ -213,7 +217,7 @@ def test_wanted_images(context: Path) -> None:
     assert wanted[0]["context"] == str(context)
 
 
-def test_wanted_images_needs_no_sources_of_who_pulls(tmp_path: Path) -> None:
+def test_wanted_images_does_not_need_the_sources_to_exist(tmp_path: Path) -> None:
     build = {"page": {"context": "nowhere", "repository": "shop/page"}}
     wanted = wanted_images(build, {}, {}, "reg:5443", "1.0", str(tmp_path))
     assert [one["key"] for one in wanted] == ["page"]
@@ -263,7 +267,9 @@ OTHER: dict[str, tuple[dict[str, Any], bool]] = {
 
 
 @pytest.mark.parametrize(("change", "other"), OTHER.values(), ids=OTHER)
-def test_what_makes_another_image(python: Path, change: dict[str, Any], other: bool) -> None:
+def test_the_source_hash_changes_with_the_base_and_declared_arguments(
+    python: Path, change: dict[str, Any], other: bool
+) -> None:
     before = identity(python)
     after = identity(python, **change)
     assert before
@@ -271,18 +277,18 @@ def test_what_makes_another_image(python: Path, change: dict[str, Any], other: b
     assert (before != after) is other
 
 
-def test_a_tag_that_is_built_in_makes_another_image(python: Path) -> None:
+def test_the_tag_changes_the_source_hash_if_the_dockerfile_uses_version(python: Path) -> None:
     with (python / "Dockerfile").open("a") as file:
         file.write("ARG VERSION\nENV VERSION=$VERSION\n")
     assert identity(python, tag="2.0") != identity(python, tag="3.0")
 
 
-def test_what_stands_on_an_unknown_base_is_never_taken_for_the_same(python: Path) -> None:
+def test_an_image_with_an_unknown_base_has_no_source_hash(python: Path) -> None:
     assert identity(python, digest=None) is None
 
 
 @pytest.mark.parametrize(("digest", "pull"), [(DIGEST, True), (None, False)], ids=["has", "lacks"])
-def test_the_registrys_base_is_pulled_where_it_has_one(
+def test_the_base_image_is_pulled_only_if_the_registry_has_it(
     python: Path, digest: str | None, pull: bool
 ) -> None:
     plans = planned_builds(missing(python), {})
@@ -292,7 +298,7 @@ def test_the_registrys_base_is_pulled_where_it_has_one(
     assert found[0]["bake"]["target"]["pull"] is pull
 
 
-def test_a_build_as_bake_reads_it(python: Path) -> None:
+def test_the_bake_target_has_escaped_arguments_labels_and_the_source_tag(python: Path) -> None:
     wanted = [{**missing(python)[0], "target": "small"}]
     (build,) = identified_builds(
         planned_builds(wanted, {"MOTTO": "${HOME} costs 5$", "DEBUG": True}), [based(DIGEST)], []
@@ -314,21 +320,21 @@ def test_a_build_as_bake_reads_it(python: Path) -> None:
     }
 
 
-def test_planned_builds_names_what_cannot_be_built(context: Path) -> None:
+def test_an_invalid_dockerfile_is_rejected_with_its_image_and_folder(context: Path) -> None:
     (context / "Dockerfile").write_text("ARG BASE\nFROM $BASE\n")
     with pytest.raises(ValueError, match=r"page \(.*app\): FROM \$BASE: names no image"):
         planned_builds(missing(context), {})
 
 
-def test_wanted_images_of_an_archive_live_in_our_registry() -> None:
+def test_images_loaded_from_an_archive_are_named_in_our_registry() -> None:
     wanted = wanted_images({}, {"redis": "docker.io/library/redis"}, {}, "reg:5443", "1", ".", True)
     assert [(one["image"]["name"], one["image"]["tag"]) for one in wanted] == [
         ("reg:5443/library/redis", "latest")
     ]
 
 
-def test_image_references() -> None:
-    """Seen: services with postgres:15 and postgres:16 both got 16."""
+def test_each_service_gets_the_reference_of_its_own_name_and_tag() -> None:
+    """Services with postgres:15 and postgres:16 each keep their own tag."""
     images = {"a": ("reg/a", "1"), "old": ("db", "15"), "new": ("db", "16"), "b": ("reg/b", "1")}
     wanted: list[dict[str, Any]] = [
         {"key": k, "image": {"name": name, "tag": tag}} for k, (name, tag) in images.items()
@@ -348,8 +354,8 @@ def test_image_references() -> None:
     assert image_references(wanted, [*answers, pushed])["b"] == f"reg/b:1@{DIGEST}"
 
 
-def test_a_digest_that_is_named_is_the_one_that_runs() -> None:
-    """Seen: what the tag means today was deployed instead."""
+def test_an_explicit_digest_overrides_the_current_digest_of_the_tag() -> None:
+    """A digest in the stack file is deployed, even if the tag now points to another image."""
     upstream = {"web": f"nginx@{DIGEST}"}
     (wanted,) = wanted_images({}, upstream, {}, "reg", "1", ".")
     assert wanted["image"] == {"name": "nginx", "tag": "latest", "digest": DIGEST}
@@ -371,7 +377,9 @@ KEPT = {
 
 
 @pytest.mark.parametrize(("tag", "upstream", "kept"), KEPT.values(), ids=KEPT)
-def test_kept_images(tag: str, upstream: dict[str, str], kept: set[str]) -> None:
+def test_running_images_are_kept_while_their_name_and_tag_are_unchanged(
+    tag: str, upstream: dict[str, str], kept: set[str]
+) -> None:
     assert set(kept_images(RUNNING, "1", tag, ["page"], upstream)) == kept
 
 
@@ -393,7 +401,9 @@ LOADED = {
 
 
 @pytest.mark.parametrize(("running", "kept"), LOADED.values(), ids=LOADED)
-def test_kept_images_that_are_loaded(running: str, kept: set[str]) -> None:
+def test_a_loaded_image_is_kept_only_with_our_registry_and_the_same_tag(
+    running: str, kept: set[str]
+) -> None:
     upstream = {"redis": "docker.io/library/redis:8.0"}
     assert set(kept_images({"redis": running}, "1", "1", [], upstream, load=True)) == kept
 
@@ -414,7 +424,7 @@ NAMED: dict[str, tuple[str, bool, list[str], set[str]]] = {
 
 
 @pytest.mark.parametrize(("tag", "asked", "only", "kept"), NAMED.values(), ids=NAMED)
-def test_kept_images_of_a_release_with_two_tags(
+def test_a_release_with_mixed_tags_keeps_images_unless_a_tag_is_passed(
     tag: str, asked: bool, only: list[str], kept: set[str]
 ) -> None:
     running = {"page": f"reg/page:2@{DIGEST}", "art": f"reg/art:1@{DIGEST}"}
@@ -427,8 +437,8 @@ def test_a_new_tag_of_the_stacks_files_is_released_with_the_newer_images() -> No
     assert not kept_images(running, "1", "2", ["page"], {}, pull=True)
 
 
-def test_an_image_that_was_left_out_is_not_moved_without_a_word() -> None:
-    """Seen: `-e tag=2 -e services=page`, then no tag: art was built as 2, from today's sources."""
+def test_an_image_left_at_an_older_tag_is_kept_when_no_tag_is_passed() -> None:
+    """After `-e tag=2 -e services=page`, a run without a tag does not build art as 2."""
     running = {"page": f"reg/page:2@{DIGEST}", "art": f"reg/art:1@{DIGEST}"}
     assert set(kept_images(running, "2", "2", ["page", "art"], {}, pull=True)) == {"art"}
 
@@ -513,5 +523,7 @@ REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("answers", "may", "expected"), REFUSALS.values(), ids=REFUSALS)
-def test_refusals(answers: list[dict[str, Any]], may: list[str], expected: list[str]) -> None:
+def test_failed_image_lookups_are_reported_with_a_remedy(
+    answers: list[dict[str, Any]], may: list[str], expected: list[str]
+) -> None:
     assert refusals(answers, may, "m1", ["reg:5/page", "reg:5/art"]) == expected

@@ -74,7 +74,7 @@ def play(tmp_path, monkeypatch):
         server.shutdown()
 
 
-def test_an_edit_takes_one_call_and_no_secret_is_printed_or_kept(tmp_path, play):
+def test_a_rebuild_needs_one_module_call_and_leaks_no_secret(tmp_path, play):
     (include,) = play["tasks"]
     edit = {"ansible.builtin.command": {"argv": ["truncate", "-s6", f"{tmp_path}/app/page"]}}
     show = {

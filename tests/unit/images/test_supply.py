@@ -88,7 +88,7 @@ def large(project):
     return project
 
 
-def test_an_edit_of_three_services_is_one_call_one_build_and_below_a_percent(large):
+def test_an_edit_for_three_services_builds_once_and_uploads_under_one_percent(large):
     large.write({"page": "two"})
     assert large.deploy(build=services("web", "worker", "zeal")) == []
     (sent,), (baked,) = large.sent, large.baked
@@ -159,7 +159,7 @@ def test_a_long_build_is_tagged_by_a_further_call(project, monkeypatch):
 
 
 @pytest.mark.parametrize("is_closed", [True, False])
-def test_a_module_notices_that_nobody_reads_its_output(is_closed):
+def test_a_module_detects_that_the_controller_has_disconnected(is_closed):
     code = f"import os; from {supply.__name__} import *; os._exit(10 + is_controller_gone())"
     reader, writer = os.pipe()
     if is_closed:
@@ -302,7 +302,7 @@ def test_a_fresh_controller_sends_only_the_changes_too(large):
     assert sum(large.sent) < 2 * 2**20 / 100
 
 
-def test_an_edit_that_keeps_size_and_time_gets_another_time(project):
+def test_an_edit_with_the_same_size_and_mtime_gets_a_new_mtime(project):
     """BuildKit would otherwise build from the old content."""
     times = []
     for text in ("one", "two"):
@@ -346,14 +346,14 @@ def test_only_the_builders_user_can_reach_a_copy(project):
 @pytest.mark.parametrize(
     ("limit", "kept"), [("", "abc"), ("60KB", "ac"), ("30KB", "a"), ("1KB", ""), ("0", "")]
 )
-def test_the_longest_unused_copies_go_beyond_the_limit(project, limit, kept):
+def test_least_recently_used_copies_are_evicted_above_the_size_limit(project, limit, kept):
     for number, stack in enumerate("abca"):
         project.write({"page": str(number)})
         assert project.deploy(stack=stack, context_limit=limit) == []
     assert "".join(path.parent.name for path in project.copies) == kept
 
 
-def test_without_a_stack_nothing_is_kept(project):
+def test_no_build_context_is_kept_without_a_stack(project):
     assert project.deploy(stack="") == []
     assert os.listdir(project.folder) == []
 

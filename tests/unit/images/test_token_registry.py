@@ -124,7 +124,7 @@ def test_a_node_pulls_with_the_login_of_the_inventory(
         place.client.swarm.leave(force=True)
 
 
-def test_a_dry_run_asks_with_the_logins_of_the_inventory(
+def test_an_image_lookup_can_use_logins_that_are_not_stored(
     place: real_registry.Place, other: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     digest = real_registry.push(place, "shop/dry", "1.0", "ci")
@@ -149,7 +149,7 @@ def test_a_dry_run_asks_with_the_logins_of_the_inventory(
     assert f"unauthorized, {digest}" in done.output
 
 
-def test_a_refused_login_is_named(
+def test_a_rejected_login_is_reported_without_its_password(
     place: real_registry.Place, other: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     wrong = {"address": other, "username": "deploy", "password": "not-the-right-one"}
@@ -160,7 +160,9 @@ def test_a_refused_login_is_named(
     assert wrong["password"] not in done.output
 
 
-def test_what_a_registry_says_to_a_login(place: real_registry.Place) -> None:
+def test_a_login_check_distinguishes_unauthorized_from_unreachable(
+    place: real_registry.Place,
+) -> None:
     """As doctor.yml asks: nothing is stored."""
     engine = Engine(place.engine)
     silent = {"address": "127.0.0.1:9", **READS}
@@ -175,7 +177,7 @@ def test_what_a_registry_says_to_a_login(place: real_registry.Place) -> None:
     assert answers == [None, "unauthorized", "unreachable"]
 
 
-def test_the_tags_of_an_image_are_told_for_a_token(
+def test_tags_are_listed_with_token_authentication(
     place: real_registry.Place, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for tag in ("1.9", "1.10"):
@@ -189,7 +191,7 @@ def test_the_tags_of_an_image_are_told_for_a_token(
     assert image_lookup.list_tags(f"{place.registry}/shop/api", None) is None
 
 
-def test_images_that_no_release_names_leave_the_node(place: real_registry.Place) -> None:
+def test_images_that_no_release_uses_are_removed_from_the_node(place: real_registry.Place) -> None:
     """Each release has another image; two of them are remembered, as a rollback needs them."""
     engine, client = Engine(place.engine), place.client
     client.swarm.init("127.0.0.1", "127.0.0.1:0")
@@ -286,7 +288,9 @@ class Hub(BaseHTTPRequestHandler):
         """Quiet."""
 
 
-def test_what_an_engine_makes_of_the_hubs_refusals(place: real_registry.Place) -> None:
+def test_docker_hub_errors_are_classified_as_rate_limited_or_unauthorized(
+    place: real_registry.Place,
+) -> None:
     with ThreadingHTTPServer(("127.0.0.1", 0), Hub) as server:
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         busy, misspelt = (

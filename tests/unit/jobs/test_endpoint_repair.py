@@ -177,7 +177,7 @@ def test_a_task_is_stopped_with_its_grace_period(swarm, container, seconds):
     assert engine.raw.call_args.kwargs["query"] == {"t": seconds}
 
 
-def test_an_endpoint_that_returns_by_itself_costs_no_task(swarm):
+def test_no_task_is_stopped_if_its_endpoint_returns_by_itself(swarm):
     swarm.meanwhile = swarm.lost.clear
     assert (swarm.check(), swarm.stopped) == ([], [])
 
@@ -307,7 +307,9 @@ DATABASES = {
 @pytest.mark.parametrize(
     ("service", "members", "voters", "may_stop"), DATABASES.values(), ids=DATABASES
 )
-def test_postgresql_keeps_what_a_commit_needs(service, members, voters, may_stop):
+def test_a_postgresql_task_is_not_stopped_if_commits_depend_on_it(
+    service, members, voters, may_stop
+):
     status = {
         "strict": len(voters) > 1,
         "voters": {NODES[index]: mark == "+" for index, mark in enumerate(voters)},

@@ -177,7 +177,7 @@ def test_a_failure_is_reported_until_a_run_succeeds(swarm):
     [("2h", 179, ["running"]), ("2h", 181, ["missed"]), ("10m", 45, ["missed", "running"])],
     ids=["late", "too late", "several due"],
 )
-def test_after_an_outage(when, minute, results):
+def test_after_an_outage_a_due_run_starts_late_or_counts_as_missed(when, minute, results):
     swarm = Swarm(Schedule(f"@every {when}"))
     swarm.tick(1)
     swarm.now = START + 60 * minute
@@ -210,7 +210,7 @@ def test_a_bad_release_never_runs(swarm, bad, started):
     assert swarm.started == started
 
 
-def test_a_stop_cancels_the_run_and_a_start_catches_up_on_none(swarm):
+def test_a_stop_cancels_the_run_and_a_start_skips_missed_runs(swarm):
     swarm.tick(10)
     swarm.update(stopped.stopped(swarm.service["Spec"]))
     job_runs.cancel(swarm, swarm.get("/services"), ["shop_mail"])
@@ -321,7 +321,9 @@ def test_a_released_entry_point_starts_its_program(tmp_path, entry_point, progra
         pytest.param({}, {"MemorySwappiness": 0}, False, id="edited"),
     ],
 )
-def test_another_engine_after_an_election_is_no_edit(swarm, released, reported, is_same):
+def test_a_spec_reformatted_by_another_engine_version_is_not_drift(
+    swarm, released, reported, is_same
+):
     swarm.release("mail:2", Resources=released)
     record = current_record(read_records(swarm.get("/configs")))
     swarm.service["Spec"]["TaskTemplate"]["Resources"] = reported

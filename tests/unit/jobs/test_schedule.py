@@ -44,7 +44,7 @@ TIMES = {
 
 
 @pytest.mark.parametrize(("when", "zone", "times"), TIMES.values(), ids=TIMES)
-def test_next_run(when, zone, times):
+def test_next_run_follows_the_schedule_across_daylight_saving_changes(when, zone, times):
     moments = [datetime.fromisoformat(f"2027-{text}Z").timestamp() for text in times.split()]
     assert [next_run(Schedule(when, zone), after) for after in moments[:-1]] == moments[1:]
 
@@ -94,7 +94,7 @@ def released(deploy, entries, preview=False, running=(), before=()):
     ],
     ids=["definition", "preview", "wanted in previews", "labels", "swarm-cronjob runs"],
 )
-def test_a_release_labels_the_service(arguments, expected):
+def test_a_scheduled_service_gets_a_schedule_label_and_zero_replicas(arguments, expected):
     assert released(*arguments) == expected
 
 
@@ -108,7 +108,7 @@ def test_a_release_labels_the_service(arguments, expected):
     ],
     ids=["global", "before", "two schedulers", "wrong label"],
 )
-def test_a_release_is_rejected(arguments):
+def test_a_conflicting_or_invalid_schedule_rejects_the_release(arguments):
     with pytest.raises(ComposeError, match="mail"):
         released(*arguments)
 
@@ -123,7 +123,7 @@ def test_a_rollback_keeps_the_recorded_schedule_and_starts_no_task():
     assert found.compose["services"]["mail"]["deploy"] == {**deploy, "replicas": 0}
 
 
-def test_only_a_schedule_changes_the_hash_of_a_stack_file():
+def test_an_empty_schedule_does_not_change_the_hash_of_a_stack_file():
     assert history.given_sha256("x", schedule={}) == history.sha256(["x", []])
     assert history.given_sha256("x", schedule=DAILY) != history.given_sha256("x")
 
@@ -186,5 +186,5 @@ def test_a_wrong_name_is_rejected_before_any_host_is_contacted(tmp_path, schedul
     ],
     ids=str,
 )
-def test_the_extra_variables_of_jobs_yml(typed, errors):
+def test_jobs_yml_rejects_an_invalid_combination_of_extra_variables(typed, errors):
     assert len(refusals.RULES["jobs"](refusals.Asked(typed, refusals.Stack("shop")))) == errors

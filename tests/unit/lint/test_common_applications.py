@@ -38,7 +38,7 @@ def test_every_example_is_tested():
 
 
 @pytest.mark.parametrize(("title", "order"), SECTIONS.items())
-def test_an_example(title, order):
+def test_each_example_passes_the_lint_and_starts_in_the_documented_order(title, order):
     files = {one: BLOCKS[one]["docker-compose.yml"] for one in (BASE, title)}
     stack = conversion.read(files, {"DB_PASSWORD": "new", "OLD_DB_PASSWORD": "old"}, str)
     assert stack.findings + stack.remarks == []

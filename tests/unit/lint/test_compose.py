@@ -271,7 +271,9 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
 
 
 @pytest.mark.parametrize(("body", "known", "expected"), CASES.values(), ids=CASES)
-def test_lint(body: dict[str, Any], known: Swarm, expected: list[str]) -> None:
+def test_the_lint_reports_each_pitfall_and_passes_good_services(
+    body: dict[str, Any], known: Swarm, expected: list[str]
+) -> None:
     document = compose.parse({**FILE, "services": {"web": body}})
     found = [f"{finding.level} {finding}" for finding in lint(document, "shop", known)]
     assert len(found) == len(expected), found

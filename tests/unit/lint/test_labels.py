@@ -70,7 +70,7 @@ def joined(given):
 
 
 @pytest.mark.parametrize(("given", "words"), CASES.values(), ids=CASES)
-def test_labels_in_the_networks(given, words):
+def test_unusable_traefik_and_prometheus_labels_are_reported(given, words):
     findings = found(joined(given), bundled=())
     assert [(one.rule, one.where) for one in findings] == [("label-unused", "service web")] * len(
         words
@@ -88,12 +88,12 @@ def test_labels_in_the_networks(given, words):
         ({"prometheus.port": "9100"}, ["edge"], 0),
     ],
 )
-def test_labels_outside_the_networks(given, bundled, count):
+def test_labels_outside_the_network_of_a_bundled_stack_are_reported(given, bundled, count):
     assert len(found({"deploy": {"labels": given}}, bundled)) == count
 
 
 @pytest.mark.parametrize("given", [SNI, {"prometheus.port": "9100"}], ids=BOTH)
-def test_labels_of_containers(given):
+def test_container_labels_get_the_advice_to_move_under_deploy(given):
     (finding,) = found({"networks": ["edge", "seen"], "labels": given})
     assert "deploy" in finding.remedy
 
@@ -113,7 +113,7 @@ def test_the_labels_of_routes_have_no_finding():
     assert found(joined(made["web"]), middlewares=()) == []
 
 
-def test_the_tables_are_those_of_the_edge():
+def test_the_lint_tables_match_the_stack_file_of_the_edge():
     text = EDGE_FILE.read_text("utf-8")
     assert set(re.findall(r"--entrypoints\.(\w+)\.address", text)) == {
         *labels.ENTRY_POINTS,

@@ -41,7 +41,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("services", "callers"), CASES.values(), ids=CASES)
-def test_a_short_name_that_leads_to_another_stack(services, callers):
+def test_a_short_name_that_resolves_to_another_stack_gets_a_warning(services, callers):
     members = neighbours.running_members([*services, OTHER], NETWORKS)
     found = neighbours.check_names(members)
     assert [(one.where, one.level, one.rule) for one in found] == [
@@ -51,7 +51,7 @@ def test_a_short_name_that_leads_to_another_stack(services, callers):
     assert neighbours.check_names(members, "blog") == []
 
 
-def test_a_stack_file_counts_as_its_services_would():
+def test_a_stack_file_gives_the_same_members_as_its_running_services():
     both = {"networks": {"default": None, "watch": None}}
     networks = {"watch": {"name": "monitoring", "external": True}}
     document = {"services": {"web": both, "api": both}, "networks": networks}

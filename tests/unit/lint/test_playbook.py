@@ -53,7 +53,7 @@ def stage_with_shop(folder: Path, answers: Answers) -> tuple[Stage, list[str]]:
     return stage, ["-e", f"stacks_dir={shop.parent}", "-e", "stack=shop"]
 
 
-def test_a_laptop_lints_without_hosts_and_without_passwords(tmp_path: Path) -> None:
+def test_the_lint_works_without_reachable_hosts_or_credentials(tmp_path: Path) -> None:
     stage, words = stage_with_shop(tmp_path, {})
     done = stage.play("lint.yml", *words, "-e", "render=new/shop.yml", hosts=AWAY)
     assert done.code == 0, done.output
@@ -74,7 +74,9 @@ def test_a_laptop_lints_without_hosts_and_without_passwords(tmp_path: Path) -> N
 
 @pytest.mark.parametrize("forced", [False, True], ids=["refused", "forced"])
 @pytest.mark.extended
-def test_what_the_inventory_cannot_take_is_an_error(tmp_path: Path, forced: bool) -> None:
+def test_a_constraint_that_no_inventory_node_meets_is_an_error(
+    tmp_path: Path, forced: bool
+) -> None:
     stage, words = stage_with_shop(tmp_path, {})
     words += ["-e", f"report={tmp_path}/new/found.json", "-e", f"force={forced}"]
     settings = {"place": "node.labels.disk == ssd"}
@@ -156,7 +158,9 @@ CASES: dict[str, tuple[bool, list[str], bool, bool, str]] = {
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 @pytest.mark.extended
-def test_whom_a_lint_asks(tmp_path: Path, case: tuple[bool, list[str], bool, bool, str]) -> None:
+def test_the_lint_contacts_hosts_only_with_the_cluster_key_or_on_request(
+    tmp_path: Path, case: tuple[bool, list[str], bool, bool, str]
+) -> None:
     has_key, typed, exists, asks, said = case
     stage, words = stage_with_shop(tmp_path, found(exists))
     if has_key:
@@ -181,7 +185,7 @@ module.exit_json(errors=[], notices=[], summary="no errors, 1 warning", findings
 
 
 @pytest.mark.extended
-def test_a_cluster_s_findings_are_written_too(tmp_path: Path) -> None:
+def test_findings_from_a_cluster_are_written_to_the_report(tmp_path: Path) -> None:
     stage = Stage(tmp_path, {}, {"stack_lint": FOUND})
     words: dict[str, Any] = {"stack": "shop", "compose": {"services": {"web": {}}}}
     words["report"] = str(tmp_path / "lint.json")

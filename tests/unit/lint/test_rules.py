@@ -539,7 +539,9 @@ def broken(document: dict[str, Any], swarm: Swarm) -> list[Finding]:
 
 
 @pytest.mark.parametrize(("document", "swarm", "rules"), CASES.values(), ids=CASES)
-def test_what_breaks_which_rule(document: dict[str, Any], swarm: Swarm, rules: list[str]) -> None:
+def test_each_stack_file_breaks_exactly_the_expected_rules(
+    document: dict[str, Any], swarm: Swarm, rules: list[str]
+) -> None:
     found = broken(document, swarm)
     assert sorted({finding.rule for finding in found} - DEFAULTS) == rules, found
     assert all(isinstance(finding.level, Level) for finding in found)
@@ -551,11 +553,11 @@ def test_what_breaks_which_rule(document: dict[str, Any], swarm: Swarm, rules: l
     [{"mode": "replicated-job"}, {"mode": "global-job"}, {"replicas": 0}],
     ids=["a job", "a job on every node", "a service that does not run"],
 )
-def test_what_ends_or_does_not_run_needs_no_health(deploy: dict[str, Any]) -> None:
+def test_jobs_and_services_without_replicas_need_no_health_check(deploy: dict[str, Any]) -> None:
     assert broken(web(deploy={**deploy, "restart_policy": {"condition": "none"}}), KNOWN) == []
 
 
-def test_the_end_of_work_that_ends_puts_no_release_back() -> None:
+def test_a_one_shot_service_is_advised_failure_action_continue() -> None:
     """Swarm takes it for a failure of the update."""
     for condition, action in (("none", "continue"), ("any", "rollback")):
         found = broken(web(deploy={"restart_policy": {"condition": condition}}), KNOWN)
@@ -564,7 +566,9 @@ def test_the_end_of_work_that_ends_puts_no_release_back() -> None:
 
 
 @pytest.mark.parametrize(("updating", "level"), [({"web"}, "error"), (set(), "warning")])
-def test_a_held_port_stops_only_an_update(updating: set[str], level: str) -> None:
+def test_start_first_with_a_host_port_is_an_error_only_for_an_update(
+    updating: set[str], level: str
+) -> None:
     deploy = {"mode": "global", "update_config": {"order": "start-first"}}
     document = web(ports=[{"target": 80, "published": 80, "mode": "host"}], deploy=deploy)
     found = broken(document, known(updating=frozenset(updating)))
@@ -607,7 +611,7 @@ def test_every_rule_has_a_case() -> None:
     assert tried | DEFAULTS | elsewhere == set(RULES)
 
 
-def test_the_page_lists_the_rules() -> None:
+def test_the_table_in_the_docs_matches_the_rules() -> None:
     """After a change of the rules: the table that this wants is the one for the page."""
     page = (PROJECT / "docs/lint.md").read_text(encoding="utf-8")
     rows = [f"| `{name}` | {rule.level} | {rule.help} |" for name, rule in RULES.items()]
@@ -621,7 +625,7 @@ MANY = {
 }  # fmt: skip
 
 
-def test_services_with_the_same_trouble_share_a_line() -> None:
+def test_services_with_the_same_finding_share_a_line() -> None:
     result = outcome(broken(MANY, KNOWN))
     assert result["errors"] == result["notices"] == []
     assert result["warnings"] == [
@@ -640,7 +644,7 @@ def test_services_with_the_same_trouble_share_a_line() -> None:
 
 
 def test_each_missing_object_has_its_own_command() -> None:
-    """Seen: of a secret and a config only the secret's was said."""
+    """A missing secret and a missing config each get their own `docker ... create` command."""
     body = web(secrets=["pin"], configs=["rules"])
     external = {"external": True}
     given = {**body, "secrets": {"pin": external}, "configs": {"rules": external}}
@@ -649,7 +653,7 @@ def test_each_missing_object_has_its_own_command() -> None:
     assert "docker config create rules FILE" in said
 
 
-def test_findings_for_programs() -> None:
+def test_findings_are_returned_as_structured_data() -> None:
     first, *_others = outcome(broken(web("a:"), KNOWN))["findings"]
     assert first == {
         "rule": "image-name",
@@ -664,21 +668,21 @@ def test_findings_for_programs() -> None:
     assert missing["remedy"].endswith("--attachable --opt encrypted=true edge")
 
 
-def test_a_stack_may_break_rules_for_a_reason() -> None:
+def test_ignored_rules_are_dropped_and_unused_ignores_are_reported() -> None:
     found = broken(web(), KNOWN)
     left = judge(found, {"ignore": {"health-missing": "old", "port-taken": "once"}})
     assert [finding.rule for finding in left] == ["update-pause", "ignore-unused"]
     assert str(left[1]).startswith("lint.ignore.port-taken: nothing in the stack breaks this rule.")
 
 
-def test_remarks_of_the_reader_are_judged_like_the_rest() -> None:
+def test_strict_and_ignore_apply_to_findings_of_the_file_reader() -> None:
     remark = {"level": "warning", "where": "w", "problem": "p", "remedy": "", "rule": "ignored-key"}
     assert [one.level for one in judge([], {"strict": True}, [remark])] == ["error"]
     assert judge([], {"ignore": {"ignored-key": "known"}}, [remark]) == []
 
 
 @pytest.mark.parametrize("rule", ["route-neighbour", "place-away", "ignore-unused"])
-def test_entries_that_the_lint_cannot_call_unused(rule: str) -> None:
+def test_ignores_of_rules_checked_elsewhere_are_not_reported_as_unused(rule: str) -> None:
     assert judge([], {"ignore": {rule: "meant"}}) == []
 
 
@@ -694,12 +698,14 @@ def test_entries_that_the_lint_cannot_call_unused(rule: str) -> None:
     ],
     ids=["plain", "ignored", "forced", "no rule", "SSH is not forced", "but ignored by name"],
 )
-def test_what_is_excused(rule: str, ignore: list[str], force: bool, levels: list[str]) -> None:
+def test_ignore_drops_an_error_and_force_downgrades_only_some(
+    rule: str, ignore: list[str], force: bool, levels: list[str]
+) -> None:
     found = excused([Finding(Level.ERROR, "where", "what", "", rule)], ignore, force)
     assert [one.level for one in found] == levels
 
 
-def test_strict_takes_warnings_for_errors_and_leaves_notices() -> None:
+def test_strict_turns_warnings_into_errors_and_leaves_notices() -> None:
     found = broken(web(deploy={"restart_policy": {"condition": "none"}}), KNOWN)
     levels = {finding.rule: finding.level for finding in judge(found, {"strict": True})}
     assert levels == {"health-missing": "error", "update-pause": "error", "restart-none": "notice"}
@@ -716,7 +722,7 @@ def test_errors_raises_only_the_warnings_of_the_listed_rules() -> None:
     }
 
 
-def test_an_inventory_is_enough() -> None:
+def test_placement_is_linted_from_the_inventory_alone() -> None:
     """What only hosts could tell is not judged: their hardware, and names that they give
     themselves."""
     hosts = [InventoryHost("m1", "managers"), InventoryHost("w1", "workers", labels={"ssd": "1"})]
@@ -740,9 +746,9 @@ def test_an_inventory_is_enough() -> None:
     assert rules("node.role == worker", replicas=2) == {"database-shared"}
 
 
-def test_a_node_that_is_down_refuses_no_release() -> None:
-    """Seen: with the engine of one node hung no service could be updated, because of a database
-    that runs there alone; and the node was called paused or drained."""
+def test_a_down_node_gives_a_warning_and_a_drained_node_an_error() -> None:
+    """A node that is down does not block a release, even if a database can run only there. The
+    finding distinguishes it from a paused or drained node."""
     where: dict[str, Any] = {"placement": {"constraints": ["node.hostname == w1"]}}
     gone = [replace(node, available=node.name != "w1", down=node.name == "w1") for node in NODES]
     (finding,) = (one for one in broken(database(**where), known(free=gone)) if "place" in one.rule)
@@ -785,8 +791,8 @@ class Manager(Engine):
         return self.answers[path]
 
 
-def test_a_renamed_database_keeps_its_volume() -> None:
-    """Seen: the advice was a volume of its own, and the new server would have started empty."""
+def test_a_renamed_database_gets_the_advice_to_keep_its_volume() -> None:
+    """With a volume of its own, the renamed database server would start empty."""
     compose_file = compose.parse({**database(**on("w1")), "volumes": {"data": None}})
     there = {("shop_data", "postgres"): ("shop_old", frozenset({"w1"}))}
     swarm = known(taken_data=there, leaving=frozenset({"shop_old"}))
@@ -796,7 +802,7 @@ def test_a_renamed_database_keeps_its_volume() -> None:
     assert "'docker service scale shop_old=0'" in found.remedy
 
 
-def test_what_a_manager_knows() -> None:
+def test_the_lint_gathers_ports_objects_and_images_from_a_manager() -> None:
     given = {"name": "web", "tag": "1", "error": None, "platforms": ["linux/amd64"]}
     params = {
         "stack": "shop",
@@ -820,8 +826,8 @@ def test_what_a_manager_knows() -> None:
     assert found.free[0].memory_total == GIB
 
 
-def test_routes_count_where_a_traefik_reads_them() -> None:
-    """Seen: the tutorial's stack was refused for labels that it shares with MonsterStack."""
+def test_routes_count_as_taken_when_a_traefik_reads_them() -> None:
+    """Route labels that two stacks share conflict only if a Traefik reads them."""
     document = compose.parse({"services": {"proxy": {"image": "reg:5000/traefik:v3.7@sha256:a"}}})
     params = {
         "stack": "edge",
@@ -835,7 +841,7 @@ def test_routes_count_where_a_traefik_reads_them() -> None:
     assert found.taken_routes == {"router a": "y_b", "rule Host(`a`)": "y_b"}
 
 
-def test_what_an_image_is_made_for() -> None:
+def test_image_platforms_are_sorted_and_exclude_unknown_ones() -> None:
     platforms = [
         {"os": "linux", "architecture": "arm64", "variant": "v8"},
         {"os": "linux", "architecture": "amd64"},
@@ -845,7 +851,7 @@ def test_what_an_image_is_made_for() -> None:
     assert image_lookup.platforms_of({}) == []
 
 
-def test_what_the_client_warns_of() -> None:
+def test_warnings_are_extracted_from_the_docker_client_log() -> None:
     log = (
         'time="2026-01-01T00:00:00Z" level=warning msg="ignoring IP-address (127.0.0.1:1:1/tcp)"\n'
     )

@@ -167,20 +167,20 @@ def rules(text, nodes=(NODE,), networks=None, **more):
 @pytest.mark.parametrize(
     ("rule", "text"), [(rule, text) for rule, texts in SERVICES.items() for text in texts]
 )
-def test_one_service_on_one_node(rule, text):
+def test_the_lint_predicts_how_swarm_treats_a_service_on_one_node(rule, text):
     assert rules(text) == ([rule] if rule else [])
 
 
 @pytest.mark.parametrize("text", [*SERVICES["place-missing"], limits("cpus: '64'")])
-def test_what_no_node_was_asked_for_is_not_judged(text):
+def test_unknown_node_plugins_and_cpus_cause_no_finding(text):
     assert rules(text, [replace(NODE, offers=None, cpus_total=0)], None) == []
 
 
-def test_a_hook_may_install_a_plugin():
+def test_a_missing_plugin_is_accepted_if_a_hook_may_install_it():
     assert rules("logging: {driver: loki}", hooked=True) == []
 
 
-def test_plugins_and_resources_that_one_node_has():
+def test_plugins_and_resources_on_one_node_are_enough():
     description = {
         "Engine": {"Plugins": [{"Type": "Log", "Name": "loki:latest"}]},
         "Resources": {"GenericResources": [{"NamedResourceSpec": {"Kind": "gpu", "Value": "0"}}]},
@@ -190,7 +190,7 @@ def test_plugins_and_resources_that_one_node_has():
     assert rules(f"logging: {{driver: loki}}, {reserves(GPU)}", nodes) == []
 
 
-def test_a_cpu_limit_that_only_some_nodes_reject():
+def test_a_cpu_limit_that_only_some_nodes_reject_is_reported():
     assert rules(limits("cpus: '4'"), [NODE, replace(NODE, cpus_total=8)]) == ["place-cpus"]
 
 
@@ -199,7 +199,7 @@ def test_a_network_does_not_overlap_itself():
     assert rules(network(subnet("10.70.0.0/24")), networks={"shop_n": own}) == []
 
 
-def test_nodes_take_addresses_too():
+def test_nodes_count_towards_the_addresses_of_a_network():
     text = f"deploy: {{replicas: 3}}, {network(subnet('10.61.0.0/29'))}"
     assert rules(text, [NODE, replace(NODE, name="n2")]) == ["network-tight"]
 

@@ -58,7 +58,7 @@ def found(mounts, deploy):
 
 
 @pytest.mark.parametrize(("mounts", "deploy", "keys"), CASES.values(), ids=CASES)
-def test_two_writers(mounts, deploy, keys):
+def test_two_tasks_writing_to_one_local_volume_get_a_warning(mounts, deploy, keys):
     findings = found(mounts, deploy)
     assert [(one.level, one.where) for one in findings] == [("warning", "service app")] * len(keys)
     for finding, key in zip(findings, keys, strict=True):
@@ -66,5 +66,5 @@ def test_two_writers(mounts, deploy, keys):
         assert LABEL in finding.remedy
 
 
-def test_a_strict_stack_that_released_before_still_does():
+def test_volume_writers_stays_a_warning_under_strict():
     assert [one.level for one in lint.judge(found(DATA, UPDATE), {"strict": True})] == ["warning"]

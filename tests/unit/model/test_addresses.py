@@ -37,7 +37,7 @@ TWO = (interface("eth0", "192.0.2.11/24", "2001:db8::11/64"), interface("eth1", 
 ONE = (interface("eth0", "192.0.2.11/24"),)
 
 
-def test_dockers_own_and_temporary_addresses_are_no_nodes() -> None:
+def test_own_addresses_exclude_docker_bridges_and_temporary_addresses() -> None:
     temporary = interface("eth0", "2001:db8::dead/64")
     temporary["addr_info"][0]["temporary"] = True
     found = info(*TWO, *DOCKERS, temporary)
@@ -71,7 +71,9 @@ SWARM_ADDRESS: dict[str, tuple[dict[str, Any], Any, str | None]] = {
 @pytest.mark.parametrize(
     ("variables", "seen", "expected"), SWARM_ADDRESS.values(), ids=SWARM_ADDRESS
 )
-def test_swarm_address(variables: dict[str, Any], seen: Any, expected: str | None) -> None:
+def test_the_swarm_address_comes_from_the_inventory_or_the_host_facts(
+    variables: dict[str, Any], seen: Any, expected: str | None
+) -> None:
     assert addresses.swarm_address("m1", variables, seen) == expected
 
 
@@ -83,7 +85,9 @@ def test_swarm_address(variables: dict[str, Any], seen: Any, expected: str | Non
         ("[2001:db8::1]", "[2001:db8::1]:2377"),
     ],
 )
-def test_address_and_port(address: str, expected: str) -> None:
+def test_with_port_appends_the_port_and_brackets_ipv6_addresses(
+    address: str, expected: str
+) -> None:
     assert addresses.with_port(address, 2377) == expected
 
 
@@ -101,7 +105,9 @@ LOCAL = {
 
 
 @pytest.mark.parametrize(("seen", "given", "expected"), LOCAL.values(), ids=LOCAL)
-def test_local_address(seen: dict[str, Any], given: str, expected: str) -> None:
+def test_the_local_address_is_one_of_the_host_even_behind_nat(
+    seen: dict[str, Any], given: str, expected: str
+) -> None:
     assert addresses.local_address(seen, given) == expected
 
 

@@ -24,7 +24,9 @@ REFERENCES = {
 
 
 @pytest.mark.parametrize(("text", "reference"), REFERENCES.values(), ids=REFERENCES)
-def test_reference(text: str, reference: Reference) -> None:
+def test_an_image_reference_is_parsed_and_printed_unchanged(
+    text: str, reference: Reference
+) -> None:
     assert references.parse_reference(text) == reference
     assert str(reference) == text
 
@@ -39,7 +41,7 @@ REGISTRIES = {
 
 
 @pytest.mark.parametrize(("name", "registry"), REGISTRIES.values(), ids=REGISTRIES)
-def test_registry(name: str, registry: str) -> None:
+def test_the_registry_comes_from_the_image_name_or_is_docker_hub(name: str, registry: str) -> None:
     assert references.registry_of(name) == registry
 
 
@@ -48,7 +50,7 @@ TAGS |= {"128": ("a" * 128, True), "129": ("a" * 129, False), "slash": ("a/b", F
 
 
 @pytest.mark.parametrize(("tag", "good"), TAGS.values(), ids=TAGS)
-def test_tag(tag: str, good: bool) -> None:
+def test_the_tag_pattern_matches_only_valid_docker_tags(tag: str, good: bool) -> None:
     assert bool(references.TAG_PATTERN.fullmatch(tag)) == good
 
 
@@ -65,7 +67,7 @@ IMAGES = {
 
 
 @pytest.mark.parametrize(("text", "good"), IMAGES.values(), ids=IMAGES)
-def test_what_docker_takes_for_an_image(text: str, good: bool) -> None:
+def test_the_reference_pattern_matches_only_valid_image_references(text: str, good: bool) -> None:
     assert bool(references.REFERENCE.fullmatch(text)) == good
 
 
@@ -105,7 +107,7 @@ LOGINS: dict[str, tuple[str, dict[str, Any], Mapping[str, Any] | None, dict[str,
 
 
 @pytest.mark.parametrize(("registry", "config", "helped", "login"), LOGINS.values(), ids=LOGINS)
-def test_login(
+def test_a_login_is_read_from_a_credential_helper_or_the_docker_config(
     registry: str,
     config: dict[str, Any],
     helped: Mapping[str, Any] | None,
@@ -117,7 +119,7 @@ def test_login(
     assert found == login
 
 
-def test_login_header_is_what_the_engine_decodes() -> None:
+def test_the_login_header_is_urlsafe_base64_json() -> None:
     assert references.login_header(None) == {}
     header = references.login_header({"username": "ann", "password": "?>~"})["X-Registry-Auth"]
     assert json.loads(base64.urlsafe_b64decode(header)) == {"username": "ann", "password": "?>~"}
@@ -144,7 +146,9 @@ REFUSALS = {
 
 
 @pytest.mark.parametrize(("status", "message", "kind"), REFUSALS.values(), ids=REFUSALS)
-def test_classify(status: int, message: str, kind: str) -> None:
+def test_registry_errors_are_classified_by_status_and_message(
+    status: int, message: str, kind: str
+) -> None:
     assert references.classify(status, message) == kind
 
 
@@ -157,5 +161,7 @@ LISTED: dict[str, tuple[list[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("tags", "expected"), LISTED.values(), ids=LISTED)
-def test_release_tags(tags: list[str], expected: list[str]) -> None:
+def test_release_tags_are_sorted_naturally_without_source_tags(
+    tags: list[str], expected: list[str]
+) -> None:
     assert references.release_tags(tags) == expected

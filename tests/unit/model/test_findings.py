@@ -27,7 +27,7 @@ SUGGESTIONS = {
 
 
 @pytest.mark.parametrize(("name", "cutoff", "expected"), SUGGESTIONS.values(), ids=SUGGESTIONS)
-def test_did_you_mean(name, cutoff, expected):
+def test_did_you_mean_suggests_only_a_similar_name(name, cutoff, expected):
     assert text.did_you_mean(name, ["replicas", 8080], cutoff) == expected
 
 

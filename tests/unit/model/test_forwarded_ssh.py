@@ -48,6 +48,6 @@ def test_the_forwarded_port_is_free_on_the_node():
     assert hosts.inventory_host("m1", "managers", ROUTER).ssh_port == 2222
 
 
-def test_a_manager_sends_the_requests_unless_the_inventory_says_otherwise():
+def test_a_manager_probes_by_default_when_ssh_is_tunnelled():
     given = (TUNNEL, {**TUNNEL, "probe_from": "controller"}, ROUTER)
     assert list(map(hosts.probe_origin, given)) == ["manager", "controller", ""]

@@ -7,7 +7,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks 
 )
 
 
-def test_services_of_a_network() -> None:
+def test_the_services_of_a_network_are_parsed_with_vip_ports_and_tasks() -> None:
     network = {
         "Services": {
             "": {"VIP": "<nil>", "Tasks": [{"Name": "ingress-endpoint"}]},

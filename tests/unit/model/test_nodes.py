@@ -44,7 +44,7 @@ FIND: dict[str, tuple[list[dict[str, Any]], str | None, str | None, str | None]]
 
 
 @pytest.mark.parametrize(("nodes", "by_id", "found", "reason"), FIND.values(), ids=FIND)
-def test_find_node(
+def test_find_node_returns_the_matching_node_or_explains_the_problem(
     nodes: list[dict[str, Any]], by_id: str | None, found: str | None, reason: str | None
 ) -> None:
     one, problem = find_node(Desired("w1", by_id, {}, None), nodes)
@@ -80,13 +80,13 @@ WANTED: dict[str, tuple[dict[str, str], str | None, bool, dict[str, Any]]] = {
 @pytest.mark.parametrize(
     ("labels", "availability", "purge", "expected"), WANTED.values(), ids=WANTED
 )
-def test_wanted_spec(
+def test_wanted_spec_merges_or_purges_labels_and_sets_availability(
     labels: dict[str, str], availability: str | None, purge: bool, expected: dict[str, Any]
 ) -> None:
     assert wanted_spec(SPEC, Desired("w1", None, labels, availability), purge) == expected
 
 
-def test_a_spec_without_labels_gets_none() -> None:
+def test_a_spec_without_labels_gets_an_empty_label_map() -> None:
     spec = {"Role": "worker", "Availability": "active"}
     assert wanted_spec(spec, Desired("w1", None, {}, None)) == {**spec, "Labels": {}}
 
@@ -94,7 +94,7 @@ def test_a_spec_without_labels_gets_none() -> None:
 @pytest.mark.parametrize(
     ("value", "text"), [("a", "a"), (True, "true"), (1, "1")], ids=["text", "bool", "int"]
 )
-def test_label_text(value: object, text: str) -> None:
+def test_label_values_are_converted_to_strings(value: object, text: str) -> None:
     assert label_text(value) == text
 
 
@@ -120,7 +120,9 @@ def test_the_inventory_chooses_the_first_node_of_a_pin(
 
 
 @pytest.mark.parametrize(("labels", "may", "has"), PINS.values(), ids=PINS)
-def test_place_pins(labels: dict[str, dict[str, str]], may: str, has: str) -> None:
+def test_only_an_unassigned_pin_goes_to_the_first_eligible_node(
+    labels: dict[str, dict[str, str]], may: str, has: str
+) -> None:
     nodes = [{"ID": name, "Spec": {"Labels": labels.get(name, {})}} for name in "abc"]
     desired = [Desired(name, None, {}, None, ["redis"] if name in may else []) for name in "abc"]
     placed = place_pins(desired, nodes, nodes)
@@ -182,7 +184,9 @@ AS_WANTED: dict[str, tuple[list[dict[str, Any]], bool, bool]] = {
 
 
 @pytest.mark.parametrize(("given", "purge", "right"), AS_WANTED.values(), ids=AS_WANTED)
-def test_as_wanted(given: list[dict[str, Any]], purge: bool, right: bool) -> None:
+def test_as_wanted_is_true_only_if_no_node_needs_a_change(
+    given: list[dict[str, Any]], purge: bool, right: bool
+) -> None:
     assert as_wanted(given, LISTED, purge) is right
 
 
@@ -190,7 +194,7 @@ def test_a_node_that_is_not_ready_is_not_as_wanted() -> None:
     assert not as_wanted([W2], [{**LISTED[1], "status": "down"}])
 
 
-def test_a_maintenance_survives_purged_labels() -> None:
+def test_the_maintenance_label_survives_a_label_purge() -> None:
     spec = {"Labels": {"old": "1", MAINTENANCE: "active"}, "Availability": "drain"}
     wanted = wanted_spec(spec, Desired("w1", None, {"zone": "a"}, None), purge_labels=True)
     assert wanted["Labels"] == {"zone": "a", MAINTENANCE: "active"}
@@ -239,22 +243,25 @@ HEIRS: dict[str, tuple[list[Any], dict[str, list[str]], dict[str, str]]] = {
 }
 
 
-def test_a_node_that_nobody_has_heard_of_yet_is_waited_for() -> None:
+def test_a_duplicate_node_in_unknown_state_is_reported_as_undecided() -> None:
     ready, unknown = machine("a", "w1", "ready"), machine("old", "w1", "unknown")
     assert undecided([ready, unknown, machine("b", "w2", "unknown")]) == ["w1"]
     assert undecided([ready, machine("old", "w1", "down")]) == []
 
 
 @pytest.mark.parametrize(("nodes", "twins", "labels"), HEIRS.values(), ids=HEIRS)
-def test_heirs(nodes: list[Any], twins: dict[str, list[str]], labels: dict[str, str]) -> None:
+def test_a_rejoined_node_inherits_the_labels_of_its_stale_nodes(
+    nodes: list[Any], twins: dict[str, list[str]], labels: dict[str, str]
+) -> None:
     found = heirs(nodes)
     assert {heir.node["ID"]: [twin["ID"] for twin in heir.twins] for heir in found} == twins
     for heir in found:
         assert heir.spec == {"Role": "worker", "Labels": labels, "Availability": "active"}
 
 
-def test_an_heir_takes_no_work_where_its_twin_was_drained() -> None:
-    """Seen after the recovery of a quorum: managers that were to take no tasks got some."""
+def test_a_rejoined_node_inherits_a_drain_unless_it_was_for_maintenance() -> None:
+    """A manager that is drained on purpose must get no tasks when it rejoins after a quorum
+    recovery."""
     cases = {"drain": {}, "active": {MAINTENANCE: "active"}}
     for wanted, labels in cases.items():
         twin = machine("old", "w1", "down", zone="a", **labels)

@@ -32,7 +32,9 @@ PARSE = {
 
 
 @pytest.mark.parametrize(("text", "constraint"), PARSE.values(), ids=PARSE)
-def test_parse(text: str, constraint: Constraint) -> None:
+def test_a_constraint_is_parsed_into_key_operator_and_value(
+    text: str, constraint: Constraint
+) -> None:
     assert parse_constraint(text) == constraint
 
 
@@ -46,7 +48,7 @@ BAD = {
 
 
 @pytest.mark.parametrize(("text", "message"), BAD.values(), ids=BAD)
-def test_parse_refuses(text: str, message: str) -> None:
+def test_a_malformed_constraint_is_rejected(text: str, message: str) -> None:
     with pytest.raises(ConstraintError, match=message):
         parse_constraint(text)
 
@@ -89,7 +91,7 @@ SATISFIES = {
 
 
 @pytest.mark.parametrize(("text", "expected"), SATISFIES.values(), ids=SATISFIES)
-def test_satisfies(text: str, expected: bool) -> None:
+def test_a_constraint_is_matched_against_the_node_attributes(text: str, expected: bool) -> None:
     assert satisfies(W1, parse_constraint(text)) == expected
 
 
@@ -103,7 +105,7 @@ SIX = {
 
 
 @pytest.mark.parametrize(("text", "expected"), SIX.values(), ids=SIX)
-def test_addresses_of_ipv6(text: str, expected: bool) -> None:
+def test_ip_constraints_match_ipv6_addresses_and_networks(text: str, expected: bool) -> None:
     assert satisfies(V6, parse_constraint(text)) == expected
 
 
@@ -129,7 +131,9 @@ NO_ADDRESS = [
 
 @pytest.mark.parametrize("value", NO_ADDRESS)
 @pytest.mark.parametrize("operator", ["==", "!="])
-def test_what_is_no_address_fits_no_node(value: str, operator: str) -> None:
+def test_an_invalid_ip_constraint_is_rejected_and_matches_no_node(
+    value: str, operator: str
+) -> None:
     with pytest.raises(ConstraintError, match="neither an address nor a network"):
         parse_constraint(f"node.ip {operator} {value}")
     assert not satisfies(W1, Constraint("node.ip", operator == "!=", value))
@@ -140,7 +144,7 @@ def test_drained_nodes_are_not_eligible() -> None:
     assert [node.name for node in eligible(nodes, ())] == ["w1"]
 
 
-def test_node_from_api() -> None:
+def test_a_node_is_built_from_the_api_response() -> None:
     node = node_from_api(
         {
             "ID": "x",
@@ -208,7 +212,9 @@ FIT: dict[str, tuple[list[Demand], list[tuple[str, int, int, str]]]] = {
 
 
 @pytest.mark.parametrize(("demands", "expected"), FIT.values(), ids=FIT)
-def test_fit(demands: list[Demand], expected: list[tuple[str, int, int, str]]) -> None:
+def test_fit_reports_each_service_whose_tasks_cannot_all_be_placed(
+    demands: list[Demand], expected: list[tuple[str, int, int, str]]
+) -> None:
     found = fit(demands, NODES)
     assert [(s.service, s.wanted, s.placed) for s in found] == [row[:3] for row in expected]
     for shortage, row in zip(found, expected, strict=True):

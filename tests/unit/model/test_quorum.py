@@ -36,14 +36,16 @@ ROWS = {
 
 
 @pytest.mark.parametrize(("reached", "silent", "name", "away", "worker"), ROWS.values(), ids=ROWS)
-def test_who_may_go(reached: int, silent: int, name: str, away: bool, worker: bool) -> None:
+def test_a_node_may_go_offline_or_be_demoted_only_if_quorum_allows(
+    reached: int, silent: int, name: str, away: bool, worker: bool
+) -> None:
     nodes = swarm(reached, silent)
     one = next(node for node in nodes if node["hostname"] == name)
     assert (quorum.refuse_away(nodes, one) is None) == away
     assert (quorum.refuse_demotion(nodes, one) is None) == worker
 
 
-def test_a_refusal_says_who_is_missed() -> None:
+def test_a_quorum_error_names_the_unresponsive_manager() -> None:
     nodes = swarm(2, 1)
     said = quorum.refuse_away(nodes, nodes[0])
     assert said == (
@@ -52,7 +54,7 @@ def test_a_refusal_says_who_is_missed() -> None:
     )
 
 
-def test_new_managers_count_when_others_go() -> None:
+def test_new_managers_count_towards_the_quorum_of_a_demotion() -> None:
     nodes = swarm(1)
     count = quorum.with_more(quorum.managers(nodes), 2)
     assert str(count) == "3 of 3 managers respond, 2 are needed"

@@ -29,7 +29,7 @@ HOSTS = {
 
 
 @pytest.mark.parametrize(("address", "host"), HOSTS.values(), ids=HOSTS)
-def test_the_registry_of_an_address(address: str, host: str) -> None:
+def test_a_login_address_is_normalised_to_its_registry_host(address: str, host: str) -> None:
     assert registries.read_logins([login(address)]) == ([login(host)], [])
 
 
@@ -50,13 +50,13 @@ REFUSED: dict[str, tuple[Any, str]] = {
 
 
 @pytest.mark.parametrize(("given", "words"), REFUSED.values(), ids=REFUSED)
-def test_what_cannot_be_meant(given: Any, words: str) -> None:
+def test_an_invalid_login_is_rejected_without_showing_its_password(given: Any, words: str) -> None:
     _logins, (finding,) = registries.read_logins(given, own=OWN)
     assert words in str(finding)
     assert "hidden" not in str(finding)
 
 
-def test_the_same_logins_in_another_order_are_the_same() -> None:
+def test_the_order_of_logins_does_not_affect_the_result() -> None:
     one, two = login("a.example"), login("b.example")
     assert registries.read_logins([two, one]) == registries.read_logins([one, two])
 
@@ -93,7 +93,9 @@ PASSWORDS = {
 
 
 @pytest.mark.parametrize(("password", "user", "why"), PASSWORDS.values(), ids=PASSWORDS)
-def test_what_a_password_says_of_its_end(password: str, user: str, why: str) -> None:
+def test_a_short_lived_or_expired_registry_password_is_reported(
+    password: str, user: str, why: str
+) -> None:
     found = registries.ending(user, password, NOW)
     assert found.startswith(why)
     assert bool(found) == bool(why)
@@ -114,7 +116,7 @@ NAMES = {
 
 
 @pytest.mark.parametrize(("given", "expected"), NAMES.values(), ids=NAMES)
-def test_the_name_of_a_built_image(given, expected):
+def test_a_built_image_is_named_by_the_rules_of_its_registry(given, expected):
     assert (
         registries.image_in(f"{registries.address_of(*given)}/{given[2]}", "shop/web") == expected
     )
@@ -133,13 +135,13 @@ WRONG = {
 
 
 @pytest.mark.parametrize(("problem", "change"), WRONG.items(), ids=WRONG)
-def test_settings_of_a_hosted_registry_that_cannot_work(problem, change):
+def test_invalid_settings_of_a_hosted_registry_are_rejected(problem, change):
     assert registries.check_own_registry(HOSTED) == []
     (finding,) = registries.check_own_registry({**HOSTED, **change})
     assert problem in finding.problem
 
 
-def test_ecr_gets_advice_that_it_can_follow():
+def test_the_advice_for_an_expiring_ecr_token_is_to_use_another_registry():
     token = base64.b64encode(json.dumps({"expiration": NOW + 43200}).encode()).decode()
     ecr = login("1.dkr.ecr.eu-west-3.amazonaws.com", password=token)
     assert "another registry" in registries.check_lasting([ecr], NOW)[0].remedy

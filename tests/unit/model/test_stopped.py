@@ -34,7 +34,9 @@ SPECS = {
 
 
 @pytest.mark.parametrize(("before", "replicas"), SPECS.values(), ids=SPECS)
-def test_a_service_starts_as_it_was(before: dict[str, Any], replicas: int | None) -> None:
+def test_stopping_and_starting_a_service_restores_its_spec(
+    before: dict[str, Any], replicas: int | None
+) -> None:
     rests = stopped(before)
     assert (is_stopped(before), is_stopped(rests)) == (False, True)
     assert started(rests) == before

@@ -29,7 +29,7 @@ TEXTS: dict[str, tuple[Any, list[str]]] = {
 
 
 @pytest.mark.parametrize(("text", "lines"), TEXTS.values(), ids=TEXTS)
-def test_lines(text: Any, lines: list[str]) -> None:
+def test_as_lines_splits_text_and_escapes_control_characters(text: Any, lines: list[str]) -> None:
     assert as_lines(text) == lines
 
 
@@ -43,5 +43,7 @@ def test_lines(text: Any, lines: list[str]) -> None:
     ],
     ids=["nothing", "one", "two", "three"],
 )
-def test_headline(lines: list[str], said: str) -> None:
+def test_the_headline_is_the_first_line_and_a_count_of_the_rest(
+    lines: list[str], said: str
+) -> None:
     assert headline(lines) == said

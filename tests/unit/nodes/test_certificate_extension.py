@@ -54,7 +54,7 @@ def test_an_expired_ca_is_reported(tmp_path):
         extension.extend(tmp_path, unpack(PLAIN, tmp_path), YEAR_2051)
 
 
-def test_a_locked_log_needs_its_key(tmp_path):
+def test_an_encrypted_raft_log_needs_the_unlock_key(tmp_path):
     with pytest.raises(extension.ExtensionError, match="swarm_unlock_key"):
         extension.extend(tmp_path, unpack(LOCKED, tmp_path), YEAR_2030, WRONG_KEYS)
 
@@ -66,7 +66,7 @@ def test_a_certificate_that_the_ca_did_not_issue_is_rejected(tmp_path):
         extension.extend(tmp_path, ssl.DER_cert_to_PEM_cert(altered) + pem, YEAR_2030)
 
 
-def test_a_log_that_is_cut_off_before_the_key_is_reported(tmp_path):
+def test_a_raft_log_truncated_before_the_ca_key_is_reported(tmp_path):
     pem = unpack(PLAIN, tmp_path)
     (log,) = tmp_path.rglob("*.wal")
     log.write_bytes(log.read_bytes()[:700])

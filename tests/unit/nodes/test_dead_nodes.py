@@ -46,7 +46,7 @@ LOOKS: dict[str, tuple[dict[str, Any], dict[str, str], bool]] = {
 
 
 @pytest.mark.parametrize(("machine", "words", "known"), LOOKS.values(), ids=LOOKS)
-def test_a_machine_that_is_called_dead_is_asked(
+def test_facts_are_gathered_from_a_node_declared_dead_if_it_responds(
     machine: dict[str, Any], words: dict[str, str], known: bool, tmp_path: Path
 ) -> None:
     given = ["-e", json.dumps(words)]
@@ -54,7 +54,7 @@ def test_a_machine_that_is_called_dead_is_asked(
 
 
 @pytest.mark.extended
-def test_who_is_in_no_swarm_is_asked_for_nothing(tmp_path: Path) -> None:
+def test_unresponsive_nodes_and_nodes_outside_the_swarm_are_skipped(tmp_path: Path) -> None:
     """The plan leaves such a node out; probe, smoke test and maintenance are about `__present`."""
     play = {
         "hosts": "localhost",

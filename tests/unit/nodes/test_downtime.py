@@ -80,7 +80,9 @@ def test_only_services_without_another_task_stop(nodes, interruption, targets, s
     ],
     ids=["yes", "Enter", "no terminal", "--yes", "a dry run"],
 )
-def test_only_a_terminal_can_cancel(tmp_path, answer, options, yes, code):
+def test_downtime_is_always_announced_but_prompts_only_in_a_terminal(
+    tmp_path, answer, options, yes, code
+):
     facts = {"swarm": {"node_id": "m1"}, "single_points": [asdict(one) for one in points()]}
     inventory, playbook = tmp_path / "hosts.json", tmp_path / "play.yml"
     inventory.write_text(json.dumps({"managers": {"hosts": {"m1": {"survey_host": facts}}}}))

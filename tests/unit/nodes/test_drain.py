@@ -109,7 +109,9 @@ MOVES: dict[str, tuple[dict[str, Any], list[Any], str | None]] = {
 
 
 @pytest.mark.parametrize(("one", "its_tasks", "how"), MOVES.values(), ids=MOVES)
-def test_moves(one: dict[str, Any], its_tasks: list[Any], how: str | None) -> None:
+def test_each_service_on_a_drained_node_gets_a_suitable_move(
+    one: dict[str, Any], its_tasks: list[Any], how: str | None
+) -> None:
     w1 = node("w1", data="true")
     nodes = [node("m1"), w1, node("w2"), node("w3")]
     moves = drain.plan_moves(snapshot([one], its_tasks, nodes), w1)
@@ -117,7 +119,7 @@ def test_moves(one: dict[str, Any], its_tasks: list[Any], how: str | None) -> No
     assert all(str(move).startswith("s: ") for move in moves)
 
 
-def test_which_tasks_are_forgotten() -> None:
+def test_tasks_missing_from_a_visible_network_count_as_forgotten() -> None:
     """The manager is not in the network of Redis, so its silence about that one says nothing."""
     seen = json.loads((Path(__file__).parents[1] / "recorded" / "networks.json").read_text())
     assert drain.forgotten(seen["tasks"], seen["whole"]) == set()
@@ -127,7 +129,7 @@ def test_which_tasks_are_forgotten() -> None:
     }
 
 
-def test_forgotten_tasks_are_not_counted_on() -> None:
+def test_forgotten_tasks_do_not_count_as_replicas_elsewhere() -> None:
     three = tasks("s", "w1", "w2", "w3")
     (move,) = drain.plan_moves(snapshot([service("s", 3)], three), node("w1"), [three[1]["ID"]])
     assert (move.how, move.elsewhere) == ("drain", 1)
@@ -150,10 +152,10 @@ AWAY: dict[str, tuple[dict[str, Any], bool]] = {
 
 
 @pytest.mark.parametrize(("how", "missed"), AWAY.values(), ids=AWAY)
-def test_a_node_is_not_drained_while_the_only_other_place_is_away(
+def test_a_drain_is_blocked_while_the_only_other_eligible_node_is_away(
     how: dict[str, Any], missed: bool
 ) -> None:
-    """Seen: a hung worker, and the other one was rebooted; the page was down with it."""
+    """A service would go down if one of its two eligible nodes hangs and the other is drained."""
     w1, w2 = node("w1"), node("w2")
     for part, values in how.items():
         w2[part] = {**w2[part], **values}
@@ -167,8 +169,9 @@ def test_a_node_is_not_drained_while_the_only_other_place_is_away(
 
 
 @pytest.mark.parametrize("how", ["drain", "pause"])
-def test_a_node_without_work_by_hand_is_a_place_that_is_missed(how: str) -> None:
-    """The only other node was drained without a refusal, as if that was for good."""
+def test_a_drain_is_blocked_if_the_only_other_node_was_drained_by_hand(how: str) -> None:
+    """A node drained or paused by hand counts as temporarily away unless the inventory sets
+    that."""
     w1, w2 = node("w1"), node("w2", availability=how)
     nodes = [node("m1", availability="drain"), w1, w2]
     seen = snapshot([service("web", 2)], tasks("web", "w1", "w1"), nodes)
@@ -184,7 +187,7 @@ UNREAD = ("node.lables.ssd == true", "node.ip == worker", "node.labels.data")
 
 @pytest.mark.parametrize("text", UNREAD)
 def test_a_constraint_that_cannot_be_read_leaves_the_others_in_force(text: str) -> None:
-    """What is bound to this node was moved as if any node would do."""
+    """An unreadable constraint is reported, and the others still bind the service to its node."""
     w1 = node("w1", data="true")
     nodes = [node("m1"), w1, node("w2"), node("w3")]
     one = service("s", 1, constraints=(*ON_W1, text), order="stop-first")
@@ -196,7 +199,7 @@ def test_a_constraint_that_cannot_be_read_leaves_the_others_in_force(text: str) 
     assert drain.unread(service("s", 1, constraints=ON_W1)) == []
 
 
-def test_room() -> None:
+def test_services_that_do_not_fit_on_the_other_nodes_are_reported() -> None:
     w1, w2, m1 = node("w1", data="true"), node("w2"), node("m1", availability="drain")
     nodes = [w1, w2, m1]
     small = service("small", 2, memory=100)
@@ -210,7 +213,7 @@ def test_room() -> None:
     assert said[0].startswith("large: of 2 tasks only 1 fit on the other nodes (w2 ")
 
 
-def test_left_on_a_node() -> None:
+def test_a_task_counts_as_left_on_a_node_until_its_container_ends() -> None:
     found = drain.left_on(
         "w1",
         [
@@ -222,7 +225,7 @@ def test_left_on_a_node() -> None:
     assert [task["DesiredState"] for task in found] == ["shutdown"]
 
 
-def test_not_whole() -> None:
+def test_affected_services_below_full_strength_are_reported() -> None:
     services = [service("whole", 2), service("half", 2), service("other", 5)]
     every = [*tasks("whole", "w1", "w2"), *tasks("half", "w1")]
     said = drain.not_whole(["whole", "half"], snapshot(services, every))
@@ -263,11 +266,13 @@ SPREADS = {
 
 
 @pytest.mark.parametrize(("one", "its_tasks", "uneven"), SPREADS.values(), ids=SPREADS)
-def test_uneven(one: dict[str, Any], its_tasks: list[Any], uneven: bool) -> None:
+def test_an_uneven_spread_over_nodes_or_zones_is_detected(
+    one: dict[str, Any], its_tasks: list[Any], uneven: bool
+) -> None:
     assert drain.is_uneven(one, snapshot([one], its_tasks, ZONES)) == uneven
 
 
-def test_places() -> None:
+def test_the_placement_line_counts_the_tasks_on_each_node() -> None:
     one = service("s", 3)
     every = tasks("s", "w1", "w1", "w2")
     assert drain.places_line(one, snapshot([one], every)) == "w1 x2, w2"

@@ -198,7 +198,7 @@ def spec(swarm: FakeSwarm, node: str = "w1") -> tuple[str, dict[str, str]]:
     return found["Availability"], found["Labels"]
 
 
-def test_what_is_all_here_is_rolled_over_before_the_drain(swarm: FakeSwarm) -> None:
+def test_a_service_with_all_tasks_on_the_node_is_moved_before_the_drain(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w1", "w1")
     swarm.add_service("half", "w1", "w2")
     result = call(node_drain.drained, swarm)
@@ -214,7 +214,7 @@ def test_what_is_all_here_is_rolled_over_before_the_drain(swarm: FakeSwarm) -> N
     assert not call(node_drain.restored, swarm)["changed"]
 
 
-def test_what_may_run_here_only_is_waited_for_at_the_end(swarm: FakeSwarm) -> None:
+def test_a_service_pinned_to_the_node_runs_again_after_reactivation(swarm: FakeSwarm) -> None:
     swarm.add_service("redis", "w1", order="stop-first", Constraints=["node.id == w1"])
     result = call(node_drain.drained, swarm)
     assert "redis: can run only on this node" in result["moves"][0]
@@ -234,7 +234,7 @@ def test_a_global_service_that_may_not_run_here_is_not_waited_for(
     assert spec(swarm) == ("active", {})
 
 
-def test_a_drain_that_does_not_end_is_taken_back(swarm: FakeSwarm) -> None:
+def test_a_drain_that_times_out_reactivates_the_node(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w2")
     swarm.stuck = True
     with pytest.raises(
@@ -244,14 +244,14 @@ def test_a_drain_that_does_not_end_is_taken_back(swarm: FakeSwarm) -> None:
     assert spec(swarm) == ("active", {})
 
 
-def test_a_node_that_somebody_drained_stays_drained(swarm: FakeSwarm) -> None:
+def test_a_manually_drained_node_stays_drained(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"]["Availability"] = "drain"
     assert not call(node_drain.drained, swarm)["changed"]
     assert not call(node_drain.restored, swarm)["changed"]
     assert swarm.log == []
 
 
-def test_an_interrupted_run_is_taken_up(swarm: FakeSwarm) -> None:
+def test_an_interrupted_drain_resumes_and_keeps_the_original_availability(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"].update(Availability="pause", Labels={MAINTENANCE: "active"})
     swarm.add_service("page", "w1")
     assert call(node_drain.drained, swarm)["was"] == "active"
@@ -259,7 +259,7 @@ def test_an_interrupted_run_is_taken_up(swarm: FakeSwarm) -> None:
     assert spec(swarm) == ("active", {})
 
 
-def test_a_node_that_is_down_gets_no_work(swarm: FakeSwarm) -> None:
+def test_a_node_that_is_down_is_not_reactivated(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"].update(Availability="drain", Labels={MAINTENANCE: "active"})
     swarm.nodes["w1"]["Status"]["State"] = "down"
     with pytest.raises(node_drain.DrainError, match="the swarm lists it as down"):
@@ -285,7 +285,7 @@ def no_quorum(swarm: FakeSwarm) -> None:
     swarm.settle_roles()
 
 
-def test_quorum_is_asked_for_again_before_an_engine_is_stopped(
+def test_quorum_is_checked_again_after_the_tasks_have_moved(
     swarm: FakeSwarm, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Another manager goes while the work of this one moves off, which may take minutes."""
@@ -311,7 +311,7 @@ REFUSALS: dict[str, tuple[Callable[[FakeSwarm], None], str, str, bool]] = {
 @pytest.mark.parametrize(
     ("prepare", "node", "said", "can_be_forced"), REFUSALS.values(), ids=REFUSALS
 )
-def test_refusals(
+def test_an_unsafe_drain_is_rejected_and_force_overrides_all_but_quorum(
     swarm: FakeSwarm,
     prepare: Callable[[FakeSwarm], None],
     node: str,
@@ -326,14 +326,17 @@ def test_refusals(
     if can_be_forced:
         assert call(node_drain.drained, swarm, node, check_mode=True, force=True)["changed"]
         assert swarm.log == []
-        # Seen: it was drained, waited for what cannot be, and given its work back.
+        # A forced drain does not wait for tasks that cannot start elsewhere.
         assert call(node_drain.drained, swarm, node, force=True)["changed"]
         assert spec(swarm, node) == ("drain", {MAINTENANCE: "active"})
         assert not swarm.running(NodeID=node)
 
 
-def test_a_global_service_that_fails_elsewhere_holds_nobody_up(swarm: FakeSwarm) -> None:
-    """Seen: with one sick agent each maintenance ended after its first node."""
+def test_a_global_service_failing_on_another_node_does_not_block_reactivation(
+    swarm: FakeSwarm,
+) -> None:
+    """Reactivation waits only for the global tasks of the node itself. A failing task on another
+    node must not stop the maintenance."""
     swarm.add_service("agent", "w1", "w2")
     swarm.services["agent"]["Spec"]["Mode"] = {"Global": {}}
     for task in swarm.tasks:
@@ -344,8 +347,9 @@ def test_a_global_service_that_fails_elsewhere_holds_nobody_up(swarm: FakeSwarm)
         call(node_drain.restored, swarm, "w2")
 
 
-def test_a_manager_that_is_to_be_none_counts_no_more(swarm: FakeSwarm) -> None:
-    """Seen: of three managers two stayed, because each of the last two was needed for both."""
+def test_a_manager_due_for_demotion_can_be_drained_when_only_two_are_left(swarm: FakeSwarm) -> None:
+    """Two managers need each other for quorum, but one of them can still be drained if it is being
+    demoted."""
     no_quorum(swarm)
     del swarm.nodes["m3"]
     with pytest.raises(node_drain.DrainError, match="m2 must stay"):
@@ -353,7 +357,7 @@ def test_a_manager_that_is_to_be_none_counts_no_more(swarm: FakeSwarm) -> None:
     assert call(node_drain.drained, swarm, "m2", check_mode=True, demoted=True)["changed"]
 
 
-def test_a_name_that_is_not_unique(swarm: FakeSwarm) -> None:
+def test_an_ambiguous_hostname_is_rejected(swarm: FakeSwarm) -> None:
     swarm.add_node("twin", "worker")
     swarm.nodes["twin"]["Description"]["Hostname"] = "w1"
     engine: Any = swarm
@@ -366,7 +370,7 @@ def members(swarm: FakeSwarm, check_mode: bool = False) -> swarm_members.Members
     return swarm_members.Members(engine, 0.2, check_mode)
 
 
-def test_roles_change(swarm: FakeSwarm) -> None:
+def test_promotion_and_demotion_change_the_role_and_are_idempotent(swarm: FakeSwarm) -> None:
     one = members(swarm)
     one.promote("w1")
     one.demote("m2")
@@ -389,7 +393,9 @@ def test_a_dead_manager_is_demoted_and_removed(swarm: FakeSwarm) -> None:
     assert swarm.log == ["m3 worker active", "delete /nodes/m3"]
 
 
-def test_a_manager_that_force_new_cluster_forgot_is_removed_as_it_is(swarm: FakeSwarm) -> None:
+def test_a_manager_dropped_by_force_new_cluster_is_removed_without_demotion(
+    swarm: FakeSwarm,
+) -> None:
     swarm.nodes["m3"]["Status"]["State"] = "down"
     del swarm.nodes["m3"]["ManagerStatus"]
     one = members(swarm)
@@ -432,7 +438,7 @@ MEMBERS: dict[str, tuple[Callable[[swarm_members.Members, FakeSwarm], None], str
 
 
 @pytest.mark.parametrize(("step", "said"), MEMBERS.values(), ids=MEMBERS)
-def test_refused_members(
+def test_an_unsafe_or_ineffective_membership_change_raises_an_error(
     swarm: FakeSwarm, step: Callable[[swarm_members.Members, FakeSwarm], None], said: str
 ) -> None:
     with pytest.raises(swarm_members.MemberError, match=said):
@@ -464,7 +470,7 @@ def spread(
     return ended.value.result
 
 
-def test_only_what_is_uneven_is_spread(swarm: FakeSwarm) -> None:
+def test_only_uneven_start_first_services_are_rebalanced(swarm: FakeSwarm) -> None:
     swarm.add_service("s_even", "w1", "w2")
     swarm.add_service("s_page", "w1", "w1", "w1")
     swarm.add_service("s_stops", "w1", "w1", order="stop-first")
@@ -477,14 +483,14 @@ def test_only_what_is_uneven_is_spread(swarm: FakeSwarm) -> None:
     assert spread(swarm)["changed"] is False
 
 
-def test_what_has_a_constraint_that_cannot_be_read_is_not_spread(swarm: FakeSwarm) -> None:
+def test_a_service_with_an_unknown_constraint_is_not_rebalanced(swarm: FakeSwarm) -> None:
     swarm.add_service("s_page", "w1", "w1", Constraints=["node.role == worker", "node.rack == 7"])
     result = spread(swarm)
     assert (swarm.log, result["spread"]) == ([], [])
     assert "page: left alone, s_page: the constraint 'node.rack == 7'" in result["lines"][0]
 
 
-def test_what_stays_uneven_is_spread_again_three_times_at_most(swarm: FakeSwarm) -> None:
+def test_rebalancing_stops_after_three_rounds(swarm: FakeSwarm) -> None:
     swarm.add_service("s_page", "w1", "w1")
     swarm.stuck = True  # the tasks are new, and where they were
     result = spread(swarm)
@@ -492,7 +498,7 @@ def test_what_stays_uneven_is_spread_again_three_times_at_most(swarm: FakeSwarm)
     assert result["lines"] == ["page: w1 x2 -> w1 x2, still uneven after 3 rounds"]
 
 
-def test_a_service_that_is_not_there(swarm: FakeSwarm) -> None:
+def test_rebalancing_an_unknown_service_fails_and_lists_the_known_ones(swarm: FakeSwarm) -> None:
     swarm.add_service("s_page", "w1")
     module: Any = SimpleNamespace(
         params={"stack": "s", "services": ["pgae"], "timeout": 1, "lock_owner": None}
@@ -541,7 +547,8 @@ def test_one_service_is_restarted_by_either_of_its_names(swarm: FakeSwarm) -> No
 
 
 def test_a_stack_that_was_stopped_meanwhile_is_not_restarted(swarm: FakeSwarm) -> None:
-    """Seen: the restart had waited for the lock of stop.yml, did nothing and ended well."""
+    """A restart that waits for the lock of stop.yml finds a stopped stack. It must fail instead of
+    reporting success."""
     swarm.add_service("s_page", "w1")
     swarm.add_service("s_redis", "w1")
     swarm.services["s_redis"]["Spec"] = stopped.stopped(swarm.services["s_redis"]["Spec"])
@@ -569,8 +576,8 @@ def asked(check_mode: bool = False, **params: Any) -> Any:
     )
 
 
-def test_a_migration_of_an_interrupted_run_is_not_stopped_halfway(swarm: FakeSwarm) -> None:
-    """Seen in the code: the next run removed it, and began a second one beside it."""
+def test_a_leftover_migration_job_is_removed_only_after_it_completes(swarm: FakeSwarm) -> None:
+    """The next run neither removes a running migration nor starts a second one beside it."""
     swarm.add_service("shop_migrate", "w1")
     swarm.services["shop_migrate"]["Spec"]["Mode"] = {"ReplicatedJob": {}}
     engine: Any = swarm
@@ -586,8 +593,8 @@ def test_a_migration_of_an_interrupted_run_is_not_stopped_halfway(swarm: FakeSwa
     assert job_absent.run(module, engine) == []
 
 
-def test_a_stack_is_stopped_when_its_containers_have_ended(swarm: FakeSwarm) -> None:
-    """Seen in the code: typed again, stop.yml said so while the database still wrote."""
+def test_stopping_a_stack_keeps_failing_while_its_containers_still_run(swarm: FakeSwarm) -> None:
+    """A repeated stop.yml must not report the stack as stopped while a database still writes."""
     swarm.add_service("shop_db", "w1")
     swarm.stuck = True
     engine: Any = swarm

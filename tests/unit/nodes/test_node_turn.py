@@ -72,7 +72,7 @@ def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any], **mor
 
 @pytest.mark.parametrize(("work", "said", "asked", "told"), TURNS.values(), ids=TURNS)
 @pytest.mark.extended
-def test_a_node_gets_its_work_back(
+def test_a_node_is_reactivated_after_maintenance_if_its_engine_responds(
     tmp_path: Path, work: str, said: dict[str, Any], asked: list[str], told: str
 ) -> None:
     done = turn(tmp_path, [{"name": "Own work", "ansible.builtin.command": work}], said)
@@ -93,8 +93,9 @@ def test_a_node_gets_its_work_back(
     ids=["a misspelt module", "a misspelt keyword"],
 )
 @pytest.mark.extended
-def test_work_that_cannot_be_parsed_drains_no_node(tmp_path: Path, task: dict[str, Any]) -> None:
-    """Seen: Ansible ended the run after the drain, past every rescue, and the node stayed so."""
+def test_an_unparsable_task_file_drains_no_node(tmp_path: Path, task: dict[str, Any]) -> None:
+    """A parse error ends an Ansible run without any rescue, so the file is parsed before the
+    drain."""
     done = turn(tmp_path, [task], WELL)
     assert done.code != 0, done.output
     assert "own.yml" in done.output
@@ -102,7 +103,7 @@ def test_work_that_cannot_be_parsed_drains_no_node(tmp_path: Path, task: dict[st
 
 
 @pytest.mark.extended
-def test_work_is_done_once(tmp_path: Path) -> None:
+def test_each_maintenance_task_runs_exactly_once(tmp_path: Path) -> None:
     """Also a task tagged always, and one whose host is the result of the task before it."""
     log = tmp_path / "log"
     first = {"ansible.builtin.shell": f"echo first >>{log}; echo m1", "register": "first"}
@@ -113,8 +114,8 @@ def test_work_is_done_once(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_node_is_put_back_after_an_include_that_is_missing(tmp_path: Path) -> None:
-    """Seen: Ansible names no failed task then, the rescue failed, and the node stayed drained."""
+def test_a_node_is_reactivated_after_a_missing_include(tmp_path: Path) -> None:
+    """Ansible names no failed task for a missing include. The rescue must work without one."""
     done = turn(tmp_path, [{"ansible.builtin.include_tasks": "missing.yml"}], WELL)
     assert done.code == 2, done.output
     assert [call["args"]["state"] for call in done.of("node_drain")] == ["drained", "restored"]
@@ -139,7 +140,7 @@ def test_a_misspelling_drains_no_node(tmp_path: Path, given: dict[str, Any], tol
     assert done.calls == []
 
 
-def test_the_command_line_knows_each_work_of_the_role() -> None:
+def test_the_accepted_maintenance_actions_match_the_roles_task_files() -> None:
     """maintenance.yml would refuse a new file of the folder, or accept one that is gone."""
     files = (PROJECT / "roles/node_turn/tasks/do").glob("*.yml")
     assert set(refusals.WORKS) == {file.stem for file in files}

@@ -73,7 +73,9 @@ BOUND: dict[str, tuple[dict[str, Any], list[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("one", "labels", "volumes"), BOUND.values(), ids=BOUND)
-def test_bound_labels(one: dict[str, Any], labels: list[str], volumes: list[str]) -> None:
+def test_bound_labels_lists_only_labels_that_tie_local_data_to_a_node(
+    one: dict[str, Any], labels: list[str], volumes: list[str]
+) -> None:
     # A task that no node could take has none; one of a node that was removed still names it.
     tasks = [
         {"ServiceID": "s1", "NodeID": "old", "CreatedAt": "2026-11-26T10:00:00.5Z"},
@@ -110,11 +112,13 @@ FILES: dict[str, tuple[str, list[str], bool]] = {
 
 
 @pytest.mark.parametrize(("text", "labels", "read"), FILES.values(), ids=FILES)
-def test_pins_of_a_folder(text: str, labels: list[str], read: bool) -> None:
+def test_stack_pins_returns_the_labels_and_the_unreadable_definitions(
+    text: str, labels: list[str], read: bool
+) -> None:
     assert stack_files.stack_pins({"x": text}) == (labels, [] if read else ["x"])
 
 
-def test_a_folder_that_cannot_be_read_has_a_name_and_stops_no_other(tmp_path: Path) -> None:
+def test_an_unreadable_stack_folder_is_reported_and_the_others_are_read(tmp_path: Path) -> None:
     good = tmp_path / "a/definition.yml"
     for name in "abcde":
         (tmp_path / name).mkdir()
@@ -243,7 +247,7 @@ REMOVALS: dict[str, tuple[Wishes, dict[str, dict[str, str]], list[dict[str, Any]
 @pytest.mark.parametrize(
     ("wishes", "labels", "services", "refusal"), REMOVALS.values(), ids=REMOVALS
 )
-def test_pins_of_all_stacks_protect_a_node(
+def test_a_node_that_holds_a_pin_of_any_stack_is_protected_from_removal(
     wishes: Wishes,
     labels: dict[str, dict[str, str]],
     services: list[dict[str, Any]],
@@ -345,7 +349,7 @@ LOST: dict[str, tuple[Wishes, dict[str, Any], list[str], bool]] = {
 
 
 @pytest.mark.parametrize(("wishes", "given", "refusal", "advised"), LOST.values(), ids=LOST)
-def test_a_pin_that_no_node_has_does_not_go_to_another(
+def test_an_unassigned_pin_moves_only_after_its_data_is_confirmed_lost(
     wishes: Wishes, given: dict[str, Any], refusal: list[str], advised: bool
 ) -> None:
     given = {"services": [REDIS], **given}
@@ -365,16 +369,18 @@ def test_a_pin_that_no_node_has_does_not_go_to_another(
         assert moved not in other.notices
 
 
-def test_a_machine_that_joined_again_is_not_said_to_be_older() -> None:
+def test_the_data_of_a_rejoined_machine_is_not_reported_as_older() -> None:
     given: dict[str, Any] = {"services": [REDIS], "volumes": {"w2": VOLUME}}
     (error,) = plan(PIN, {}, ran_on=("gone1",), **given).errors
     assert "older" not in error
 
 
 @pytest.mark.parametrize("ran_on", [("gone1",), ()], ids=["its earlier node", "nobody remembers"])
-def test_a_machine_that_left_the_swarm_gets_its_label_back(ran_on: tuple[str, ...]) -> None:
-    """Seen: it was to get the label from Swarm, which refuses it for a machine that has not joined,
-    and the run that lets it join was refused for want of the label."""
+def test_a_machine_that_left_the_swarm_regains_its_pin_through_the_inventory(
+    ran_on: tuple[str, ...],
+) -> None:
+    """Swarm cannot label a machine that has not joined. A label in the inventory therefore lets the
+    run proceed, provided that the machine has the data."""
     given: dict[str, Any] = {"services": [REDIS], "ran_on": ran_on, "outside": ("w1",)}
     (error,) = plan(PIN, {}, volumes={"w1": VOLUME}, **given).errors
     assert "the entry node_labels: {monsterstack.redis: 'true'} for w1 in the inventory" in error
@@ -399,7 +405,9 @@ AWAY: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("given", AWAY.values(), ids=AWAY)
-def test_what_is_said_of_a_lost_pin_leads_to_an_end(given: dict[str, Any]) -> None:
+def test_following_the_advice_for_a_lost_pin_ends_in_a_plan_without_errors(
+    given: dict[str, Any],
+) -> None:
     """Each command is obeyed as it is typed: from site.yml on, to a run that refuses nothing."""
     wishes = PIN
     for _step in range(3):
@@ -418,9 +426,9 @@ def test_what_is_said_of_a_lost_pin_leads_to_an_end(given: dict[str, Any]) -> No
     pytest.fail(f"still refused: {errors}")
 
 
-def test_data_that_were_given_up_stay_so_until_a_node_has_the_pin() -> None:
-    """Seen: all nodes that might have the pin were removed as dead, and the next site.yml asked
-    for the same word again, for a node's id and in two more commands."""
+def test_confirmed_data_loss_is_remembered_until_a_node_has_the_pin() -> None:
+    """After every node that could hold a pin is removed as dead, the next site.yml must not ask for
+    data=lost again."""
     given: dict[str, Any] = {"ran_on": ("id-w1",), "away": ("w1",)}
     removal = plan(replace(GIVEN_UP, lose_data=True), HELD, [REDIS], **given)
     assert (removal.errors, removal.given_up) == ([], ["monsterstack.redis"])
@@ -446,8 +454,8 @@ def test_data_that_were_given_up_stay_so_until_a_node_has_the_pin() -> None:
     assert nodes.wanted_spec(there[1]["Spec"], w2)["Labels"] == {"monsterstack.redis": "true"}
 
 
-def test_an_older_copy_of_a_pins_data_is_named() -> None:
-    """A machine whose data were given up came back with its volume, and no run said so."""
+def test_a_second_copy_of_a_pinned_volume_is_reported() -> None:
+    """A machine whose data was declared lost can return with its volume. The run reports that copy."""
     both = {"w1": VOLUME, "w2": VOLUME}
     found = plan(PIN, HELD, [REDIS], volumes=both, ran_on=("id-w1",))
     assert found.errors == []
@@ -475,8 +483,8 @@ DOUBLED = {
 
 
 @pytest.mark.parametrize(("volumes", "remedy"), DOUBLED.values(), ids=DOUBLED)
-def test_a_pin_on_two_nodes_is_refused(volumes: dict[str, list[str]], remedy: str) -> None:
-    """Seen: every run said converged, and a restart moved the service to an empty volume."""
+def test_a_pin_on_two_nodes_is_rejected(volumes: dict[str, list[str]], remedy: str) -> None:
+    """With the label on two nodes, a restart can move the service to an empty volume."""
     (text,) = plan(PIN, TWICE, [REDIS], volumes=volumes).errors
     assert text.startswith("the label monsterstack.redis is on w1, w2")
     assert text.endswith(remedy)
@@ -491,19 +499,19 @@ def test_a_pin_on_two_nodes_is_refused(volumes: dict[str, list[str]], remedy: st
         pytest.param("192.0.2.1", 0, id="one machine that has joined again"),
     ],
 )
-def test_a_pin_on_two_nodes_with_one_host_name(second, found):
+def test_nodes_with_one_hostname_double_a_pin_only_if_their_addresses_differ(second, found):
     node = {"hostname": "debian", "status": "ready", "labels": {"pin": "true"}}
     listed = [{**node, "id": "a", "addr": "192.0.2.1"}, {**node, "id": "b", "addr": second}]
     bound = {"pin": {"services": ["shop_db"], "volumes": ["shop_data"]}}
     assert len(doubled_pins(["pin"], bound, listed, [])) == found
 
 
-def test_a_label_on_two_nodes_that_moves_no_data() -> None:
+def test_a_label_on_two_nodes_is_accepted_if_it_is_no_pin_or_one_is_down() -> None:
     assert plan(Wishes(), TWICE, [REDIS]).errors == [], "no pin, but a choice of nodes"
     assert plan(PIN, TWICE, [REDIS], away=("w2",)).errors == [], "a node that is down gets no task"
 
 
-def test_a_pin_that_is_new_or_held_is_not_missed() -> None:
+def test_a_new_or_assigned_pin_causes_no_error() -> None:
     assert plan(PIN, {}, []).errors == []
     assert plan(PIN, HELD, [REDIS], ran_on=("id-w1",)).errors == []
 
@@ -528,7 +536,7 @@ WORDS: dict[str, tuple[dict[str, Any], Wishes, list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "wishes", "refusal"), WORDS.values(), ids=WORDS)
-def test_data_are_given_up_only_where_the_machine_has_none(
+def test_data_loss_is_accepted_only_if_the_node_is_dead_or_has_no_data(
     given: dict[str, Any], wishes: Wishes, refusal: list[str]
 ) -> None:
     errors = plan(replace(wishes, lose_data=True), HELD, [REDIS], **given).errors
@@ -536,7 +544,7 @@ def test_data_are_given_up_only_where_the_machine_has_none(
     assert all(piece in errors[0] for piece in refusal), errors
 
 
-def test_a_purge_leaves_the_pins_of_all_stacks() -> None:
+def test_a_label_purge_keeps_the_pins_of_all_stacks() -> None:
     labels = {"w1": {"monsterstack.redis": "true", "shop.db": "true", "old": "x"}}
     found = plan(Wishes(pins=["monsterstack.redis"]), labels, [SHOP, REDIS])
     assert found.data_labels == ["monsterstack.redis", "shop.db"]

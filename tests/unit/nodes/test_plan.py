@@ -139,7 +139,9 @@ GOOD: dict[str, tuple[list[Host], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "expected"), GOOD.values(), ids=GOOD)
-def test_plan(hosts: list[Host], expected: dict[str, Any]) -> None:
+def test_the_plan_initialises_joins_or_skips_each_host_by_its_state(
+    hosts: list[Host], expected: dict[str, Any]
+) -> None:
     plan = make_plan(hosts)
     assert plan.errors == []
     assert {key: getattr(plan, key) for key in expected} == expected
@@ -212,7 +214,9 @@ BAD: dict[str, tuple[list[Host], list[str]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "pieces"), BAD.values(), ids=BAD)
-def test_refusal(hosts: list[Host], pieces: list[str]) -> None:
+def test_an_inconsistent_cluster_gets_one_error_with_a_remedy(
+    hosts: list[Host], pieces: list[str]
+) -> None:
     plan = make_plan(hosts)
     assert len(plan.errors) == 1
     for piece in pieces:
@@ -226,7 +230,7 @@ UNASKED = [
 
 
 @pytest.mark.parametrize("name", UNASKED)
-def test_nobody_gives_up_a_quorum_that_was_not_asked(name: str) -> None:
+def test_recover_quorum_is_not_advised_when_the_quorum_is_unknown(name: str) -> None:
     """Another cluster of one beside it would be a second swarm under the same id."""
     assert "recover_quorum" not in " ".join(make_plan(BAD[name][0]).errors)
 
@@ -245,7 +249,7 @@ KEPT: dict[str, list[Host]] = {
 
 
 @pytest.mark.parametrize("hosts", KEPT.values(), ids=KEPT)
-def test_who_may_have_the_last_copy_is_not_told_to_leave(hosts: list[Host]) -> None:
+def test_a_node_that_may_hold_the_last_raft_log_is_not_told_to_leave(hosts: list[Host]) -> None:
     plan = make_plan(hosts)
     assert plan.errors
     assert "swarm leave" not in " ".join(plan.errors + plan.notices)
@@ -255,7 +259,7 @@ LEAVES = ["removed from the cluster but it does not know", "a node in error"]
 
 
 @pytest.mark.parametrize("name", LEAVES)
-def test_leaving_is_advised_where_a_quorum_answers_without_it(name: str) -> None:
+def test_swarm_leave_is_advised_when_the_quorum_does_not_need_the_node(name: str) -> None:
     hosts, _pieces = BAD[name]
     plan = make_plan(hosts)
     assert "leave --force' on w1" in plan.errors[0]
@@ -268,7 +272,7 @@ def test_leaving_is_advised_where_a_quorum_answers_without_it(name: str) -> None
     assert (after.errors, after.join_workers) == ([], ["w1"])
 
 
-def test_all_problems_at_once() -> None:
+def test_the_plan_reports_the_errors_of_all_hosts_at_once() -> None:
     plan = make_plan([host("m1", "A", [M1]), host("w1", "B"), host("w2", "C")])
     assert [error.split()[0] for error in plan.errors] == ["w1", "w2"]
 
@@ -311,14 +315,14 @@ NOTICES: dict[str, tuple[list[Host], str]] = {
 
 
 @pytest.mark.parametrize(("hosts", "notice"), NOTICES.values(), ids=NOTICES)
-def test_notice(hosts: list[Host], notice: str) -> None:
+def test_harmless_irregularities_get_a_notice_and_no_error(hosts: list[Host], notice: str) -> None:
     plan = make_plan(hosts)
     assert plan.errors == []
     assert any(notice in said for said in plan.notices), plan.notices
 
 
-def test_who_is_in_no_swarm_is_left_out_by_runs_that_let_nobody_join() -> None:
-    """Seen: a node that was removed from another computer was asked for the page: all was lost."""
+def test_a_run_without_joins_skips_hosts_outside_the_swarm() -> None:
+    """A host outside the swarm, such as a removed node, serves no traffic and is not probed."""
     hosts = [host("m1", "c1", ALL), host("w1", "c1"), bare("w2"), host("w3", state="inactive")]
     assert make_plan(hosts).outside == []
     plan = make_plan(hosts, Wishes(joins=False))
@@ -458,7 +462,9 @@ MOVES: dict[str, tuple[list[Host], Wishes, dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "wishes", "expected"), MOVES.values(), ids=MOVES)
-def test_moves(hosts: list[Host], wishes: Wishes, expected: dict[str, Any]) -> None:
+def test_role_changes_replacements_and_removals_are_planned(
+    hosts: list[Host], wishes: Wishes, expected: dict[str, Any]
+) -> None:
     plan = make_plan(hosts, wishes)
     assert plan.errors == []
     assert {key: getattr(plan, key) for key in expected} == expected
@@ -570,7 +576,9 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "wishes", "pieces"), REFUSED.values(), ids=REFUSED)
-def test_refused_moves(hosts: list[Host], wishes: Wishes, pieces: list[str]) -> None:
+def test_unsafe_role_changes_replacements_and_removals_are_rejected(
+    hosts: list[Host], wishes: Wishes, pieces: list[str]
+) -> None:
     said = "\n".join(make_plan(hosts, wishes).errors)
     assert all(piece in said for piece in pieces), said
 
@@ -599,7 +607,7 @@ CALLED: dict[str, tuple[Host, dict[str, Any], str]] = {
 
 @pytest.mark.parametrize(("machine", "listed", "name"), CALLED.values(), ids=CALLED)
 @pytest.mark.parametrize("dead", [True, False], ids=["dead", "alive"])
-def test_a_machine_is_asked_by_whatever_name_it_is_called(
+def test_a_node_must_be_removed_by_its_inventory_name(
     machine: Host, listed: dict[str, Any], name: str, dead: bool
 ) -> None:
     """Plays look at the machine of the inventory's name: another name would pass it over."""
@@ -610,7 +618,7 @@ def test_a_machine_is_asked_by_whatever_name_it_is_called(
     assert plan.remove == []
 
 
-def test_data_are_looked_for_on_the_machine_that_is_another_node_by_now() -> None:
+def test_a_dead_node_is_not_removed_if_its_rejoined_host_has_the_data() -> None:
     """It joined again under another name, so that its earlier node is dead, and its disk is not."""
     nodes = [M1, {**WEB_1, "addr": "10.0.0.2"}, W2]
     for volumes, piece in ((["shop_data"], "shop_data is there"), ([], "")):
@@ -628,10 +636,11 @@ CROSSED: dict[str, tuple[str, str, str]] = {
 
 
 @pytest.mark.parametrize(("first", "second", "piece"), CROSSED.values(), ids=CROSSED)
-def test_a_machine_that_nobody_gave_up_is_not_removed_by_its_name(
+def test_a_removal_is_rejected_if_name_and_address_match_different_nodes(
     first: str, second: str, piece: str
 ) -> None:
-    """Seen: the machine with the data went, which the inventory calls w2."""
+    """If a name and its address match different nodes, a removal could hit the one with the
+    data."""
     down = [{**W1, "status": "down"}, {**W2, "status": "down"}]
     silent = [
         replace(host("w1", reached=False), address=first),
@@ -650,7 +659,7 @@ def test_a_machine_that_nobody_gave_up_is_not_removed_by_its_name(
     assert [one["id"] for one in plan.remove] == ["id-w1"]
 
 
-def test_a_silent_machine_that_nobody_finds_is_not_called_removed() -> None:
+def test_an_unreachable_host_without_a_node_is_not_reported_as_removed() -> None:
     nodes = [M1, {**WEB_1, "addr": "198.51.100.1"}]
     plan = make_plan(
         [host("m1", "A", nodes), host("w7", reached=False)], Wishes(remove=["w7"], dead=True)
@@ -672,7 +681,9 @@ LOCKED: dict[str, tuple[list[Host], str, str]] = {
 
 
 @pytest.mark.parametrize(("hosts", "error", "notice"), LOCKED.values(), ids=LOCKED)
-def test_locked_in_a_dry_run(hosts: list[Host], error: str, notice: str) -> None:
+def test_check_mode_with_a_locked_manager_needs_another_that_responds(
+    hosts: list[Host], error: str, notice: str
+) -> None:
     plan = make_plan(hosts, Wishes(unlocks=True))
     assert len(plan.errors) == bool(error)
     assert error in "".join(plan.errors)
@@ -698,7 +709,9 @@ def redis_on(name: str, status: str = "down") -> list[dict[str, Any]]:
 @pytest.mark.parametrize("engine", SILENT)
 @pytest.mark.parametrize("status", ["down", "ready", "unknown"])
 @pytest.mark.parametrize("name", ["m2", "w1"])
-def test_a_silent_engine_is_no_machine_installed_anew(name: str, status: str, engine: str) -> None:
+def test_an_unresponsive_engine_is_not_treated_as_a_reinstalled_host(
+    name: str, status: str, engine: str
+) -> None:
     nodes = redis_on(name, status)
     hosts = all_of(nodes, **{name: host(name, "A", engine=engine)})
     plan = make_plan(hosts, Wishes(pins=["redis"], volumes={"redis": ["shop_data"]}))
@@ -709,19 +722,19 @@ def test_a_silent_engine_is_no_machine_installed_anew(name: str, status: str, en
     assert "data=lost" not in " ".join(plan.notices)
 
 
-def test_a_node_that_answers_is_itself_whatever_the_swarm_calls_it() -> None:
+def test_a_responding_node_listed_as_down_is_not_replaced() -> None:
     plan = make_plan(all_of(redis_on("w1")), Wishes(pins=["redis"]))
     assert (plan.errors, plan.replace) == ([], [])
 
 
-def test_a_silent_engine_that_cannot_start_is_named_with_its_journal() -> None:
+def test_an_engine_that_cannot_start_is_reported_with_its_journal() -> None:
     plan = make_plan(all_of(ALL, w1=host("w1", "A", engine="failed")))
     assert "unable to configure the Docker daemon with file" in plan.notices[0]
     assert "invalid character '}'" in plan.notices[0]
 
 
 @pytest.mark.parametrize("reached", [True, False])
-def test_workers_are_not_told_to_leave_while_their_manager_is_silent(reached: bool) -> None:
+def test_workers_are_not_told_to_leave_while_their_manager_is_unresponsive(reached: bool) -> None:
     manager = host("m1", "A", engine="stopped") if reached else host("m1", reached=False)
     plan = make_plan([manager, host("w1", "A"), host("w2", "A")])
     assert len(plan.errors) == 1
@@ -729,7 +742,7 @@ def test_workers_are_not_told_to_leave_while_their_manager_is_silent(reached: bo
     assert "m1" in plan.errors[0]
 
 
-def test_managers_that_are_only_stopped_are_not_given_up() -> None:
+def test_stopped_managers_get_the_advice_to_start_not_to_recover_quorum() -> None:
     stopped = [host(name, "A", engine="stopped") for name in ("m2", "m3")]
     plan = make_plan([host("m1", "A", error="no leader"), *stopped])
     assert "site.yml, which starts it" in plan.errors[0]
@@ -755,7 +768,7 @@ DISKS: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("disk", "pieces"), DISKS.values(), ids=DISKS)
-def test_data_is_called_lost_only_where_it_was_looked_for(
+def test_data_lost_is_advised_only_if_the_volume_is_verifiably_missing(
     disk: dict[str, Any], pieces: list[str]
 ) -> None:
     wishes = Wishes(pins=["redis"], volumes={"redis": ["shop_data"]})
@@ -768,7 +781,7 @@ def test_data_is_called_lost_only_where_it_was_looked_for(
 
 
 @pytest.mark.parametrize("disk", DISKS)
-def test_data_that_may_be_there_are_not_given_up_by_a_word(disk: str) -> None:
+def test_data_lost_is_rejected_while_the_data_may_still_be_on_a_disk(disk: str) -> None:
     wishes = Wishes(pins=["redis"], volumes={"redis": ["shop_data"]}, lose_data=True)
     facts, _pieces = DISKS[disk]
     plan = make_plan([host("m1", "A", [M1, OLD_W1]), host("w1", **facts)], wishes)
@@ -776,15 +789,15 @@ def test_data_that_may_be_there_are_not_given_up_by_a_word(disk: str) -> None:
     assert ("comes back with its data" in "".join(plan.notices)) == (disk == "the volume")
 
 
-def test_no_swarm_is_made_where_a_disk_may_have_one() -> None:
-    """The disk did not come back after a boot, so the engine knows nothing of its swarm."""
+def test_no_swarm_is_initialised_while_the_docker_disk_is_unmounted() -> None:
+    """If its disk is not mounted after a boot, the engine knows nothing of its swarm."""
     plan = make_plan([host("m1", unmounted=["/var/lib/docker"]), host("w1")])
     assert plan.init is None
     assert "m1: /var/lib/docker is in /etc/fstab and not mounted" in plan.errors[0]
 
 
-def test_who_lets_nobody_join_is_not_held_up_by_a_machine_installed_anew() -> None:
-    """A rollback was refused until somebody had given up the data of another service."""
+def test_a_reinstalled_host_does_not_block_a_run_without_joins() -> None:
+    """A run that joins no nodes, such as a rollback, only prints a notice about the lost data."""
     nodes = redis_on("w1")
     wishes = Wishes(pins=["redis"], volumes={"redis": ["shop_data"]}, joins=False)
     plan = make_plan([host("m1", "A", nodes), host("w1", volumes=[])], wishes)
@@ -801,16 +814,16 @@ def test_no_removal_advises_to_lose_data(wishes: Wishes) -> None:
     assert "data=lost" not in plan.errors[0]
 
 
-def test_two_managers_that_are_left_are_looked_after() -> None:
+def test_two_remaining_managers_get_a_notice_and_no_error() -> None:
     nodes = [M1, M2, LOST_M3]
     plan = make_plan([host("m1", "A", nodes), host("m2", "A", nodes)])
     assert plan.errors == []
     assert "2 managers in the inventory keep no better quorum than 1" in plan.notices[0]
 
 
-def test_two_quorums_are_noticed() -> None:
-    """Seen: after recover_quorum.yml the old managers came back, and site.yml worked through them:
-    what it did was lost when they followed the other one."""
+def test_managers_that_follow_two_leaders_are_rejected() -> None:
+    """Old managers that return after recover_quorum.yml can form a second quorum. Changes made
+    through them are lost once they follow the other leader."""
     away = [{**M1, "leader": False, "reachability": "unreachable"}, {**M2, "leader": True}]
     old = [M1, {**M2, "reachability": "unreachable"}, M3]
     hosts = [host("m1", "A", old), host("m2", "A", [*away, node("m3", "manager", reached=False)])]
@@ -822,8 +835,8 @@ def test_two_quorums_are_noticed() -> None:
     assert not make_plan(hosts).errors
 
 
-def test_a_dead_node_that_the_managers_do_not_know_of_yet() -> None:
-    """So it is for a minute after a recovery: it was called ready."""
+def test_the_removal_of_a_node_with_unknown_status_is_rejected() -> None:
+    """For a minute after a recovery, Swarm lists a dead node as unknown, which is not ready."""
     unknown = {**node("m2", "manager"), "status": "unknown", "reachability": None}
     hosts = [host("m1", "A", [M1, unknown]), host("m2", reached=False)]
     (early,) = make_plan(hosts, Wishes(remove=["m2"], dead=True)).errors

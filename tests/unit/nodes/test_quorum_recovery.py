@@ -50,7 +50,7 @@ TWINS = [*FORCED[:1], node("m1"), {**node("m1", raft=False), "id": "old-m1"}]
 OLD = [node("m1", leader=True), node("m3"), node("m2")]
 # The same beside a quorum that m2 has made of its own.
 PARTED = [*OLD[:2], {**node("m2"), "reachability": "unreachable"}]
-# Seen: m3 came back into the Raft of m2 by itself, and m1 as a node without a vote.
+# m3 has rejoined the Raft of m2 by itself, and m1 is a node without a vote.
 HALF = [FORCED[0], node("m3"), {**node("m1", raft=False), "status": "ready"}]
 
 # Each row: the hosts; whether m2 has to be forced; who joins anew.
@@ -94,7 +94,9 @@ GOOD: dict[str, tuple[list[Host], bool, list[str]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "force", "rejoin"), GOOD.values(), ids=GOOD)
-def test_plan(hosts: list[Host], force: bool, rejoin: list[str]) -> None:
+def test_the_plan_sets_force_new_cluster_and_the_managers_that_must_rejoin(
+    hosts: list[Host], force: bool, rejoin: list[str]
+) -> None:
     plan = plan_recovery(hosts, "m2")
     assert plan.errors == []
     assert (plan.cluster_id, plan.force, plan.rejoin) == ("A", force, rejoin)
@@ -169,7 +171,9 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "survivor", "pieces"), BAD.values(), ids=BAD)
-def test_refusal(hosts: list[Host], survivor: str, pieces: list[str]) -> None:
+def test_an_unsafe_or_needless_quorum_recovery_is_rejected_with_the_reason(
+    hosts: list[Host], survivor: str, pieces: list[str]
+) -> None:
     plan = plan_recovery(hosts, survivor)
     assert len(plan.errors) == 1
     assert not plan.rejoin
@@ -177,8 +181,8 @@ def test_refusal(hosts: list[Host], survivor: str, pieces: list[str]) -> None:
         assert piece in plan.errors[0]
 
 
-def test_lost_managers_that_were_installed_anew_are_left_to_site() -> None:
-    """Seen: they were to join without an engine, and the run ended half-way, each time."""
+def test_reinstalled_managers_without_an_engine_are_left_to_site_yml() -> None:
+    """A manager without an engine cannot join, so the recovery skips it and site.yml adds it later."""
     bare = host("m1", cluster=None, engine="absent")
     plan = plan_recovery([bare, host("m2"), DEAD3], "m2")
     assert (plan.force, plan.answering) == (True, ["m2"])
@@ -188,7 +192,9 @@ def test_lost_managers_that_were_installed_anew_are_left_to_site() -> None:
 @pytest.mark.parametrize(
     ("engine", "refused"), [("stopped", True), ("hung", True), ("failed", False)]
 )
-def test_a_manager_that_is_only_stopped_is_not_lost(engine: str, refused: bool) -> None:
+def test_a_manager_with_a_stopped_or_hung_engine_does_not_count_as_lost(
+    engine: str, refused: bool
+) -> None:
     plan = plan_recovery([host("m1", engine=engine), host("m2"), DEAD3], "m2")
     assert plan.force is not refused
     assert ("m1 is not lost" in " ".join(plan.errors)) is refused
@@ -196,7 +202,7 @@ def test_a_manager_that_is_only_stopped_is_not_lost(engine: str, refused: bool) 
 
 
 @pytest.mark.parametrize("error", ["context deadline exceeded", ""])
-def test_a_question_that_failed_is_no_lost_quorum(error: str) -> None:
+def test_a_failed_status_request_does_not_count_as_a_lost_quorum(error: str) -> None:
     plan = plan_recovery([DEAD1, host("m2", error=error), DEAD3], "m2")
     (refusal,) = plan.errors
     assert "m2 does not say that its swarm has no leader" in refusal

@@ -37,14 +37,14 @@ ROWS: dict[str, tuple[dict[str, Any], list[dict[str, Any]], bool, list[str]]] = 
 
 
 @pytest.mark.parametrize(("found", "nodes", "done", "left"), ROWS.values(), ids=ROWS)
-def test_done(
+def test_a_ca_rotation_is_done_only_when_all_nodes_trust_the_new_root(
     found: dict[str, Any], nodes: list[dict[str, Any]], done: bool, left: list[str]
 ) -> None:
     assert trust.done(found, nodes) is done
     assert trust.distrusting(found, nodes) == left
 
 
-def test_absent() -> None:
+def test_absent_lists_the_nodes_that_are_not_ready() -> None:
     assert trust.absent([node("w2", state="down"), node("m1"), node("w1", state="unknown")]) == [
         "w1 (unknown)",
         "w2 (down)",
@@ -62,5 +62,7 @@ SPECS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("spec", "wanted"), SPECS.values(), ids=SPECS)
-def test_rotated(spec: dict[str, Any], wanted: dict[str, Any]) -> None:
+def test_a_rotation_increments_force_rotate_and_drops_a_custom_ca(
+    spec: dict[str, Any], wanted: dict[str, Any]
+) -> None:
     assert trust.rotated(spec) == wanted

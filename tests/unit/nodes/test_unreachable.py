@@ -88,7 +88,7 @@ def test_an_operation_succeeds_without_the_first_manager_and_a_worker(tmp_path):
 
 
 @pytest.mark.extended
-def test_a_failed_operation_stays_failed(tmp_path):
+def test_an_unreachable_node_does_not_hide_a_failed_operation(tmp_path):
     cluster = Outage(tmp_path, {f"{OURS}.stack_state": [({}, {"failed": True, "msg": "no"})]})
     done, result = cluster.play("stop.yml")
     assert done.code == 2, done.output
@@ -111,7 +111,7 @@ def test_a_run_fails_if_no_node_responds(tmp_path):
     ("options", "code"), [((), 4), (("--tags", "images"), 0)], ids=["whole", "images"]
 )
 @pytest.mark.extended
-def test_site_needs_every_node_only_to_apply_it(tmp_path, options, code):
+def test_an_unreachable_node_fails_site_yml_but_not_an_images_only_run(tmp_path, options, code):
     work = {f"{OURS}.work_plan": [({}, {"work": {}, "turns": [], "lock": False})]}
     done, result = Outage(tmp_path, work).play(plays_of("site.yml")[:1], *options)
     assert done.code == code, done.output
@@ -129,7 +129,9 @@ def test_site_needs_every_node_only_to_apply_it(tmp_path, options, code):
         (["stack"], [], ["stack"], True),
     ],
 )
-def test_which_tags_select_a_role(wanted, skipped, inherited, selected):
+def test_a_role_is_selected_by_its_own_or_inherited_tags_unless_skipped(
+    wanted, skipped, inherited, selected
+):
     variables = {"ansible_run_tags": wanted, "ansible_skip_tags": skipped}
     assert selects("swarm", inherited, variables) is selected
 
@@ -167,7 +169,7 @@ def test_old_images_stay_on_a_node_that_went_down_during_the_release(tmp_path):
 
 @pytest.mark.parametrize(("down", "code"), [(["w1"], 0), (["m1", "w1"], 2)], ids=["one", "all"])
 @pytest.mark.extended
-def test_logs_need_one_node(tmp_path, down, code):
+def test_logs_succeed_if_at_least_one_node_responds(tmp_path, down, code):
     cluster = Outage(tmp_path, {}, down=down)
     cluster.route("stack_logs_info", {"lines": [], "services": ["web"], "notes": []})
     done, result = cluster.play("logs.yml")
@@ -217,7 +219,7 @@ NFS = {"VolumeOptions": {"DriverConfig": {"Options": {"type": "nfs"}}}}
         ({"Type": "bind", "Source": "/srv"}, []),
     ],
 )
-def test_which_nodes_may_hold_a_volume(mount, nodes):
+def test_only_local_volumes_are_located_on_their_pinned_node_or_on_any(mount, nodes):
     service = {"Spec": {"TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}}
     assert stack_absent.volume_nodes(Nodes(), [service]) == nodes
 
@@ -250,11 +252,11 @@ def smoked(responses):
 
 
 @pytest.mark.parametrize(("responses", "down", "fails"), SMOKES.values(), ids=SMOKES)
-def test_a_smoke_test_without_the_nodes_that_are_down(responses, down, fails):
+def test_a_smoke_test_ignores_only_timeouts_of_nodes_that_are_down(responses, down, fails):
     assert outage.without_nodes(smoked(responses), SMOKE, down).get("failed", False) is fails
 
 
-def test_which_nodes_are_down():
+def test_a_host_is_down_only_if_all_of_its_swarm_entries_are_down():
     nodes = [node("w1", status="down"), node("w2", status="down"), node("w2"), node("w3")]
     hosts = {"w1": "one", "w2": "reinstalled", "w3": "three", "w4": "unlisted"}
     assert outage.down_nodes(nodes, hosts) == ["one"]

@@ -48,17 +48,17 @@ SAID: dict[str, tuple[Any, tuple[str, ...], str, str]] = {
 
 
 @pytest.mark.parametrize(("inventories", "words", "text", "said"), SAID.values(), ids=SAID)
-def test_a_command_is_about_what_this_run_is_about(
+def test_an_advised_command_includes_the_inventory_and_stack_of_the_run(
     inventories: Any, words: tuple[str, ...], text: str, said: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Seen: the advice of another stack's run, typed as it stood, scaled MonsterStack."""
+    """An advised command can be pasted as it is: it targets this run's inventory and stack."""
     given = constants.DEFAULT_HOST_LIST if inventories is None else inventories
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": words, "inventory": given})
     monkeypatch.setattr(load_extra_vars, "extra_vars", None, raising=False)
     assert as_typed(text) == said
 
 
-def test_an_installed_collection_has_names_for_its_playbooks(
+def test_advice_uses_the_playbook_fqcn_outside_the_checkout(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     given = {"extra_vars": (), "inventory": (str(tmp_path / "hosts.yml"),)}
@@ -69,8 +69,8 @@ def test_an_installed_collection_has_names_for_its_playbooks(
     assert as_typed(START) == said
 
 
-def test_what_a_log_quotes_is_printed_as_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Seen: a line of a CI runner's log had got this run's inventory."""
+def test_commands_in_quoted_log_lines_are_not_rewritten(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only our own advice gets the run's inventory; a command in a quoted log stays unchanged."""
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": SHOP, "inventory": ("x,",)})
     monkeypatch.setattr(load_extra_vars, "extra_vars", None, raising=False)
     assert printing.say(Display(), START, quoted=True)["lines"] == [START]

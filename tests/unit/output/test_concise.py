@@ -145,7 +145,7 @@ def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
 
 
 @pytest.mark.extended
-def test_verbose_output_is_ansibles(tmp_path):
+def test_verbose_output_uses_ansibles_default_format(tmp_path):
     tasks = [{"name": "Refuse", f"{OURS}.say": {"refuse": True, "lines": "The cause."}}]
     done, lines = play(tmp_path, tasks, "-v", "--limit=m1")
     assert "TASK [Refuse]" in done.output
@@ -164,7 +164,7 @@ def test_a_command_in_a_warning_gets_the_inventory(tmp_path):
 
 @pytest.mark.parametrize("options", [[], ["-v"]], ids=["concise", "verbose"])
 @pytest.mark.extended
-def test_a_run_goes_on_when_its_reader_has_gone(tmp_path, options):
+def test_a_run_continues_after_its_output_pipe_is_closed(tmp_path, options):
     # The output exceeds Python's buffer, so Ansible writes it while it awaits the task's result.
     tasks = [
         {f"{OURS}.say": {"lines": ["x" * 100] * 1000}},

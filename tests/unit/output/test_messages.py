@@ -162,7 +162,7 @@ def test_each_message_is_printed_once_as_lines(
 
 
 @pytest.mark.extended
-def test_reports_and_failures_are_printed_beside_json(tmp_path: Path) -> None:
+def test_reports_and_failures_go_to_stderr_with_the_json_callback(tmp_path: Path) -> None:
     (tmp_path / "said.yml").write_text(json.dumps([speaking([], list(FAILING))]))
     done = play(tmp_path, "json", "said.yml")
     assert done.returncode == 2, done.stdout
@@ -175,7 +175,7 @@ def test_reports_and_failures_are_printed_beside_json(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_rescue_reads_what_was_found(tmp_path: Path) -> None:
+def test_a_rescue_block_can_read_the_findings_of_a_rejection(tmp_path: Path) -> None:
     """Its reader is no callback: the sentences are there, also of tasks that are included."""
     (tmp_path / "included.yml").write_text(json.dumps(SAYING))
     done = play(tmp_path, "minimal", playbook(tmp_path, RESCUED, ["a", "b"]))
@@ -188,7 +188,7 @@ def test_a_rescue_reads_what_was_found(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_refusal_beside_json(tmp_path: Path) -> None:
+def test_a_rejection_is_in_the_json_output_and_on_stderr(tmp_path: Path) -> None:
     done = play(tmp_path, "json", "monsterstack.swarm.survey")
     assert done.returncode == 2, done.stderr
     results = [

@@ -45,7 +45,7 @@ def test_every_option_that_writes_a_file_is_guarded():
     assert files - {"dump", "export_file"} == set(reports.OWN_OUTPUT)
 
 
-def test_a_rendering_masks_vaults_unless_asked_and_spares_the_compose_file(tmp_path):
+def test_rendering_masks_vault_values_by_default_and_spares_foreign_files(tmp_path):
     stage, shop = Stage(tmp_path / "stage", {}), tmp_path / "stacks/shop"
     shop.mkdir(parents=True)
     source = "services: {web: {image: 'a:1', command: [run, '{{ whole }}', '{{ inline }}']}}"
@@ -77,7 +77,9 @@ def test_a_rendering_masks_vaults_unless_asked_and_spares_the_compose_file(tmp_p
     ("content", "options", "runs"),
     [(None, "", False), ("", "", False), (None, "-J", True), ("password", "", True)],
 )
-def test_a_missing_vault_password_is_named_before_ansible_starts(request, content, options, runs):
+def test_a_missing_vault_password_is_reported_before_ansible_starts(
+    request, content, options, runs
+):
     root = request.getfixturevalue("project")
     with (root / "ansible.cfg").open("a") as config:
         config.write("vault_password_file = .vault-password\n")

@@ -114,7 +114,7 @@ def collected() -> dict[str, set[str]]:
     return {command: files for command, files in found.items() if WEIGHTY.search(command)}
 
 
-def test_destructive_advice_is_listed() -> None:
+def test_every_destructive_command_in_advice_is_listed_in_remedies_yml() -> None:
     found = collected()
     assert "docker swarm leave --force" in found
     missing = {command: sorted(by) for command, by in found.items() if command not in REMEDIES}
@@ -123,7 +123,7 @@ def test_destructive_advice_is_listed() -> None:
 
 
 @pytest.mark.parametrize("command", sorted(REMEDIES))
-def test_what_shows_that_a_remedy_is_safe_exists(command: str) -> None:
+def test_each_remedy_names_an_existing_test(command: str) -> None:
     entry = REMEDIES[command]
     (kind,) = {*entry} - {"where"}
     assert kind in ("test", "destroys", "compared")
@@ -143,12 +143,10 @@ def test_a_message_gives_destructive_advice_only_where_it_was_tested() -> None:
     assert not untested
 
 
-def test_a_command_that_would_harm_another_cluster_is_given_whole() -> None:
-    """Only what begins with `ansible-playbook` gets the run's inventory and stack (advice.py).
-
-    Seen: `playbooks/node_remove.yml -e node=w1 -e dead=true` in a run with `-i`; the default
-    inventory has a w1 too. A message about another swarm says whose inventory is meant.
-    """
+def test_destructive_playbook_advice_is_a_complete_command() -> None:
+    """Only a command that begins with `ansible-playbook` gets the run's inventory and stack
+    (advice.py). Any other would use the default inventory, which may have the same node names, so a
+    message about another swarm says whose inventory is meant."""
     harmful = re.compile(
         r"(?<!ansible-playbook playbooks/)(?<!that swarm's inventory: playbooks/)"
         r"\b(?:maintenance|node_remove|node_replace|recover_quorum|rollback)[.]yml -e"
@@ -351,7 +349,9 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
 
 
 @pytest.mark.parametrize(("task", "counts"), TASKS.values(), ids=TASKS)
-def test_which_tasks_may_change_a_host(task: dict[str, Any], counts: bool) -> None:
+def test_the_scanner_distinguishes_changing_tasks_from_read_only_ones(
+    task: dict[str, Any], counts: bool
+) -> None:
     assert bool(changing_tasks([task], "x", {"survey_start"}, False, set())) == counts
 
 
@@ -361,12 +361,12 @@ def test_a_read_only_playbook_changes_no_host(playbook: str) -> None:
 
 
 @pytest.mark.parametrize("playbook", ["site.yml", "maintenance.yml", "teardown.yml", "lint.yml"])
-def test_who_works_is_not_taken_for_a_reader(playbook: str) -> None:
+def test_the_scanner_finds_changing_tasks_in_playbooks_that_have_them(playbook: str) -> None:
     assert changing(playbook)
 
 
 @pytest.mark.parametrize("playbook", ["in_turn.yml", "release.yml"])
-def test_a_part_does_nothing_alone(playbook: str, tmp_path: Path) -> None:
+def test_an_internal_playbook_runs_no_task_on_its_own(playbook: str, tmp_path: Path) -> None:
     variables = {"ansible_connection": "local", "ansible_become": False}
     groups = {group: {"hosts": {f"{group[0]}1": variables}} for group in ("managers", "workers")}
     inventory = tmp_path / "hosts.json"
@@ -393,5 +393,5 @@ TEXTS = {
 
 
 @pytest.mark.parametrize(("text", "expected"), TEXTS.values(), ids=TEXTS)
-def test_commands_in_a_text(text: str, expected: list[str]) -> None:
+def test_the_scanner_extracts_commands_from_text(text: str, expected: list[str]) -> None:
     assert list(commands(text)) == expected

@@ -5,13 +5,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import run
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import warning
 
 
-def test_preflight_and_lint_word_a_finding_alike():
+def test_preflight_and_lint_format_a_finding_identically():
     findings = [warning("service web", "no capacity", "Add a node.", "place-update")]
     expected = ["service web: no capacity. Add a node. [place-update]"]
     assert _result(None, findings, fail=True)["warnings"] == expected
     assert lint.outcome(findings)["warnings"] == expected
 
 
-def test_a_warning_without_a_rule_names_none():
+def test_a_warning_without_a_rule_has_no_rule_suffix():
     findings = [warning("w1", "little memory", "Add some.")]
     assert _result(None, findings, fail=True)["warnings"] == ["w1: little memory. Add some."]

@@ -65,7 +65,7 @@ SEEDS = {
 
 
 @pytest.mark.parametrize(("disks", "options", "expected"), SEEDS.values(), ids=SEEDS)
-def test_where_a_cluster_is_created(disks, options, expected):
+def test_a_seed_node_is_chosen_only_if_the_cluster_must_be_created(disks, options, expected):
     assert seed(disks, **options) == expected
 
 
@@ -89,7 +89,7 @@ DOUBTS = {
 
 
 @pytest.mark.parametrize(("disks", "accepts_loss"), DOUBTS.values(), ids=DOUBTS)
-def test_no_cluster_is_created_in_doubt(disks, accepts_loss):
+def test_no_cluster_is_created_while_data_may_still_exist(disks, accepts_loss):
     with pytest.raises(SeedError) as rejection:
         seed(disks, accepts_loss)
     assert ("data=lost" in str(rejection.value)) != accepts_loss
@@ -109,7 +109,7 @@ def test_no_cluster_is_created_in_doubt(disks, accepts_loss):
         ("abc", "tff-", {"error"}),
     ],
 )
-def test_the_members_labels(running, wanted, levels):
+def test_unsafe_member_counts_and_label_changes_are_reported(running, wanted, levels):
     labels = {"t": {"postgres": "true"}, "f": {"postgres": "false"}, "-": {}}
     nodes = [{"hostname": name, "labels": labels["t"]} for name in running]
     facts = {"swarm": {"nodes": nodes}, "stacks": {"postgres": {}}, "volumes": [VOLUME]}
@@ -138,7 +138,7 @@ def test_the_members_labels(running, wanted, levels):
         ("restore", "on_database to_time before_release", 1),
     ],
 )
-def test_the_variables_of_an_operation(operation, given, errors):
+def test_each_operation_rejects_missing_or_conflicting_variables(operation, given, errors):
     assert len(checks.check_operation({"do": operation, **dict.fromkeys(given.split())})) == errors
 
 
@@ -146,7 +146,7 @@ def test_the_variables_of_an_operation(operation, given, errors):
     ("stack", "name"),
     [("shop", "eu_main"), ("shop", 1), ("pg", "main"), ("s" * 43, "main"), ("shop", "db")],
 )
-def test_a_wrong_name_is_rejected(stack, name):
+def test_an_invalid_database_name_is_rejected(stack, name):
     (finding,) = databases.check_names("databases", stack, [name], ["db_password"])
     assert finding.where == f"databases.{name}"
 
@@ -230,7 +230,7 @@ def test_site_releases_postgres_first_and_then_creates_the_database(tmp_path, re
 
 
 @pytest.mark.extended
-def test_an_earlier_image_gets_the_update_command(tmp_path, requests):
+def test_an_outdated_image_fails_with_the_command_that_updates_it(tmp_path, requests):
     error = "TypeError: Request.__init__() got an unexpected keyword argument 'extensions'"
     requests.with_name("docker").write_text(
         f'#!/bin/sh\n[ "$1" = ps ] && exec echo member\necho "{error}" >&2\nexit 1\n'
@@ -256,7 +256,7 @@ def deployed(stack):
         ("my_shop", "my_main", 0),
     ],
 )
-def test_only_a_database_in_use_is_protected(stack, database, errors):
+def test_only_a_database_in_use_is_protected_from_a_drop(stack, database, errors):
     assert len(checks.check_drop(database, deployed(stack))) == errors
 
 
@@ -264,12 +264,12 @@ def test_only_a_database_in_use_is_protected(stack, database, errors):
     ("stack", "stacks", "errors"),
     [("postgres", deployed("shop"), 1), ("postgres", {}, 0), ("shop", deployed("shop"), 0)],
 )
-def test_postgres_is_protected_while_it_has_users(stack, stacks, errors):
+def test_postgres_cannot_be_removed_while_a_stack_uses_it(stack, stacks, errors):
     assert len(checks.check_removal(stack, stacks)) == errors
 
 
 @pytest.mark.parametrize("force", [False, True])
-def test_a_drop_under_a_stack_needs_force(tmp_path, requests, monkeypatch, force):
+def test_dropping_a_database_in_use_needs_force(tmp_path, requests, monkeypatch, force):
     monkeypatch.setattr(recordings, "info", partial(recordings.info, stacks=deployed("shop")))
     done = release(tmp_path, "postgres.yml", "-e", f"do=drop on_database=shop_main force={force}")
     assert (done.code, requests.exists()) == (0 if force else 2, force), done.output

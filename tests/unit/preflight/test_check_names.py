@@ -54,7 +54,7 @@ def texts(tree):
     return {node.value for node in ast.walk(tree) if isinstance(node, ast.Constant)}
 
 
-def test_a_name_means_one_thing():
+def test_check_and_rule_names_are_distinct_and_kebab_case():
     assert not set(CHECKS) & set(RULES)
     assert all(re.fullmatch(r"[a-z]+(-[a-z]+)*", name) for name in NAMES)
 
@@ -73,7 +73,7 @@ def test_the_table_has_the_names_that_the_code_uses():
 
 
 @pytest.mark.parametrize("action", [*PREFLIGHT, "work_plan"])
-def test_preflight_rejects_only_with_a_name(action):
+def test_every_preflight_rejection_has_a_check_name(action):
     tree = parsed(f"action/{action}.py")
     made = {
         ast.unparse(node.target if isinstance(node, ast.NamedExpr) else node.targets[0])
@@ -131,13 +131,13 @@ def test_a_finding_keeps_its_own_name():
         ("stack-files", ["stack-files"], "error"),
     ],
 )
-def test_what_is_skipped(name, skip, level):
+def test_skip_checks_turns_only_skippable_errors_into_warnings(name, skip, level):
     assert [(one.level, one.rule) for one in skipped([error("a", "b", "c", name)], skip)] == [
         (level, name)
     ]
 
 
-def test_a_name_does_not_let_force_or_ignore_excuse_invalid_input():
+def test_force_and_ignore_do_not_excuse_invalid_input():
     found = [error("a", "b", "c", "stack-files")]
     assert excused(found, ["stack-files"], force=True) == found
 
@@ -161,7 +161,7 @@ def test_a_skipped_rule_is_a_warning_under_strict_too():
         ("stack-files", "Correct"),
     ],
 )
-def test_names_that_cannot_be_skipped(name, hint):
+def test_an_unknown_or_unskippable_check_name_is_rejected_with_a_hint(name, hint):
     (found,) = check_skipped(["host-memory", name])
     assert (found.level, found.where) == ("error", "skip_checks")
     assert hint in found.remedy
@@ -171,11 +171,11 @@ def test_names_that_cannot_be_skipped(name, hint):
     ("value", "valid"),
     [("a-b, c", True), (["a-b", "c"], True), ([], True), ([{"a": 1}], False), (True, False)],
 )
-def test_the_variable_is_a_text_or_a_list(value, valid):
+def test_skip_checks_must_be_a_string_or_a_list(value, valid):
     assert (check_words({"skip_checks": value}, vocabulary()[0]) == []) is valid
 
 
-def test_the_values_of_all_nodes_count():
+def test_skip_checks_is_merged_from_all_nodes():
     class Templar:
         def template(self, value):
             return value

@@ -110,11 +110,13 @@ GROUPS = {
 
 
 @pytest.mark.parametrize(("hosts", "expected"), GROUPS.values(), ids=GROUPS)
-def test_groups(hosts: list[InventoryHost], expected: list[str]) -> None:
+def test_a_wrong_manager_count_or_a_host_in_both_groups_is_rejected(
+    hosts: list[InventoryHost], expected: list[str]
+) -> None:
     assert texts(check_groups(hosts)) == expected
 
 
-def test_a_host_is_not_called_like_a_group_of_others() -> None:
+def test_a_host_named_like_a_group_of_other_hosts_is_rejected() -> None:
     hosts = [host("m1"), host("w1")]
     assert check_names(hosts, {"managers": ["m1"], "w1": ["w1"]}) == []
     found = texts(check_names(hosts, {"w1": ["w1", "w2"]}))
@@ -124,8 +126,8 @@ def test_a_host_is_not_called_like_a_group_of_others() -> None:
     ]
 
 
-def test_a_misspelt_group_of_nodes() -> None:
-    """Seen: with `worker` instead of `workers` people were told to lower their reservations."""
+def test_a_misspelt_node_group_is_rejected_with_a_suggestion() -> None:
+    """A group named `worker` instead of `workers` is reported as a typo, not as a lack of capacity."""
     nodes = [host("m1")]
     groups = {"all": ["m1", "w1"], "managers": ["m1"], "worker": ["w1"], "web": ["w1"]}
     assert texts(check_group_names(nodes, groups)) == [
@@ -168,7 +170,9 @@ ADDRESSES = {
 
 
 @pytest.mark.parametrize(("hosts", "expected"), ADDRESSES.values(), ids=ADDRESSES)
-def test_addresses(hosts: list[InventoryHost], expected: list[str]) -> None:
+def test_a_missing_invalid_loopback_or_duplicate_address_is_rejected(
+    hosts: list[InventoryHost], expected: list[str]
+) -> None:
     assert texts(check_addresses(hosts)) == expected
 
 
@@ -203,7 +207,9 @@ ZONES: dict[str, tuple[list[InventoryHost], bool, list[str]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "spread", "expected"), ZONES.values(), ids=ZONES)
-def test_zones(hosts: list[InventoryHost], spread: bool, expected: list[str]) -> None:
+def test_a_missing_zone_or_an_invalid_availability_is_rejected(
+    hosts: list[InventoryHost], spread: bool, expected: list[str]
+) -> None:
     found = texts(check_placement_variables(hosts, spread))
     assert len(found) == len(expected)
     for text, start in zip(found, expected, strict=True):
@@ -250,7 +256,9 @@ PORTS: dict[str, tuple[compose.Compose | None, list[int], list[str]]] = {
 
 
 @pytest.mark.parametrize(("document", "published", "expected"), PORTS.values(), ids=PORTS)
-def test_ports(document: compose.Compose | None, published: list[int], expected: list[str]) -> None:
+def test_a_reserved_duplicate_or_invalid_port_is_rejected(
+    document: compose.Compose | None, published: list[int], expected: list[str]
+) -> None:
     found = texts(check_ports(document, published, [2222]))
     assert len(found) == len(expected)
     for text, start in zip(found, expected, strict=True):
@@ -268,7 +276,7 @@ TAGS: dict[str, tuple[Any, str | None]] = {
 
 
 @pytest.mark.parametrize(("value", "piece"), TAGS.values(), ids=TAGS)
-def test_tags(value: Any, piece: str | None) -> None:
+def test_a_numeric_or_malformed_image_tag_is_rejected(value: Any, piece: str | None) -> None:
     found = texts(check_tags({"tag": value}))
     assert len(found) == (1 if piece else 0)
     assert (piece or "") in "".join(found)
@@ -381,7 +389,9 @@ WORDS_GIVEN: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "expected"), WORDS_GIVEN.values(), ids=WORDS_GIVEN)
-def test_words(given: dict[str, Any], expected: list[str]) -> None:
+def test_extra_variables_are_validated_by_type_and_range(
+    given: dict[str, Any], expected: list[str]
+) -> None:
     assert texts(check_words(given, WORDS)) == expected
 
 
@@ -396,13 +406,15 @@ TYPED: dict[str, tuple[list[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("typed", "expected"), TYPED.values(), ids=TYPED)
-def test_typed(typed: list[str], expected: list[str]) -> None:
+def test_a_misspelt_extra_variable_is_rejected_with_a_suggestion(
+    typed: list[str], expected: list[str]
+) -> None:
     assert texts(check_typed(typed, WORDS)) == expected
 
 
 @pytest.mark.parametrize("slip", ["tga", "atg", "Tag", "TAG"])
-def test_a_slip_in_a_short_word(slip: str) -> None:
-    """`site.yml -e tga=2.0` applied the release that was there, without a word."""
+def test_a_typo_in_a_short_extra_variable_gets_a_suggestion(slip: str) -> None:
+    """`site.yml -e tga=2.0` must not silently apply the current release."""
     (found,) = texts(check_typed([slip, "gat", "done"], ["tag", "node"]))
     assert found.endswith("Did you mean tag?")
 
@@ -458,13 +470,15 @@ VARIABLES: dict[str, tuple[set[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("variables", "expected"), VARIABLES.values(), ids=VARIABLES)
-def test_variables(variables: set[str], expected: list[str]) -> None:
+def test_an_inventory_variable_that_resembles_a_known_one_is_reported(
+    variables: set[str], expected: list[str]
+) -> None:
     hosts = [host("m1", variables=frozenset(variables)), host("w1", variables=frozenset(variables))]
     found = check_variables(hosts, KNOWN, ["docker_engine_", "swarm_"])
     assert texts(found) == expected
 
 
-def test_a_variable_of_one_host_is_named_with_it() -> None:
+def test_a_finding_about_a_host_variable_names_the_host() -> None:
     hosts = [host("m1"), host("w1", variables=frozenset({"swarm_autolok"}))]
     found = check_variables(hosts, KNOWN, ["swarm_"])
     assert [finding.where for finding in found] == ["w1/swarm_autolok"]
@@ -480,7 +494,7 @@ def test_a_variable_of_one_host_is_named_with_it() -> None:
     ],
     ids=["right", "everywhere", "on one host", "no such choice"],
 )
-def test_inputs_are_judged_where_their_role_has_nothing_to_do(
+def test_role_inputs_are_validated_against_their_argument_specs(
     values: dict[str, dict[str, Any]], where: list[str]
 ) -> None:
     specs: dict[str, dict[str, Any]] = {
@@ -652,7 +666,9 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
 
 
 @pytest.mark.parametrize(("hosts", "expected"), HOSTS.values(), ids=HOSTS)
-def test_hosts(hosts: list[InventoryHost], expected: list[str]) -> None:
+def test_host_facts_yield_the_expected_preflight_findings(
+    hosts: list[InventoryHost], expected: list[str]
+) -> None:
     found = texts(check_hosts(hosts, WEB, "shop", [], 400 * 2**20))
     assert len(found) == len(expected), found
     for text, start in zip(found, expected, strict=True):
@@ -660,12 +676,12 @@ def test_hosts(hosts: list[InventoryHost], expected: list[str]) -> None:
 
 
 @pytest.mark.parametrize(("python", "refused"), [("3.8.10", 1), ("3.9.2", 0), ("3.10.12", 0)])
-def test_an_old_python_is_refused_before_anything_is_touched(python: str, refused: int) -> None:
+def test_preflight_rejects_a_python_older_than_3_9(python: str, refused: int) -> None:
     found = check_hosts([seen("m1", python=python)], WEB, "shop", [], 400 * 2**20)
     assert sum(finding.level == "error" for finding in found) == refused
 
 
-def test_an_old_python_can_still_say_how_old_it_is() -> None:
+def test_host_info_loads_on_an_old_python_to_report_its_version() -> None:
     """What the refusal is made of comes from host_info, so that must load there."""
     for name in ("modules/host_info", "module_utils/engine/host", "module_utils/engine/client"):
         source = (PLUGINS / f"{name}.py").read_text("utf-8")
@@ -723,7 +739,7 @@ KNOWN_AT: dict[str, tuple[InventoryHost, list[str]]] = {
 
 
 @pytest.mark.parametrize(("one", "expected"), KNOWN_AT.values(), ids=KNOWN_AT)
-def test_a_host_has_a_literal_address_for_the_swarm(
+def test_a_host_without_a_usable_advertise_address_is_reported(
     one: InventoryHost, expected: list[str]
 ) -> None:
     assert texts(check_hosts([one], None, "shop", [], 400 * 2**20)) == expected
@@ -781,7 +797,7 @@ POOLS: dict[str, tuple[InventoryHost, list[str], int, list[str]]] = {
 
 
 @pytest.mark.parametrize(("one", "wished", "size", "expected"), POOLS.values(), ids=POOLS)
-def test_the_pool_leaves_the_hosts_networks_alone(
+def test_an_invalid_or_overlapping_address_pool_is_reported(
     one: InventoryHost, wished: list[str], size: int, expected: list[str]
 ) -> None:
     found = texts(check_pool([one], wished, size))
@@ -806,25 +822,25 @@ FROM = {
 
 
 @pytest.mark.parametrize(("networks", "expected"), FROM.values(), ids=FROM)
-def test_published_ports_closed_to_the_controller(
+def test_published_ports_closed_to_the_controller_cause_a_warning(
     networks: tuple[str, ...], expected: list[str]
 ) -> None:
     one = replace(seen("m1", ssh=CLIENT), published_from=networks)
     assert texts(check_hosts([one], None, "shop", [], 400 * 2**20)) == expected
 
 
-def test_where_a_manager_asks_the_controller_may_be_left_out() -> None:
+def test_ports_may_exclude_the_controller_if_a_manager_sends_the_probes() -> None:
     one = replace(seen("m1", ssh=CLIENT), published_from=("10.0.0.0/8",), asked_from_here=False)
     assert texts(check_hosts([one], None, "shop", [], 400 * 2**20)) == []
 
 
-def test_networks_of_the_firewall_are_literal() -> None:
+def test_a_hostname_in_the_firewall_networks_is_rejected() -> None:
     found = texts(check_firewall([host("m1", published_from=("office.example.org",))]))
     assert len(found) == 1
     assert "'office.example.org' is neither an address nor a network" in found[0]
 
 
-def test_names_of_networks() -> None:
+def test_a_network_name_that_is_not_a_dns_label_is_rejected() -> None:
     """Said by Swarm when everything is built: `name must be valid as a DNS name component`."""
     names: dict[str, Any] = {
         "a.b": {},
@@ -842,7 +858,7 @@ def test_names_of_networks() -> None:
     ]
 
 
-def test_the_data_port_is_the_clusters() -> None:
+def test_the_configured_data_path_port_is_reserved_instead_of_the_default() -> None:
     document = stack(web={"ports": ["7777:80/udp", "4789:81/udp"]})
     found = texts(check_ports(document, [], [22], 7777))
     assert [text.partition(" Publish")[0] for text in found] == [
@@ -971,7 +987,7 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
 
 
 @pytest.mark.parametrize(("hosts", "body", "pins", "expected"), CAPACITY.values(), ids=CAPACITY)
-def test_capacity(
+def test_a_service_that_cannot_be_placed_is_reported_with_the_reason(
     hosts: list[InventoryHost], body: dict[str, Any], pins: dict[str, Any], expected: list[str]
 ) -> None:
     found = texts(check_capacity(stack(web=body), hosts, ["shop"], pins))
@@ -986,8 +1002,8 @@ def holder(availability: str, **labels: str) -> InventoryHost:
     return seen("w1", swarm={**ACTIVE, "node_id": "n1", "nodes": [listed]})
 
 
-def test_a_node_that_somebody_works_on_gets_its_work_back() -> None:
-    """Seen: beside a maintenance every other run was told to give the label to another node."""
+def test_a_node_in_maintenance_counts_as_capacity_but_a_drained_one_does_not() -> None:
+    """A run during node maintenance must not advise moving the node's label to another node."""
     web = stack(web=service(1, "0.1", "1M", **ON_DB))
     worked_on = holder("pause", **{MAINTENANCE: "active"})
     assert check_capacity(web, [worked_on, seen("w2")], ["shop"], {}) == []
@@ -1000,7 +1016,9 @@ def test_a_node_that_somebody_works_on_gets_its_work_back() -> None:
 
 
 @pytest.mark.parametrize("pins", [{}, {"db": ["w1", "w2"]}], ids=["a label", "a pin"])
-def test_the_label_of_a_node_that_is_down_stays_there(pins: dict[str, list[str]]) -> None:
+def test_preflight_advises_against_moving_the_label_of_a_node_that_is_down(
+    pins: dict[str, list[str]],
+) -> None:
     """The node does not answer; nobody is told to give its label to another one."""
     listed = {"id": "n1", "hostname": "w1", "availability": "active", "labels": {"db": "true"}}
     manager = seen("m1", swarm={**ACTIVE, "node_id": "n0", "nodes": [listed]})
@@ -1018,10 +1036,9 @@ def test_the_label_of_a_node_that_is_down_stays_there(pins: dict[str, list[str]]
     [({"constraints": ["node.role == worker"]}, "0.1"), ({}, "99")],
     ids=["no place", "no room"],
 )
-def test_who_did_not_answer_is_named_before_anything_is_changed_for_it(
-    rules: dict[str, Any], cpus: str
-) -> None:
-    """Seen with both workers switched off: it advised to give another node the role worker."""
+def test_a_capacity_finding_names_the_unresponsive_nodes(rules: dict[str, Any], cpus: str) -> None:
+    """If the workers are switched off, the advice is to restore them, not to give another node the
+    worker role."""
     web = stack(web=service(1, cpus, "1M", **rules))
     (finding,) = texts(check_capacity(web, [seen("m1"), host("w1")], ["shop"], {}))
     assert "w1 did not respond, so its capacity is not counted" in finding
@@ -1055,14 +1072,17 @@ OVERRIDES: dict[str, tuple[Any, list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "findings"), OVERRIDES.values(), ids=OVERRIDES)
-def test_overrides(given: Any, findings: list[str]) -> None:
+def test_an_unknown_key_or_invalid_value_in_overrides_is_rejected(
+    given: Any, findings: list[str]
+) -> None:
     page = {"replicas": 3, "retries": 4, "parallelism": 1}
     found = check_overrides("x", given, {"port": 5000, "page": page})
     assert [str(one) for one in found] == findings
 
 
-def test_secrets_are_texts() -> None:
-    """A number failed in Ansible's own words, somewhere inside of a filter."""
+def test_a_secret_that_is_not_a_string_is_rejected() -> None:
+    """Preflight rejects a number, which would otherwise fail inside a filter with a raw Ansible
+    error."""
     found = check_texts({"secret_key": 1234, "registry_password": "1234", "registry_key": ["a"]})
     assert texts(found) == [
         "error secret_key: it is not text. Write its value in quotes.",
@@ -1087,8 +1107,9 @@ def test_no_config_takes_the_name_of_a_lock(configs: Any, refused: list[str]) ->
     assert [one.where for one in found] == [f"config {name}" for name in refused]
 
 
-def test_names_that_swarm_would_refuse_are_said_before_a_release() -> None:
-    """Seen: a raw error of Ansible, in the lint too. Of a config's name as much stays as fits."""
+def test_secret_names_that_swarm_would_reject_are_reported_before_a_release() -> None:
+    """An invalid secret name is a finding, not a raw Ansible error. A long config name is truncated
+    to fit."""
     long = "postgres_replication_password"
     given = {long: {"file": "a"}, "my secret": {"file": "b"}, f"{long}_2": {"external": True}}
     document = {"services": {}, "secrets": given, "configs": {long: {"file": "a"}}}
@@ -1128,7 +1149,9 @@ ROOM: dict[str, tuple[dict[str, Any], float, list[str]]] = {
 
 
 @pytest.mark.parametrize(("deploy", "cpus", "expected"), ROOM.values(), ids=ROOM)
-def test_room_lines(deploy: dict[str, Any], cpus: float, expected: list[str]) -> None:
+def test_the_plan_shows_which_nodes_have_capacity_for_a_start_first_update(
+    deploy: dict[str, Any], cpus: float, expected: list[str]
+) -> None:
     body = {**ROOMY, "deploy": {**ROOMY["deploy"], **deploy}}  # type: ignore[dict-item]
     document = compose.parse({"services": {"web": body}})
     nodes = [placement.Node(name, cpus=cpus, memory=2**30) for name in "ab"]

@@ -32,12 +32,12 @@ def said(findings: Any) -> list[str]:
 
 @pytest.mark.parametrize("value", TEMPLATES, ids=str)
 @pytest.mark.parametrize("word", WORDS)
-def test_braces_are_refused_in_every_word(word: str, value: Any) -> None:
+def test_jinja_braces_are_rejected_in_every_extra_variable(word: str, value: Any) -> None:
     (finding,) = command_line.check_typed_words({word: value}, WORDS)
     assert str(finding).startswith(f"{word}: its value has braces")
 
 
-def test_braces_elsewhere_are_an_inventory_s_own() -> None:
+def test_jinja_braces_are_allowed_in_inventory_settings() -> None:
     typed = {"monsterstack_settings": {"host": "{{ name }}"}}
     assert command_line.check_typed_words(typed, WORDS) == []
     assert command_line.check_typed_words({"frontend": "{{ 6 }}"}, WORDS, ["frontend"])
@@ -68,7 +68,7 @@ INHERITED: dict[str, tuple[set[str], dict[str, set[str]], set[str], list[str]]] 
 @pytest.mark.parametrize(
     ("typed", "variables", "around", "expected"), INHERITED.values(), ids=INHERITED
 )
-def test_words_are_typed_never_inherited(
+def test_extra_variables_cannot_come_from_the_inventory_or_a_playbook(
     typed: set[str], variables: dict[str, set[str]], around: set[str], expected: list[str]
 ) -> None:
     found = said(command_line.check_inherited(typed, WORDS, variables, around))
@@ -85,7 +85,9 @@ LIMITS: dict[str, tuple[list[str], str | None]] = {
 
 
 @pytest.mark.parametrize(("played", "piece"), LIMITS.values(), ids=LIMITS)
-def test_limits(played: list[str], piece: str | None) -> None:
+def test_a_limit_that_excludes_nodes_or_localhost_is_rejected(
+    played: list[str], piece: str | None
+) -> None:
     nodes = ["m1", "w1", "w2"]
     found = said(command_line.check_limit("x", nodes, played))
     assert len(found) == (1 if piece else 0)
@@ -151,11 +153,13 @@ TAGS: dict[str, tuple[list[str], list[str], tuple[str, ...], list[str]]] = {
 
 
 @pytest.mark.parametrize(("run", "skip", "known", "expected"), TAGS.values(), ids=TAGS)
-def test_tags(run: list[str], skip: list[str], known: tuple[str, ...], expected: list[str]) -> None:
+def test_unknown_or_unusable_tags_are_rejected_with_a_hint(
+    run: list[str], skip: list[str], known: tuple[str, ...], expected: list[str]
+) -> None:
     assert said(command_line.check_tags_typed(run, skip, known)) == expected
 
 
-def test_what_passes_is_harmless() -> None:
+def test_random_values_that_pass_validation_are_safe_to_use() -> None:
     """Whatever is typed: a value that is not refused is one line, no template, no pattern of hosts,
     no path where a name is meant, and a number is a number."""
     letters = string.ascii_letters + string.digits + "_.,-/\\'\"{}%#*!:&~ \n\t\x00\u2028\u0663"
@@ -181,5 +185,5 @@ def test_what_passes_is_harmless() -> None:
 
 @pytest.mark.parametrize("value", [None, "", " ", [], {}, ["a"], {"a": 1}, True, b"x"], ids=repr)
 @pytest.mark.parametrize("word", ["confirm", "node", "serial", "archive", "do"])
-def test_wrong_types(word: str, value: Any) -> None:
+def test_an_empty_or_wrongly_typed_extra_variable_is_rejected(word: str, value: Any) -> None:
     assert len(check_words({word: value}, WORDS)) == 1

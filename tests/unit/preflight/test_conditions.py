@@ -95,7 +95,7 @@ VALUES = {
 
 
 @pytest.mark.parametrize(("values", "where"), VALUES.values(), ids=VALUES)
-def test_variables(values, where):
+def test_inconsistent_variables_are_reported_by_name(values, where):
     assert places(values) == ([where] if where else [])
 
 
@@ -114,7 +114,7 @@ STACKS = {
 
 
 @pytest.mark.parametrize(("values", "inputs", "where"), STACKS.values(), ids=STACKS)
-def test_stacks(values, inputs, where):
+def test_options_that_the_stack_cannot_support_are_reported(values, inputs, where):
     assert places(values, inputs) == ([where] if where else [])
 
 
@@ -132,7 +132,7 @@ def test_an_expired_certificate_stops_only_a_run_that_deploys_it():
 
 
 @pytest.mark.parametrize(("days", "remarks"), [(61, 0), (59, 1)])
-def test_an_expiry_is_announced(days, remarks):
+def test_a_certificate_gets_a_notice_60_days_before_it_expires(days, remarks):
     now = NOW + LIFE - datetime.timedelta(days=days)
     assert len(conditions.expiry_remarks(REGISTRY, now)) == remarks
 
@@ -141,10 +141,10 @@ def test_an_expiry_is_announced(days, remarks):
     ("key", "value"),
     [("backup", "data"), ("backup", ["data"]), ("backup", [{"name": "a"}]), ("pins", ["a"])],
 )
-def test_a_template_of_the_wrong_shape(key, value):
+def test_a_template_that_evaluates_to_the_wrong_type_is_reported(key, value):
     assert list(check_evaluated("f", {key: value, "before": [], "secrets": ["a"]})) == [key]
 
 
-def test_a_label_has_one_value():
+def test_a_node_label_with_a_list_value_is_rejected():
     found = check_host_variables("w1", {"node_labels": {"a": ["x"], "b": True}})
     assert [one.where for one in found] == ["w1/node_labels.a"]

@@ -80,14 +80,14 @@ RUNS = {
 
 
 @pytest.mark.parametrize(("values", "expected"), RUNS.values(), ids=RUNS)
-def test_run(values, expected):
+def test_the_run_context_is_derived_from_the_variables(values, expected):
     assert part(run(**values), expected) == expected
 
 
 @pytest.mark.parametrize(
     ("source", "name"), [("eu.ini", "eu"), ("hosts.yml", "prod"), ("", "prod")]
 )
-def test_credentials_lie_beside_the_inventory(tmp_path, source, name):
+def test_credentials_and_backups_are_stored_beside_the_inventory(tmp_path, source, name):
     (tmp_path / source).touch()
     found = folders({"ansible_inventory_sources": [str(tmp_path / source)]}, "/here", "/site/prod")
     assert (found.credentials, found.backups) == (
@@ -115,7 +115,7 @@ CLUSTERS = {
 
 
 @pytest.mark.parametrize(("seen", "expected"), CLUSTERS.values(), ids=CLUSTERS)
-def test_cluster(seen, expected):
+def test_the_cluster_context_is_derived_from_the_inventory_and_facts(seen, expected):
     assert part(cluster_context(run(), {}, seen, {"shop": INPUTS}), expected) == expected
 
 
@@ -149,7 +149,9 @@ ENDPOINTS = {
 
 
 @pytest.mark.parametrize(("values", "seen", "more", "expected"), ENDPOINTS.values(), ids=ENDPOINTS)
-def test_endpoint(values, seen, more, expected):
+def test_the_probe_endpoint_follows_the_stack_the_edge_and_the_options(
+    values, seen, more, expected
+):
     found = endpoint(run(**values), values, seen, {**INPUTS, **more}, "CA")
     assert part(found, expected) == expected
 
@@ -184,7 +186,9 @@ MARKS = {
 
 
 @pytest.mark.parametrize(("values", "plan", "work", "locks", "groups"), MARKS.values(), ids=MARKS)
-def test_groups_of_the_primary(values, plan, work, locks, groups):
+def test_the_primary_is_marked_for_work_and_locking_only_when_needed(
+    values, plan, work, locks, groups
+):
     seen = hosts({"autolock": False, **plan}, swarm={"nodes": []}, locks=locks)
     cluster = dataclasses.replace(cluster_context(run(), {}, seen, {}), specs=[])
     assert primary_groups(values, seen, cluster, work) == ["swarm_primary", *groups]
@@ -206,7 +210,7 @@ def test_a_storage_server_that_is_no_node_gets_work_with_the_nodes():
         ("survey_unlock", False, "unknown", False),
     ],
 )
-def test_who_is_woken(wish, running, state, wakes):
+def test_stopped_or_locked_engines_are_woken_only_on_request(wish, running, state, wakes):
     seen = hosts(engine={"installed": True, "running": running}, swarm={"state": state})
     assert to_wake(run(), {wish: True}, seen) == (["m1"] if wakes else [])
 
@@ -222,7 +226,7 @@ LOGINS = {
 
 
 @pytest.mark.parametrize(("more", "needed"), LOGINS.values(), ids=LOGINS)
-def test_who_needs_a_login(more, needed):
+def test_a_registry_login_is_skipped_only_for_public_images(more, needed):
     inputs = {"files": ["a"], "build": {}, "recorded": {}, "images": {"db": "redis:8"}, "known": {}}
     assert needs_login({**inputs, **more}, ["ghcr.io"]) is needed
 
@@ -230,6 +234,6 @@ def test_who_needs_a_login(more, needed):
 @pytest.mark.parametrize(
     ("text", "found"), [("pins: {shop.data: [", ["shop.data"]), ("", ["shop.data", "ssd"])]
 )
-def test_pins_without_a_definition(text, found):
+def test_pins_are_guessed_when_the_definition_is_unreadable(text, found):
     bound = {"shop.data": "shop_db", "ssd": "shop_db", "blog.data": "blog_db"}
     assert pins.guessed("shop", {k: {"services": [v]} for k, v in bound.items()}, text) == found

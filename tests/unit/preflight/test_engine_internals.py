@@ -59,7 +59,9 @@ def container(service=""):
         ("docker-proxy", OURS, container("shop_web"), HOST_MODE, None),
     ],
 )
-def test_who_has_a_port(process, stacks, containers, document, level):
+def test_a_port_conflict_is_rated_by_the_process_or_container_holding_it(
+    process, stacks, containers, document, level
+):
     facts = {"stacks": stacks, "ports": {}, "container_ports": containers}
     one = seen("m1", swarm=ACTIVE, listening_tcp=listens(5000, process), **facts)
     assert judged(one, document) == ([(level, "port-taken")] if level else [])
@@ -74,7 +76,7 @@ def test_a_container_is_found_without_a_listening_socket():
     ("version", "untested"),
     [(None, False), ("26.1.5+dfsg1", False), ("29.8.2", False), ("29.9.0", True), ("dev", True)],
 )
-def test_untested_engines(version, untested):
+def test_newer_and_unparsable_engine_versions_count_as_untested(version, untested):
     assert versions.is_untested(version) is untested
 
 
@@ -82,30 +84,30 @@ def test_untested_engines(version, untested):
     ("version", "bugs"),
     [("29.8.1", 1), ("29.8.2", 1), ("29.9.0", 1), ("29.10.0", 0), ("29.4.3", 1), ("29.5.0", 0)],
 )
-def test_the_bug_of_29_8(version, bugs):
+def test_known_bugs_are_listed_only_for_affected_engine_versions(version, bugs):
     assert len(versions.bugs_of(version)) == bugs
 
 
 @LEVELS
-def test_nftables_excludes_swarm(version, level):
+def test_the_nftables_backend_is_an_error_only_on_tested_engines(version, level):
     engine = {**ENGINE, "version": version, "firewall_backend": "nftables"}
     assert judged(seen("m1", engine=engine)) == [(level, "engine-nftables")]
 
 
 @FAULTS
-def test_live_restore_excludes_swarm(version, level):
+def test_live_restore_is_an_error_within_the_tested_major_version(version, level):
     engine = {**ENGINE, "version": version, "live_restore": True}
     assert judged(seen("m1", engine=engine)) == [(level, "engine-live-restore")]
 
 
 @pytest.mark.parametrize("settings", [{"iptables": False}, {"features": {"swarm-nftables": True}}])
-def test_nftables_where_docker_allows_it(settings):
+def test_nftables_is_accepted_with_settings_that_allow_swarm(settings):
     engine = {**ENGINE, "firewall_backend": "nftables", "daemon_json": settings}
     assert judged(seen("m1", engine=engine)) == []
 
 
 @FAULTS
-def test_kernel_modules(version, level):
+def test_missing_ipvs_is_an_error_within_the_tested_major_version(version, level):
     one = seen("m1", engine={**ENGINE, "version": version}, kernel_features={"ipvs": False})
     assert [found.level for found in servers.check_kernels([one], "a port", "")] == [level]
 
@@ -124,14 +126,14 @@ def test_lost_endpoints_are_errors_within_the_tested_major_version(version, leve
 
 
 @LEVELS
-def test_lists_of_names_in_the_engine(version, level):
+def test_an_unknown_capability_is_only_a_warning_on_an_untested_engine(version, level):
     node = replace(Node("m1", "manager", 2, 2**30), engine=version)
     document = {"services": {"web": {"image": "a", "cap_add": ["NEW"], "working_dir": "srv"}}}
     assert [one.level for one in swarmkit.check("shop", document, [node])] == ["error", level]
 
 
 @FAULTS
-def test_names_of_chains(version, level):
+def test_lost_iptables_rules_are_errors_within_the_tested_major_version(version, level):
     one = seen("m1", swarm=ACTIVE, engine={**ENGINE, "version": version}, docker_rules_lost=True)
     explained = doctor.Explained()
     (found,) = doctor.check_rules(doctor.Case([one], {}, {}, 0), explained)

@@ -16,7 +16,9 @@ MODES = {"of earlier versions": (0o644, True), "a group's": (0o640, True), "ours
 
 
 @pytest.mark.parametrize(("mode", "named"), MODES.values(), ids=MODES)
-def test_exposed(tmp_path: Path, mode: int, named: bool) -> None:
+def test_a_compose_file_that_others_can_read_is_reported(
+    tmp_path: Path, mode: int, named: bool
+) -> None:
     file = tmp_path / "shop" / "compose.yml"
     file.parent.mkdir()
     file.write_text("services: {}\n")
@@ -24,7 +26,7 @@ def test_exposed(tmp_path: Path, mode: int, named: bool) -> None:
     assert exposed(f"{tmp_path}/*/compose.yml") == ([str(file)] if named else [])
 
 
-def test_it_looks_at_compose_files() -> None:
+def test_the_permission_check_covers_the_compose_files_of_stacks() -> None:
     assert PRIVATE.endswith("/stacks/*/compose.yml")
 
 
@@ -110,7 +112,9 @@ def look(monkeypatch: pytest.MonkeyPatch, silent: str = "") -> dict[str, Any]:
     return facts | facts_of(recording) if recording else facts
 
 
-def test_a_service_that_has_just_gone_hides_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_facts_are_complete_when_a_service_was_just_removed(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     found = look(monkeypatch)
     assert found["swarm"]["error"] in (None, "")
     assert found["secrets"] == ["shop_password_0123456789ab"]
@@ -122,7 +126,7 @@ def test_a_service_that_has_just_gone_hides_nothing(monkeypatch: pytest.MonkeyPa
 
 
 @pytest.mark.parametrize("silent", ["/nodes", "/services", "/tasks", "/configs", "/secrets"])
-def test_what_was_not_answered_does_not_look_like_none(
+def test_a_failed_engine_request_is_an_error_not_an_empty_result(
     silent: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Without nodes nobody works through this manager: the plan refuses, or takes another one."""
@@ -131,7 +135,7 @@ def test_what_was_not_answered_does_not_look_like_none(
     assert "DeadlineExceeded" in found["swarm"]["error"]
 
 
-def test_the_newest_answer_about_the_quorum_counts(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_newest_quorum_error_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     """/info was asked while the manager still waited for its leader."""
     info = {**ANSWERS["/info"], "Swarm": {**ANSWERS["/info"]["Swarm"], "Error": "waited in vain"}}
     monkeypatch.setitem(ANSWERS, "/info", info)

@@ -23,6 +23,6 @@ TYPED = {
 
 
 @pytest.mark.parametrize(("typed", "unused", "own", "rejected"), TYPED.values(), ids=TYPED)
-def test_synonyms(typed, unused, own, rejected):
+def test_a_synonym_of_node_or_service_is_rejected_as_extra_variable(typed, unused, own, rejected):
     found = check_synonyms(typed, unused, own, ["m1", "w1"])
     assert [(one.level, one.where) for one in found] == [("error", *typed)] * rejected

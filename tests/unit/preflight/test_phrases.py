@@ -35,7 +35,7 @@ TYPED: dict[str, tuple[list[str], str, list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "phrase", "taken"), TYPED.values(), ids=TYPED)
-def test_a_phrase_is_whole(
+def test_an_extra_variable_with_spaces_is_kept_whole_or_reported(
     given: list[str], phrase: str, taken: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": tuple(given)})
@@ -48,7 +48,7 @@ def test_a_phrase_is_whole(
     assert [finding.where for finding in check_phrases(others)] == (["cmd"] if taken else [])
 
 
-def test_a_phrase_is_no_template(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_cmd_value_is_not_evaluated_as_a_template(monkeypatch: pytest.MonkeyPatch) -> None:
     """Of a file or of JSON Ansible gives a text that it would evaluate."""
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": ('{"cmd": "{{ 1 }}"}',)})
     found, _taken = whole_phrases({"cmd": trust_as_template("{{ 1 }}")}, ["cmd"])
@@ -70,7 +70,7 @@ DROPPED: dict[str, tuple[str, list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "said"), DROPPED.values(), ids=DROPPED)
-def test_nothing_typed_is_lost(
+def test_text_that_ansible_drops_from_an_extra_variable_is_reported(
     given: str, said: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(context, "CLIARGS", {"extra_vars": (given,)})

@@ -82,17 +82,17 @@ def test_a_wrong_setting_is_rejected_by_its_path(demo, frontend, pieces):
     assert_one_line_has(errors_of(demo, monsterstack_settings={"frontend": frontend}), pieces)
 
 
-def test_replicas_in_words_are_rejected(demo):
+def test_a_non_numeric_replica_count_is_rejected(demo):
     said = compose.problems(rendered(demo, {"frontend": {"replicas": "three"}}))
     assert_one_line_has(said, ["service frontend, replicas: 'three' is not a number"])
 
 
-def test_a_port_of_swarm_is_rejected(demo):
+def test_a_port_reserved_by_swarm_is_rejected(demo):
     said = inventory.check_ports(compose.parse(rendered(demo, {"port": 7946})), [5443], {22})
     assert_one_line_has(said, ["service frontend: port 7946/tcp belongs to"])
 
 
-def test_an_archive_that_is_not_there_is_rejected():
+def test_a_missing_image_archive_is_rejected():
     given = {"images_mode": "load", "images_archives": ["/nowhere/images.tar"]}
     assert_one_line_has(conditions.check_archives(given), ["/nowhere/images.tar cannot be found"])
 
@@ -128,6 +128,6 @@ ASKED = {
 
 
 @pytest.mark.parametrize(("operation", "typed", "piece"), ASKED.values(), ids=ASKED)
-def test_a_wrong_request_for_the_demo_is_rejected(operation, typed, piece):
+def test_invalid_deploy_and_scale_variables_are_rejected_for_the_demo(operation, typed, piece):
     stack = Stack("monsterstack", str(DEMO), Definition.of(DEFINITION))
     assert_one_line_has(refusals(operation, Asked(typed, stack)), [piece])

@@ -109,7 +109,9 @@ TYPED: dict[str, Faults] = {
 
 
 @pytest.mark.parametrize("faults", TYPED.values(), ids=TYPED)
-def test_refused_before_any_host_is_touched(tmp_path: Path, faults: Faults) -> None:
+def test_invalid_extra_variables_are_rejected_before_a_host_is_contacted(
+    tmp_path: Path, faults: Faults
+) -> None:
     extra = {name: value for given, _words in faults.values() for name, value in given.items()}
     assert len(extra) == sum(len(given) for given, _words in faults.values())
     done = play(tmp_path, "site.yml", hosts(1), hosts(4), extra)
@@ -117,7 +119,7 @@ def test_refused_before_any_host_is_touched(tmp_path: Path, faults: Faults) -> N
 
 
 @pytest.mark.extended
-def test_every_fault_of_an_inventory_is_refused_in_one_run(tmp_path: Path) -> None:
+def test_all_inventory_errors_are_reported_in_one_run(tmp_path: Path) -> None:
     managers = hosts(1, 2, 3, 5, 6, 7, 8, 9, 10)
     workers = {
         **hosts(1, 4),
@@ -152,7 +154,7 @@ def test_every_fault_of_an_inventory_is_refused_in_one_run(tmp_path: Path) -> No
 
 
 @pytest.mark.extended
-def test_an_inventory_without_our_groups(tmp_path: Path) -> None:
+def test_an_inventory_without_a_managers_group_is_rejected(tmp_path: Path) -> None:
     """Without this check, logs.yml would query no host and report that there are no logs."""
     inventory = tmp_path / "hosts.json"
     inventory.write_text(json.dumps({"manager": {"hosts": hosts(1)}}))
@@ -161,7 +163,7 @@ def test_an_inventory_without_our_groups(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_canary_that_nobody_watches(tmp_path: Path) -> None:
+def test_a_canary_is_rejected_for_a_stack_without_a_probe(tmp_path: Path) -> None:
     folder = tmp_path / "stacks" / "plain"
     folder.mkdir(parents=True)
     definition = {"tag": "1", "settings": {"port": 5200, "web": {"replicas": 1}}}
@@ -173,7 +175,7 @@ def test_a_canary_that_nobody_watches(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("playbook", ["site.yml", "playbooks/teardown.yml"])
-def test_no_stack_is_called_like_the_clusters_registry(tmp_path: Path, playbook: str) -> None:
+def test_a_stack_named_registry_is_rejected(tmp_path: Path, playbook: str) -> None:
     """A release or teardown of such a stack would remove the registry's service."""
     folder = tmp_path / "stacks" / "registry"
     folder.mkdir(parents=True)
@@ -244,13 +246,13 @@ def run(folder: Path, playbook: str | Path, *options: str, **inherited: Any) -> 
     return ansible_playbook("-i", inventory, Path("playbooks", playbook), *options)
 
 
-def test_words_of_the_inventory_are_refused(tmp_path: Path) -> None:
+def test_destructive_variables_in_the_inventory_are_rejected(tmp_path: Path) -> None:
     inherited = {"confirm": "monsterstack", "volumes": True, "swarm": True}
     done = run(tmp_path, "teardown.yml", **inherited)
     refused_first(done, [f"{word}: the inventory sets a variable" for word in inherited])
 
 
-def test_braces_are_refused_before_they_are_used(tmp_path: Path) -> None:
+def test_templates_in_extra_variables_are_rejected_without_being_evaluated(tmp_path: Path) -> None:
     made = tmp_path / "made"
     harm = f"{{{{ lookup('ansible.builtin.pipe', 'touch {made}') }}}}"
     words = dict.fromkeys(("node", "dead", "do", "tag"), harm)
@@ -276,7 +278,7 @@ DESTRUCTIVE = {
 
 
 @pytest.mark.parametrize(("playbook", "options", "piece"), DESTRUCTIVE.values(), ids=DESTRUCTIVE)
-def test_an_unclear_removal_is_refused_before_a_host_is_contacted(
+def test_an_unclear_removal_is_rejected_before_a_host_is_contacted(
     tmp_path: Path, playbook: str, options: str, piece: str
 ) -> None:
     refused_first(run(tmp_path, playbook, *options.split()), [piece])
@@ -313,7 +315,7 @@ MISTYPED = {
 
 @pytest.mark.extended
 @pytest.mark.parametrize(("playbook", "options", "pieces"), MISTYPED.values(), ids=MISTYPED)
-def test_a_mistyped_command_is_refused_before_a_host_is_contacted(
+def test_a_mistyped_command_is_rejected_before_a_host_is_contacted(
     tmp_path: Path, playbook: str, options: str, pieces: list[str]
 ) -> None:
     refused_first(run(tmp_path, playbook, *options.split()), pieces)
@@ -328,7 +330,9 @@ def test_a_mistyped_command_is_refused_before_a_host_is_contacted(
     ],
     ids=lambda value: value[1],
 )
-def test_options_that_pass_over_every_judge(tmp_path: Path, options: list[str]) -> None:
+def test_ansible_options_that_skip_validation_are_rejected(
+    tmp_path: Path, options: list[str]
+) -> None:
     done = run(tmp_path, "site.yml", *options)
     assert done.returncode != 0, done.stdout
     assert "PLAY [" not in done.stdout
@@ -337,7 +341,7 @@ def test_options_that_pass_over_every_judge(tmp_path: Path, options: list[str]) 
 
 
 @pytest.mark.extended
-def test_a_misspelt_word_is_refused_without_a_survey(tmp_path: Path) -> None:
+def test_a_playbook_without_preflight_rejects_a_misspelt_variable(tmp_path: Path) -> None:
     done = run(tmp_path, "locks.yml", "-e", "relese_lock=x")
     refused_first(
         done, ["relese_lock: nothing here reads this extra variable", "Did you mean release_lock?"]
@@ -346,7 +350,7 @@ def test_a_misspelt_word_is_refused_without_a_survey(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_playbooks_of_others_pass_on_what_ours_read(tmp_path: Path) -> None:
+def test_a_users_playbook_accepts_the_variables_of_those_that_it_imports(tmp_path: Path) -> None:
     """An extra variable is accepted if any playbook that the user's own imports reads it."""
     first = f"[{{'import_playbook': '{PROJECT}/rolling_update.yml'}}]"
     (tmp_path / "first.yml").write_text(first)
@@ -367,7 +371,9 @@ def test_playbooks_of_others_pass_on_what_ours_read(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("word", ["stacks_dir", "credentials_dir"])
-def test_folders_are_taken_as_they_are(tmp_path: Path, word: str) -> None:
+def test_a_template_in_a_folder_variable_is_rejected_without_being_evaluated(
+    tmp_path: Path, word: str
+) -> None:
     made = tmp_path / "made"
     given = {word: f"{{{{ lookup('ansible.builtin.pipe', 'touch {made}') }}}}"}
     done = run(tmp_path, "site.yml", "-e", json.dumps(given))
@@ -377,13 +383,13 @@ def test_folders_are_taken_as_they_are(tmp_path: Path, word: str) -> None:
     assert not made.exists()
 
 
-def test_an_empty_credentials_folder_of_the_inventory_is_refused(tmp_path: Path) -> None:
+def test_an_empty_credentials_dir_in_the_inventory_is_rejected(tmp_path: Path) -> None:
     done = run(tmp_path, "audit.yml", credentials_dir="")
     refused_first(done, ["credentials_dir: it was given without a value"])
 
 
 @pytest.mark.extended
-def test_replicas_are_typed_never_inherited(tmp_path: Path) -> None:
+def test_scale_reads_replicas_from_extra_variables_and_not_the_inventory(tmp_path: Path) -> None:
     done = run(tmp_path, "scale.yml", "-e", "frontned=6", frontend=9, imagebackend=8)
     refused_first(
         done, ["Name a service and its number of replicas", "frontend, imagebackend, not frontned"]
@@ -392,7 +398,7 @@ def test_replicas_are_typed_never_inherited(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_every_fault_of_a_template_is_named_before_a_host_is_asked(tmp_path: Path) -> None:
+def test_all_template_errors_are_reported_before_a_host_is_contacted(tmp_path: Path) -> None:
     stack = tmp_path / "shop"
     stack.mkdir()
     (stack / "compose.yml.j2").write_text(WRONG_TEMPLATE)

@@ -65,7 +65,7 @@ def plain_stack(
 
 
 @pytest.mark.extended
-def test_an_inventory_speaks_of_several_stacks(tmp_path: Path) -> None:
+def test_an_inventory_may_set_variables_of_other_stacks(tmp_path: Path) -> None:
     """Variables of a stack that the run does not release are accepted, unlike a probe without a
     port."""
     said = {"monsterstack_settings": {"port": 80}, "shop_images": {}, "monsterstack_setings": {}}
@@ -94,7 +94,7 @@ def test_an_unknown_key_of_a_definition_is_an_error(content, place, remedy):
     assert remedy in finding.remedy
 
 
-def test_a_stacks_file_sets_no_variable_but_its_own(tmp_path: Path) -> None:
+def test_a_definition_with_another_top_level_key_is_rejected(tmp_path: Path) -> None:
     """A key beside stack_definition would act like an extra variable."""
     done = run(tmp_path, "site.yml", *second_stack(tmp_path, "force: true\n"))
     assert done.returncode != 0
@@ -104,8 +104,8 @@ def test_a_stacks_file_sets_no_variable_but_its_own(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_mistake_in_a_template_is_a_sentence(tmp_path: Path) -> None:
-    """Seen: "Finalization of task args failed", and the template's name twenty lines below."""
+def test_an_undefined_value_in_a_template_is_reported_with_its_line(tmp_path: Path) -> None:
+    """The error names the stack and line, unlike Ansible's "Finalization of task args failed"."""
     words = second_stack(tmp_path)
     template = tmp_path / "stacks/shop/compose.yml.j2"
     template.write_text("services:\n  cache:\n    image: {{ settings.nix }}\n")
@@ -124,7 +124,7 @@ def test_a_syntax_error_in_a_template_names_its_line(tmp_path: Path) -> None:
     assert said == "line 3 of its template: unexpected '}'"
 
 
-def test_a_stack_that_is_not_there(tmp_path: Path) -> None:
+def test_an_unknown_stack_is_rejected_with_the_available_names(tmp_path: Path) -> None:
     second_stack(tmp_path)
     with pytest.raises(AnsibleOptionsError) as raised:
         definition_file(tmp_path / "stacks/shopp")
@@ -133,7 +133,7 @@ def test_a_stack_that_is_not_there(tmp_path: Path) -> None:
     )
 
 
-def test_an_empty_stacks_folder_of_the_inventory_is_refused(tmp_path: Path) -> None:
+def test_an_empty_stacks_dir_in_the_inventory_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(AnsibleOptionsError, match="stacks_dir: it was given without a value"):
         definition_file(tmp_path / "stacks/shop", stacks_dir="")
 
@@ -176,7 +176,7 @@ MISNAMED = {
 
 
 @pytest.mark.parametrize(("files", "pieces"), MISNAMED.values(), ids=MISNAMED)
-def test_the_lookup_names_the_file_to_correct(tmp_path, files, pieces):
+def test_an_invalid_or_misnamed_definition_is_rejected_with_its_path(tmp_path, files, pieces):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     for name, text in {"compose.yml.j2": "services: {}", **files}.items():
@@ -212,7 +212,7 @@ NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
 
 @pytest.mark.extended
 @pytest.mark.parametrize(("files", "pieces"), NAMES.values(), ids=NAMES)
-def test_what_a_stacks_own_file_is_called(
+def test_stack_yml_is_read_as_a_legacy_definition_or_as_a_stack_file(
     tmp_path: Path, files: dict[str, str], pieces: list[str]
 ) -> None:
     words = second_stack(tmp_path)
@@ -233,7 +233,9 @@ def test_a_definition_in_another_encoding_is_no_stack_file(tmp_path: Path) -> No
 
 
 @pytest.mark.parametrize("inherited", [False, True], ids=["typed", "of the inventory"])
-def test_a_relative_folder_is_one_of_the_working_directory(tmp_path: Path, inherited: bool) -> None:
+def test_relative_folders_are_resolved_from_the_working_directory(
+    tmp_path: Path, inherited: bool
+) -> None:
     """For the file of variables, the template and the checks alike, wherever the playbook lies."""
     second_stack(tmp_path)
     given = {"stacks_dir": "stacks", "credentials_dir": "kept", "backup_dir": "b"}
@@ -263,7 +265,7 @@ def test_a_relative_folder_is_one_of_the_working_directory(tmp_path: Path, inher
 
 
 @pytest.mark.extended
-def test_values_of_the_inventory_that_cannot_be_meant(tmp_path: Path) -> None:
+def test_invalid_inventory_values_are_rejected_by_variable_name(tmp_path: Path) -> None:
     """The error names the variable; Ansible's own would name the task that needed it."""
     given = {"monsterstack_settings": {"port": "{{ nope }}"}, "monsterstack_secrets": None}
     done = run(tmp_path, "site.yml", **given)
@@ -272,7 +274,7 @@ def test_values_of_the_inventory_that_cannot_be_meant(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_plain_stack_file(tmp_path: Path) -> None:
+def test_all_errors_of_a_plain_stack_file_are_reported_at_once(tmp_path: Path) -> None:
     """All errors of a stack file are reported at once, before facts are gathered."""
     text = (
         "services:\n  web:\n    image: shop/web:${WEB}\n    platfrom: x\n    env_file: gone.env\n"
@@ -302,7 +304,7 @@ BOTH_TAGGED = "services: {web: {image: 'shop/web:${TAG}'}, worker: {image: 'shop
 
 
 @pytest.mark.extended
-def test_services_get_a_tag_by_its_variable(tmp_path: Path) -> None:
+def test_only_a_service_whose_image_uses_the_tag_variable_can_get_a_tag(tmp_path: Path) -> None:
     """`services` may name a service whose image uses ${TAG}, like one that is built."""
     folder = plain_stack(tmp_path, ONE_TAGGED)
     words = ["-e", "stack=shop", "-e", f"stacks_dir={folder.parent}", "-e", "tag=2.0"]
@@ -327,7 +329,7 @@ def test_no_service_gets_a_tag_without_being_named(tmp_path, text, expected):
     assert errors_of(folder, {"tag": "2.0", "services": ["web"]}) == []
 
 
-def test_a_key_that_docker_does_not_know_is_refused_in_a_template_too() -> None:
+def test_an_unknown_stack_file_key_is_rejected_in_a_template_too() -> None:
     document = {"services": {"cache": {"image": "redis:8.0", "deploy": {"replcas": 1}}}}
     (finding,) = mistakes(document, "compose file of shop")
     assert "services.cache.deploy.replcas: a stack file for Swarm has no such key" in str(finding)
@@ -335,7 +337,7 @@ def test_a_key_that_docker_does_not_know_is_refused_in_a_template_too() -> None:
 
 
 @pytest.mark.extended
-def test_what_an_inventory_says_of_the_edge(tmp_path: Path) -> None:
+def test_invalid_edge_settings_are_rejected_before_facts_are_gathered(tmp_path: Path) -> None:
     """A wildcard certificate needs a DNS-01 challenge, which is checked before facts."""
     route = "  routes: [{host: '*.example.com', service: cache, port: 6379}]\n"
     words = second_stack(tmp_path, route)
@@ -378,15 +380,17 @@ ASTRAY = {
 
 
 @pytest.mark.parametrize(("name", "value"), ASTRAY.items(), ids=ASTRAY)
-def test_a_secret_in_the_wrong_shape_is_not_shown(tmp_path: Path, name: str, value: object) -> None:
-    """Seen: Ansible printed a private key with what it said of the option's type."""
+def test_a_secret_of_the_wrong_type_is_rejected_without_being_printed(
+    tmp_path: Path, name: str, value: object
+) -> None:
+    """Ansible's own type error prints the option's value, which may be a private key."""
     words = second_stack(tmp_path)
     done = run(tmp_path, "site.yml", *words, stacks=["shop", "edge"], **{name: value})
     assert "WELLHIDDEN" not in done.stdout, done.stdout
     assert "Gather facts" not in done.stdout, done.stdout
 
 
-def test_a_private_ca_that_could_sign_nothing(tmp_path: Path) -> None:
+def test_a_ca_key_that_does_not_match_its_certificate_is_rejected(tmp_path: Path) -> None:
     """A key that does not match its certificate is rejected before any host changes."""
     now = datetime.datetime.now(datetime.UTC)
     one, other = (certificates.make_ca(name, now) for name in "ab")

@@ -88,12 +88,12 @@ REJECTED = {
 
 
 @pytest.mark.parametrize(("state", "asked", "records"), ACCEPTED.values(), ids=ACCEPTED)
-def test_a_project_gets_what_is_free_or_its_own(state, asked, records):
+def test_a_project_may_use_free_or_own_stacks_and_host_names(state, asked, records):
     assert (check_owners(state, asked), new_records(state, asked)) == ([], records)
 
 
 @pytest.mark.parametrize(("state", "asked", "where"), REJECTED.values(), ids=REJECTED)
-def test_what_another_project_owns_is_rejected(state, asked, where):
+def test_another_projects_cluster_stack_or_host_name_is_rejected(state, asked, where):
     assert [found.where for found in check_owners(state, asked)] == [where]
 
 
@@ -121,7 +121,7 @@ def test_records_are_stored_once_and_the_first_project_wins():
     assert read_owners(manager.configs.values()) == {CLUSTER: "a", "shop": "b"}
 
 
-def test_a_guest_leaves_the_owners_timer():
+def test_a_guest_project_does_not_change_the_owners_job_timer():
     host = {"swarm_repair_endpoints": True, "survey_host": {"engine": {}, "job_timer": True}}
     groups = {"managers": ["m1"], "swarm_primary": ["m1"]}
     assert job_hosts({"m1": host}, groups) == ["m1"]

@@ -118,7 +118,7 @@ def test_configs_other_than_records_stay_on_the_manager():
     assert "shop_page" not in text
 
 
-def test_the_managers_clock_decides_whether_tasks_have_run_long_enough():
+def test_task_age_is_measured_by_the_managers_clock():
     recording = Manager().record()
     assert facts_of(recording)["releases"]["shop"]["standing"]
     recording["now"] -= 60  # when the tasks started

@@ -30,7 +30,7 @@ from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks imp
 )
 
 
-def test_names_and_instances() -> None:
+def test_the_stack_list_accepts_names_and_instances() -> None:
     preview = {"name": "shop-pr-12", "from": "shop", "env": {"PORT": 8012}}
     stacks, findings = read_stacks(["shop", preview, {"name": "blog", "env": None}])
     assert not findings
@@ -61,7 +61,7 @@ WRONG: dict[str, tuple[Any, str]] = {
 
 
 @pytest.mark.parametrize(("given", "said"), WRONG.values(), ids=WRONG)
-def test_a_list_that_is_none(given: Any, said: str) -> None:
+def test_an_invalid_stack_list_is_rejected(given: Any, said: str) -> None:
     _stacks, findings = read_stacks(given)
     (text,) = texts(findings)
     assert text.startswith(f"error {said}")
@@ -94,7 +94,7 @@ ASKED: dict[str, tuple[list[str], list[str], str, str]] = {
 
 
 @pytest.mark.parametrize(("stacks", "typed", "playbook", "said"), ASKED.values(), ids=ASKED)
-def test_which_stack_a_run_is_about(
+def test_a_single_stack_run_must_name_its_stack_if_there_are_several(
     stacks: list[str], typed: list[str], playbook: str, said: str
 ) -> None:
     found = texts(check_asked(stacks, typed, [playbook], of_all_stacks()))
@@ -102,18 +102,18 @@ def test_which_stack_a_run_is_about(
     assert "".join(found).startswith(f"error {said}" if said else "")
 
 
-def test_a_limit_has_none_of_the_hosts_that_stand_for_stacks() -> None:
+def test_limit_with_several_stacks_is_rejected_unless_one_is_named() -> None:
     (text,) = texts(check_asked(["shop", "blog"], [], ["site.yml"], of_all_stacks(), limited=True))
     assert text.startswith("error --limit: a host that the run makes itself stands for each stack")
     assert not check_asked(["shop", "blog"], ["stack"], ["site.yml"], of_all_stacks(), limited=True)
 
 
-def test_a_usual_stack_and_a_list() -> None:
+def test_a_default_stack_together_with_a_stack_list_is_rejected() -> None:
     (text,) = texts(check_asked(["shop"], [], ["site.yml"], of_all_stacks(), inherited=True))
     assert text.startswith("error stack: the inventory has a list of stacks too")
 
 
-def test_two_stacks_with_one_port() -> None:
+def test_two_stacks_cannot_publish_the_same_port() -> None:
     shop, blog = stack(web={"ports": ["80:80"]}), stack(front={"ports": ["80:8080"]})
     (text,) = texts(check_together({"shop": shop, "blog": blog}, [seen("m1")], {}))
     assert text == (
@@ -124,7 +124,7 @@ def test_two_stacks_with_one_port() -> None:
     assert not check_together({"shop": shop, "blog": other}, [seen("m1")], {})
 
 
-def test_two_stacks_with_one_port_of_their_nodes() -> None:
+def test_two_stacks_can_share_a_host_port_only_with_enough_nodes() -> None:
     port = {"target": 80, "published": 9100, "mode": "host"}
     agents = stack(agent={"ports": [port], "deploy": {"mode": "global"}})
     one = stack(web={"ports": [port]})
@@ -135,7 +135,7 @@ def test_two_stacks_with_one_port_of_their_nodes() -> None:
     assert not check_together({"shop": one, "blog": one}, hosts, {})
 
 
-def test_each_fits_and_both_do_not() -> None:
+def test_stacks_that_fit_alone_but_not_together_are_rejected() -> None:
     """m1 has one processor."""
     shop, blog = (stack(web=service(1, "0.6", "1M")) for _stack in range(2))
     hosts = [seen("m1")]
@@ -154,7 +154,7 @@ def routed(stack_name: str, *names: str, host: str = "") -> Any:
     )
 
 
-def test_two_stacks_that_choose_a_label_from_other_hosts() -> None:
+def test_two_stacks_cannot_pin_one_label_to_different_hosts() -> None:
     """One node has it, and the hosts of the last stack would count for both."""
     pins = {"shop": {"ssd": ["w1", "w2"]}, "blog": {"ssd": ["w3"]}, "wiki": {"ssd": ["w2", "w1"]}}
     found = check_pins(pins)
@@ -163,7 +163,7 @@ def test_two_stacks_that_choose_a_label_from_other_hosts() -> None:
     assert said in str(found["blog"][0])
 
 
-def test_two_stacks_with_one_route() -> None:
+def test_two_stacks_cannot_claim_the_same_route() -> None:
     stacks = {"shop": routed("shop", "web"), "blog": routed("blog", "web", host="shop.example")}
     assert not check_routes(stacks), "no Traefik reads them"
     stacks["edge"] = compose.parse({"services": {"proxy": {"image": "traefik:v3.7"}}})
@@ -177,7 +177,7 @@ def test_two_stacks_with_one_route() -> None:
     assert not check_routes(stacks)
 
 
-def test_two_versions_of_a_program_may_share_a_service_of_traefik() -> None:
+def test_a_traefik_service_can_be_shared_within_a_stack_but_not_across_stacks() -> None:
     port = "traefik.http.services.web.loadbalancer.server.port=80"
     both = {name: {"image": "nginx", "deploy": {"labels": [port]}} for name in ("blue", "green")}
     stacks = {

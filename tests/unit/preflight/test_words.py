@@ -36,7 +36,7 @@ from tests.unit.playing import PROJECT, ansible_playbook
 WORDS, PLAYBOOKS = vocabulary()
 
 
-def test_every_word_and_playbook_is_explained() -> None:
+def test_every_extra_variable_and_playbook_has_help() -> None:
     assert [name for name, word in WORDS.items() if not word.help or word.kind not in KINDS] == []
     readers = {name for word in WORDS.values() for name in word.playbooks}
     assert readers <= set(PLAYBOOKS)
@@ -46,12 +46,12 @@ def test_every_word_and_playbook_is_explained() -> None:
     assert set(PLAYBOOKS) == there - parts
 
 
-def test_a_default_is_a_value_of_its_word() -> None:
+def test_every_default_is_valid_for_its_variable() -> None:
     given = {name: word.default for name, word in WORDS.items() if word.default is not None}
     assert check_words(given, WORDS) == []
 
 
-def test_the_defaults_are_those_that_count() -> None:
+def test_defaults_in_templates_match_those_in_words_yml() -> None:
     """Each default of an extra variable in a template equals the one in words.yml."""
     files = [*PROJECT.glob("playbooks/**/*.yml"), *PROJECT.glob("roles/*/tasks/**/*.yml")]
     text = "\n".join(path.read_text(encoding="utf-8") for path in files)
@@ -86,7 +86,7 @@ def test_a_playbook_rejects_a_variable_that_it_does_not_read(variable, rejected_
     assert command_line.check_readers({variable}, WORDS, {read_by}) == []
 
 
-def test_the_message_about_an_unread_variable():
+def test_the_error_for_an_unread_variable_names_its_playbook_and_the_risk():
     (finding,) = command_line.check_readers({"dead"}, WORDS, {"site.yml"})
     assert str(finding) == (
         "dead: this extra variable is not read by site.yml. It belongs to node_remove.yml. "
@@ -176,7 +176,7 @@ def test_help_lists_the_playbooks_for_a_misspelt_one() -> None:
     assert said.startswith("playbook=scael: there is no such playbook. Use site.yml,")
 
 
-def test_a_playbook_with_a_rule_says_its_name() -> None:
+def test_every_playbook_with_a_rule_sets_survey_operation() -> None:
     """A rule runs only if its playbook sets survey_operation."""
     named = {}
     for name in PLAYBOOKS:
@@ -278,7 +278,7 @@ ASKED: dict[str, tuple[str, dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("operation", "typed", "expected"), ASKED.values(), ids=ASKED)
-def test_what_a_playbook_refuses(
+def test_each_playbook_rejects_missing_or_invalid_variables(
     operation: str, typed: dict[str, Any], expected: list[str]
 ) -> None:
     nodes, groups = ["m1", "w1", "w2"], {"all", "managers", "workers"}
@@ -288,25 +288,25 @@ def test_what_a_playbook_refuses(
     assert [line[: len(piece)] for line, piece in zip(said, expected, strict=True)] == expected
 
 
-def test_a_named_service_is_scaled_as_if_its_name_was_typed() -> None:
+def test_service_and_replicas_are_equivalent_to_name_equals_number() -> None:
     typed = {"service": "web", "replicas": 3, "api": "2"}
     assert typed_replicas(typed) == {**typed, "web": 3}
     assert typed_replicas({"api": "2"}) == {"api": "2"}
 
 
-def test_a_template_is_not_compared_with_what_runs() -> None:
+def test_adopt_rejects_a_templated_stack_file() -> None:
     folder = PROJECT / "stacks/monsterstack"
     (said,) = refusals("adopt", Asked({}, Stack("monsterstack", str(folder))))
     assert said.startswith(f"{folder}/compose.yml.j2 is a template")
     assert said.endswith("name it: -e stack=NAME.")
 
 
-def test_a_stack_without_services_to_scale() -> None:
+def test_scale_explains_when_a_stack_has_no_scalable_service() -> None:
     (said,) = refusals("scale", Asked({}, Stack("empty")))
     assert said.endswith("-e SERVICE=NUMBER. The stack empty can scale nothing.")
 
 
-def test_nobody_types_what_the_playbooks_say_themselves() -> None:
+def test_an_internal_variable_is_rejected_as_an_extra_variable() -> None:
     """Overriding survey_operation would let teardown.yml run without confirmation."""
     typed = ("-i", "inventory/local", "-e", "survey_operation=none")
     done = ansible_playbook("playbooks/teardown.yml", *typed)
@@ -314,7 +314,7 @@ def test_nobody_types_what_the_playbooks_say_themselves() -> None:
     assert "survey_operation: the playbooks set this themselves. Leave it out." in done.stdout
 
 
-def test_services_are_judged_where_nothing_is_built() -> None:
+def test_an_unknown_service_is_rejected_even_if_the_stack_builds_nothing() -> None:
     stack = Stack("shop", "/stacks/shop", Definition.of({"images": {"web": "nginx:1.27"}}))
     asked = Asked({"tag": "2.0", "services": "wbe"}, stack, ["m1"], {"all"}, [], PLAYBOOKS)
     (said,) = refusals("rolling_update", asked)

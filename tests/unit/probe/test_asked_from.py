@@ -143,7 +143,9 @@ SLEEP = {"ansible.builtin.wait_for": {"timeout": 2}}
 
 @pytest.mark.parametrize("asked_from", ["controller", "host"])
 @pytest.mark.extended
-def test_the_same_from_either(bench: Bench, asked_from: str) -> None:
+def test_the_probe_works_the_same_from_the_controller_and_from_a_host(
+    bench: Bench, asked_from: str
+) -> None:
     """Begun, watched as a canary is, ended and reported."""
     bench.probe["asked_from"] = asked_from
     code, said = bench.play(
@@ -168,7 +170,7 @@ def test_the_same_from_either(bench: Bench, asked_from: str) -> None:
 
 
 @pytest.mark.extended
-def test_what_fails_is_seen_from_the_host(bench: Bench) -> None:
+def test_a_probe_from_a_host_reports_failed_requests(bench: Bench) -> None:
     bench.probe |= {"check": {"path": "/bad"}, "runs": True}
     code, said = bench.play(
         bench.task("started"),
@@ -186,7 +188,7 @@ def test_what_fails_is_seen_from_the_host(bench: Bench) -> None:
 
 
 @pytest.mark.extended
-def test_until_the_time_is_over(bench: Bench) -> None:
+def test_a_probe_runs_for_its_whole_duration(bench: Bench) -> None:
     bench.probe["duration"] = 3
     code, said = bench.play(bench.task("completed"))
     assert code == 0, said
@@ -196,7 +198,7 @@ def test_until_the_time_is_over(bench: Bench) -> None:
 
 
 @pytest.mark.extended
-def test_nothing_outlives_a_run_that_was_killed(bench: Bench) -> None:
+def test_the_probe_on_a_host_stops_after_the_run_is_killed(bench: Bench) -> None:
     """kill -9 of all that runs on the controller: what runs on the host ends by itself."""
     bench.probe["lease"] = SHORT_LEASE
     process = bench.start(bench.task("started"), {"ansible.builtin.wait_for": {"timeout": 300}})
@@ -215,7 +217,7 @@ def test_nothing_outlives_a_run_that_was_killed(bench: Bench) -> None:
 
 
 @pytest.mark.extended
-def test_a_report_of_a_part_says_so(bench: Bench) -> None:
+def test_a_probe_that_lost_its_samples_fails_with_a_partial_report(bench: Bench) -> None:
     """The host is restarted: its /tmp is empty."""
     process = bench.start(bench.task("started"), SLEEP, SLEEP, bench.task("stopped"))
     samples = bench.folder / "probe/samples.jsonl"
@@ -231,7 +233,7 @@ def test_a_report_of_a_part_says_so(bench: Bench) -> None:
 
 
 @pytest.mark.extended
-def test_a_probe_that_nobody_answers_names_the_way_out(bench: Bench) -> None:
+def test_a_probe_without_responses_suggests_probing_from_a_manager(bench: Bench) -> None:
     bench.probe |= {"asked_from": "controller", "port": 1}
     code, said = bench.play(
         bench.task("started"),
@@ -284,7 +286,7 @@ def begin(bench: Bench, lease: float) -> tuple[ProbeFolder, Away, threading.Thre
 
 @pytest.mark.waits
 @pytest.mark.extended
-def test_a_cut_connection_loses_nothing(bench: Bench) -> None:
+def test_an_interrupted_connection_loses_no_samples(bench: Bench) -> None:
     here, away, thread = begin(bench, lease=12)
     time.sleep(1.5)
     away.cut = True
@@ -300,7 +302,7 @@ def test_a_cut_connection_loses_nothing(bench: Bench) -> None:
 
 @pytest.mark.waits
 @pytest.mark.extended
-def test_a_connection_that_stays_cut_is_given_up_and_said(bench: Bench) -> None:
+def test_the_relay_gives_up_and_reports_a_host_that_stays_unreachable(bench: Bench) -> None:
     here, away, thread = begin(bench, lease=2)
     time.sleep(1)
     away.cut = True
@@ -313,7 +315,7 @@ def test_a_connection_that_stays_cut_is_given_up_and_said(bench: Bench) -> None:
 
 @pytest.mark.waits
 @pytest.mark.extended
-def test_a_controller_that_comes_back_too_late_gets_what_was_seen(bench: Bench) -> None:
+def test_a_controller_that_reconnects_after_the_lease_still_gets_the_samples(bench: Bench) -> None:
     here, away, thread = begin(bench, lease=1)
     time.sleep(1)
     away.cut = True
@@ -327,7 +329,7 @@ def test_a_controller_that_comes_back_too_late_gets_what_was_seen(bench: Bench) 
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")
-def test_a_relay_that_breaks_says_so(bench: Bench) -> None:
+def test_a_crashed_relay_reports_its_error(bench: Bench) -> None:
     """Not only a host that does not answer: a worker without a file to open, a full disk."""
     here, away, thread = begin(bench, lease=2)
 
@@ -407,7 +409,7 @@ SMOKES: dict[str, tuple[dict[str, Any], bool | None, bool, list[str]]] = {
 
 
 @pytest.mark.extended
-def test_a_smoke_test_from_either(bench: Bench) -> None:
+def test_a_smoke_test_distinguishes_filtered_ports_from_failing_services(bench: Bench) -> None:
     file = bench.folder / "results.json"
     blocks = []
     for number, (given, *_expected) in enumerate(SMOKES.values()):
@@ -512,7 +514,7 @@ FROM: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 @pytest.mark.parametrize(("settings", "words"), FROM.values(), ids=FROM)
 @pytest.mark.extended
-def test_a_manager_that_cannot_ask_is_named(
+def test_probing_from_a_manager_fails_if_no_manager_responds(
     tmp_path: Path, settings: dict[str, Any], words: list[str]
 ) -> None:
     """This computer has no engine that is in a swarm, or none at all."""
@@ -522,7 +524,7 @@ def test_a_manager_that_cannot_ask_is_named(
 
 
 @pytest.mark.extended
-def test_a_closed_port_without_a_manager_is_probed_from_here(tmp_path: Path) -> None:
+def test_without_a_manager_a_closed_port_is_probed_from_the_controller(tmp_path: Path) -> None:
     words = {"duration": 1, "probe_dir": str(tmp_path / "probe"), "fail_on_loss": True}
     code, said = play_probe(tmp_path, {}, "-e", json.dumps(words))
     assert code == 2, said
@@ -531,7 +533,7 @@ def test_a_closed_port_without_a_manager_is_probed_from_here(tmp_path: Path) -> 
 
 
 @pytest.mark.extended
-def test_a_dry_run_of_the_probe_ends_well(tmp_path: Path) -> None:
+def test_a_dry_run_of_the_probe_succeeds_and_sends_nothing(tmp_path: Path) -> None:
     code, said = play_probe(tmp_path, {}, "--check", "-v")
     assert code == 0, said
     assert "a probe sends nothing in check mode" in said

@@ -44,14 +44,14 @@ CASES = {
 
 
 @pytest.mark.parametrize(("outside", "inside", "reached", "unchecked"), CASES.values(), ids=CASES)
-def test_what_is_filtered(outside, inside, reached, unchecked):
+def test_a_port_reachable_only_from_inside_counts_as_filtered(outside, inside, reached, unchecked):
     pairs = filtered.inside_targets(outside, ["a", "b"], ["A", "B"])
     assert set(pairs.values()) == set(inside)
     found = filtered.classify(outside, pairs, inside)
     assert (found.inside, list(found.unchecked)) == (reached, unchecked)
 
 
-def test_a_scan_of_real_ports(monkeypatch):
+def test_a_scan_distinguishes_own_open_dropped_and_refused_ports(monkeypatch):
     monkeypatch.setattr(filtered, "CONNECT_TIMEOUT", 0.5)
     with socket.create_server(("127.0.0.1", 0)) as own:
         port = own.getsockname()[1]
@@ -73,7 +73,7 @@ def test_a_timeout_is_a_dropped_connection_on_python_3_9(monkeypatch):
     assert filtered.scan(Ways(80, None), ["127.0.0.1"]) == {"127.0.0.1": DROPPED}
 
 
-def test_a_node_that_is_away_leaves_both_lists():
+def test_an_excluded_node_is_removed_from_both_address_lists():
     asked = {"folder": "x", "port": 80, "addresses": ["a", "b"], "inside": ["A", "B"]}
     part = probe.part_of(asked, "a", without=["a"])
     assert (part["addresses"], part["inside"]) == (["b"], ["B"])

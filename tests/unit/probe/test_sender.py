@@ -41,7 +41,7 @@ def samples(*rows: tuple[float, str, str]) -> list[Sample]:
     ]
 
 
-def test_schedule_takes_nodes_and_connections_in_turn() -> None:
+def test_the_schedule_alternates_nodes_and_connection_types() -> None:
     shots = list(probe.schedule(4, 2, ["a", "b"]))
     assert [shot.at for shot in shots] == [0, 0.25, 0.5, 0.75, 1, 1.25, 1.5, 1.75]
     assert [shot.node for shot in shots] == ["a", "b"] * 4
@@ -59,7 +59,7 @@ ASKED: dict[str, Any] = {
 EDGE: dict[str, Any] = {"addresses": ["10.0.0.1", "10.0.0.9"], "host": "shop.example"}
 
 
-def test_a_part_of_a_run_has_its_own_folder_and_asks_nobody_who_is_away() -> None:
+def test_a_probe_part_has_its_own_folder_and_skips_excluded_addresses() -> None:
     part = probe.part_of({**ASKED, "edge": EDGE}, "m1", without=["10.0.0.1"])
     assert part == {
         **ASKED,
@@ -79,7 +79,7 @@ def test_a_part_of_a_run_has_its_own_folder_and_asks_nobody_who_is_away() -> Non
     ],
     ids=["no probe", "one node", "no port", "no port, and the edge away"],
 )
-def test_no_part_without_anybody_to_ask(asked: dict[str, Any], without: list[str]) -> None:
+def test_a_probe_part_is_empty_without_a_target(asked: dict[str, Any], without: list[str]) -> None:
     assert probe.part_of(asked, "m1", without) == {}
 
 
@@ -94,7 +94,9 @@ def test_no_part_without_anybody_to_ask(asked: dict[str, Any], without: list[str
     ],
     ids=["no node", "rate 0", "too fast", "no time", "too many"],
 )
-def test_schedule_refuses(rate: float, seconds: float, nodes: list[str], words: str) -> None:
+def test_the_schedule_rejects_no_nodes_or_an_invalid_rate_or_duration(
+    rate: float, seconds: float, nodes: list[str], words: str
+) -> None:
     with pytest.raises(ValueError, match=words):
         probe.schedule(rate, seconds, nodes)
 
@@ -111,7 +113,9 @@ def test_schedule_refuses(rate: float, seconds: float, nodes: list[str], words: 
     ],
     ids=["none", "one", "median of four", "p95", "p99", "max"],
 )
-def test_percentile(values: list[float], share: float, wanted: float | None) -> None:
+def test_percentile_returns_the_nearest_rank(
+    values: list[float], share: float, wanted: float | None
+) -> None:
     assert probe_samples.percentile(values, share) == wanted
 
 
@@ -126,7 +130,9 @@ GAPS: dict[str, tuple[list[Sample], float]] = {
 
 
 @pytest.mark.parametrize(("given", "wanted"), GAPS.values(), ids=GAPS)
-def test_longest_gap(given: list[Sample], wanted: float) -> None:
+def test_longest_gap_is_the_longest_time_without_a_successful_response(
+    given: list[Sample], wanted: float
+) -> None:
     assert probe_samples.longest_gap(given) == wanted
 
 
@@ -167,13 +173,13 @@ def test_many_failures_of_a_dead_node_do_not_hide_the_others() -> None:
     assert "1 x timeout through n2, the first after 1000.0 s" in text
 
 
-def test_summary_of_nothing() -> None:
+def test_an_empty_summary_reports_that_no_request_was_sent() -> None:
     report = probe_samples.summarise([])
     assert report["seconds"]["p50"] is None
     assert probe_samples.lines(report) == ["probe: no request was sent"]
 
 
-def test_summary_without_a_right_answer() -> None:
+def test_the_summary_reports_when_no_request_succeeded() -> None:
     assert (
         "no right answer"
         in probe_samples.lines(probe_samples.summarise(samples((0, "refused", ""))))[0]
@@ -191,18 +197,20 @@ CANARIES: dict[str, tuple[list[Sample], int, str]] = {
 
 
 @pytest.mark.parametrize(("given", "allowed", "wanted"), CANARIES.values(), ids=CANARIES)
-def test_canary(given: list[Sample], allowed: int, wanted: str) -> None:
+def test_the_canary_verdict_depends_on_its_duration_and_failures(
+    given: list[Sample], allowed: int, wanted: str
+) -> None:
     assert probe_samples.verdict(given, "2", 10, allowed)[0] == wanted
 
 
-def test_a_bad_canary_is_named_with_its_share() -> None:
+def test_a_bad_canary_verdict_reports_the_canarys_share_of_the_failures() -> None:
     given = samples((0, "status 500", "2"), (1, "timeout", ""), (2, "ok", "1"))
     _word, why = probe_samples.verdict(given, "2", 10)
     assert "2 of 3 requests failed, 1 of them answered by 2" in why
     assert "was status 500" in why
 
 
-def test_picture_is_xml_and_shows_versions_and_failures() -> None:
+def test_the_chart_is_valid_xml_and_shows_versions_and_failures() -> None:
     given = samples((0, "ok", "1<0"), (1, "ok", "2.0"), (2, "refused", ""), (3, "timeout", ""))
     text = probe_chart.svg(given, "a & b")
     root = xml.etree.ElementTree.fromstring(text)
@@ -214,11 +222,11 @@ def test_picture_is_xml_and_shows_versions_and_failures() -> None:
 
 
 @pytest.mark.parametrize("given", [[], samples((0, "ok", "1"))], ids=["nothing", "one"])
-def test_picture_of_little(given: list[Sample]) -> None:
+def test_the_chart_is_valid_xml_with_zero_or_one_sample(given: list[Sample]) -> None:
     xml.etree.ElementTree.fromstring(probe_chart.svg(given, "t"))
 
 
-def test_the_schedule_is_open() -> None:
+def test_hanging_requests_do_not_delay_later_ones() -> None:
     """Requests that hang do not hold back those after them."""
     begins: list[float] = []
 
@@ -233,7 +241,7 @@ def test_the_schedule_is_open() -> None:
     assert begins[-1] - begins[0] < 0.7
 
 
-def test_what_cannot_be_sent_is_a_failure() -> None:
+def test_a_request_that_cannot_be_sent_is_recorded_as_overload() -> None:
     def hang(shot: Shot) -> Sample:
         time.sleep(0.4)
         return Sample(shot.at, shot.node, shot.kept, 0.4)
@@ -293,7 +301,9 @@ CHECK = {"path": "/", "contains": "<title>Page"}
         ("short", "broken answer", ""),
     ],
 )
-def test_kinds_of_answers(port: int, mode: str, kind: str, version: str) -> None:
+def test_each_response_is_classified_by_kind_and_version(
+    port: int, mode: str, kind: str, version: str
+) -> None:
     Page.mode = mode
     visitors = probe.Visitors(Ways(port, None), CHECK, 2)
     sample = visitors.shoot(Shot(0, "127.0.0.1", False))
@@ -302,13 +312,13 @@ def test_kinds_of_answers(port: int, mode: str, kind: str, version: str) -> None
     visitors.close()
 
 
-def test_nobody_listens() -> None:
+def test_a_closed_port_is_recorded_as_connection_refused() -> None:
     assert (
         probe.Visitors(Ways(1, None), CHECK, 1).shoot(Shot(0, "127.0.0.1", False)).kind == "refused"
     )
 
 
-def test_a_kept_connection_is_kept(port: int) -> None:
+def test_only_keep_alive_requests_reuse_their_connection(port: int) -> None:
     visitors = probe.Visitors(Ways(port, None), CHECK, 2)
     kept = [visitors.shoot(Shot(n, "127.0.0.1", True)) for n in range(3)]
     assert len(Page.connections) == 1
@@ -337,7 +347,7 @@ def test_reopening_is_tried_once(port: int) -> None:
     visitors.close()
 
 
-def test_a_folder_from_start_to_report(tmp_path: Path, port: int) -> None:
+def test_a_probe_run_writes_its_report_and_chart(tmp_path: Path, port: int) -> None:
     folder = ProbeFolder(tmp_path / "probe")
     folder.prepare()
     options = {
@@ -378,7 +388,7 @@ def test_a_probe_ends_with_its_playbook(tmp_path: Path, port: int) -> None:
     assert time.monotonic() - began < 5
 
 
-def test_no_probe_no_report(tmp_path: Path) -> None:
+def test_reporting_or_stopping_a_probe_that_never_started_fails(tmp_path: Path) -> None:
     with pytest.raises(ProbeError, match="no probe has begun"):
         ProbeFolder(tmp_path).report("t")
     with pytest.raises(ProbeError, match="no probe was started"):
@@ -405,7 +415,7 @@ def left_behind(folder: ProbeFolder, owner: str, pid: int = 0, ended: bool = Tru
     return folder
 
 
-def test_what_another_run_saw_is_not_found(tmp_path: Path) -> None:
+def test_find_run_ignores_the_probes_of_other_playbook_runs(tmp_path: Path) -> None:
     left_behind(ProbeFolder(tmp_path), "1 1")
     left_behind(new_run(tmp_path, 2), "2 2")
     assert find_run(tmp_path, identity(os.getpid())) is None
@@ -416,7 +426,7 @@ def test_what_another_run_saw_is_not_found(tmp_path: Path) -> None:
     assert (tmp_path / LATEST).resolve() == mine.folder.resolve()
 
 
-def test_the_newest_of_one_run_counts(tmp_path: Path) -> None:
+def test_find_run_returns_the_newest_probe_of_the_playbook_run(tmp_path: Path) -> None:
     me = identity(os.getpid())
     for _release in range(2):
         newest = left_behind(new_run(tmp_path, os.getpid()), me)
@@ -425,14 +435,14 @@ def test_the_newest_of_one_run_counts(tmp_path: Path) -> None:
     assert found.folder == newest.folder
 
 
-def test_samples_that_are_being_taken_are_not_thrown_away(tmp_path: Path) -> None:
+def test_the_folder_of_a_running_probe_cannot_be_reused(tmp_path: Path) -> None:
     busy = left_behind(ProbeFolder(tmp_path), "1 1", pid=os.getpid(), ended=False)
     with pytest.raises(ProbeError, match="another folder with -e probe_dir"):
         ProbeFolder(tmp_path).prepare()
     assert len(busy.read()[1]) == 1
 
 
-def test_a_process_that_got_the_id_of_a_killed_probe_is_none(tmp_path: Path) -> None:
+def test_a_reused_pid_is_not_mistaken_for_a_running_probe(tmp_path: Path) -> None:
     """After a power cut of the controller for example: the folder can be used again."""
     old = left_behind(ProbeFolder(tmp_path), "1 1", pid=os.getpid(), ended=False)
     text = old.samples_file.read_text()
@@ -441,14 +451,14 @@ def test_a_process_that_got_the_id_of_a_killed_probe_is_none(tmp_path: Path) -> 
     ProbeFolder(tmp_path).prepare()
 
 
-def test_old_samples_and_reports_do_not_count(tmp_path: Path) -> None:
+def test_preparing_a_folder_deletes_old_samples_and_reports(tmp_path: Path) -> None:
     old = left_behind(ProbeFolder(tmp_path), "1 1")
     ProbeFolder(tmp_path).prepare()
     assert not old.samples_file.exists()
     assert not old.report_file.exists()
 
 
-def test_old_runs_go_but_none_that_is_at_work(tmp_path: Path) -> None:
+def test_old_probe_runs_are_pruned_but_running_ones_are_kept(tmp_path: Path) -> None:
     busy = left_behind(new_run(tmp_path, 1), "1 1", pid=os.getpid(), ended=False)
     for _run in range(KEPT_RUNS + 3):
         left_behind(new_run(tmp_path, 2), "2 2")

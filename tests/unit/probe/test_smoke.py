@@ -46,7 +46,9 @@ JUDGEMENTS: dict[str, tuple[dict[str, Any], Answer, str | None]] = {
 
 
 @pytest.mark.parametrize(("check", "given", "problem"), JUDGEMENTS.values(), ids=JUDGEMENTS)
-def test_judge(check: dict[str, Any], given: Answer, problem: str | None) -> None:
+def test_a_response_is_checked_for_status_type_body_and_headers(
+    check: dict[str, Any], given: Answer, problem: str | None
+) -> None:
     found = judge(check, given)
     assert (found is None) == (problem is None)
     assert (problem or "") in (found or "")
@@ -71,7 +73,7 @@ class Page(BaseHTTPRequestHandler):
         """Quiet."""
 
 
-def test_a_real_server(port: int) -> None:
+def test_get_and_form_checks_pass_against_a_real_server(port: int) -> None:
     assert (
         run_check("127.0.0.1", Ways(port, None), {"path": "/x?y=1", "contains": "/x?y=1"}, 5)
         is None
@@ -82,7 +84,7 @@ def test_a_real_server(port: int) -> None:
     assert run_check("127.0.0.1", Ways(port, None), form, 5) is None
 
 
-def test_nobody_there() -> None:
+def test_a_closed_port_is_reported_as_no_response() -> None:
     problem = run_check("127.0.0.1", Ways(1, None), {"path": "/"}, 1)
     assert problem is not None
     assert problem.startswith("no answer (")
@@ -102,7 +104,9 @@ THROUGH: dict[str, tuple[list[tuple[str, str | None]], bool]] = {
 
 
 @pytest.mark.parametrize(("given", "wrong"), THROUGH.values(), ids=THROUGH)
-def test_what_answers_is_wrong(given: list[tuple[str, str | None]], wrong: bool) -> None:
+def test_a_bad_response_fails_the_smoke_test_but_one_offline_node_does_not(
+    given: list[tuple[str, str | None]], wrong: bool
+) -> None:
     results = [{"address": node, "check": "c", "problem": problem} for node, problem in given]
     assert is_wrong(results) == wrong
 
@@ -114,6 +118,6 @@ def test_what_answers_is_wrong(given: list[tuple[str, str | None]], wrong: bool)
         ("no answer (timed out)", False),
     ],
 )
-def test_only_a_host_without_its_certificate_is_sent_to_site_yml(problem, is_named):
+def test_only_a_certificate_name_mismatch_advises_running_site_yml(problem, is_named):
     result = outcome([{"address": "m1", "check": "health", "problem": problem}], 443)
     assert ("site.yml" in str(result["findings"])) is is_named

@@ -145,7 +145,7 @@ ROWS = {
 
 
 @pytest.mark.parametrize("protection", PROTECTIONS, ids=lambda one: one.setting)
-def test_a_weaker_value_counts_only_if_it_is_newer_than_the_protection(checkout, protection):
+def test_a_weaker_value_is_accepted_only_if_newer_than_the_protection(checkout, protection):
     def inventory(value):
         needed = nested(protection.needs, ROWS[protection.needs][0]) if protection.needs else {}
         own = nested(protection.setting, value)
@@ -179,14 +179,14 @@ HISTORIES = {
 
 @pytest.mark.parametrize("vault", [False, True], ids=["plain", "vault"])
 @pytest.mark.parametrize(("commits", "ends"), HISTORIES.values(), ids=HISTORIES)
-def test_the_history_tells_a_removal_from_an_older_clone(checkout, commits, ends, vault):
+def test_git_history_distinguishes_a_removal_from_an_older_clone(checkout, commits, ends, vault):
     for content, at in commits:
         checkout.commit(content, at, vault=vault)
     os.utime(checkout.folder / ALL)  # as after git clone
     assert checkout.apply(ON) == ([] if ends else [FIREWALL])
 
 
-def test_a_deleted_vault_file_ends_both_backups(checkout):
+def test_deleting_the_vault_file_may_disable_volume_and_postgres_backups(checkout):
     default = {"postgres_default_repository": {"env": {"REPOSITORY": "/mnt/b"}}}
     in_force = {BACKUPS: PLACE, "postgres_env.REPOSITORY": PLACE}
     first = checkout.commit(OTHER, BEFORE)
@@ -199,13 +199,13 @@ def test_a_deleted_vault_file_ends_both_backups(checkout):
     assert checkout.apply(in_force) == list(in_force)
 
 
-def test_another_groups_file_does_not_count(checkout):
+def test_a_removal_in_another_groups_file_disables_no_protection(checkout):
     checkout.commit(ON, BEFORE, "inventory/group_vars/staging.yml")
     checkout.commit({}, AFTER, "inventory/group_vars/staging.yml")
     assert checkout.apply(ON) == [FIREWALL]
 
 
-def test_an_ini_inventory_has_a_history_too(checkout):
+def test_a_removal_from_an_ini_inventory_is_recognised(checkout):
     file = checkout.folder / "inventory/more.ini"
     file.write_text(f"[all:vars]\n{FIREWALL}=true\n")
     checkout.commit({}, BEFORE)
@@ -214,7 +214,7 @@ def test_an_ini_inventory_has_a_history_too(checkout):
     assert checkout.apply(ON) == []
 
 
-def test_a_setting_that_git_never_had_ends_where_it_was_used(checkout):
+def test_an_uncommitted_setting_can_be_removed_where_it_was_applied(checkout):
     assert checkout.apply(ON) == [FIREWALL]
     checkout.write(ALL, ON)
     assert checkout.apply({}, ansible_check_mode=True) == []
@@ -226,14 +226,14 @@ def test_a_setting_that_git_never_had_ends_where_it_was_used(checkout):
     assert checkout.apply(ON, since=AFTER) == [FIREWALL]  # somebody has added it again
 
 
-def test_a_checkout_ends_what_it_has_changed_before(checkout):
+def test_a_checkout_may_weaken_a_setting_that_it_applied_before(checkout):
     keep = "volume_backup_keep"
     for since, (running, wanted) in enumerate([(99, 99), (99, 50), (50, None)]):
         checkout.write(ALL, {BACKUPS: "/mnt/b", **({keep: {"daily": wanted}} if wanted else {})})
         assert checkout.apply({keep: {"daily": running}}, since=SINCE + since) == []
 
 
-def test_a_backup_command_ends_by_its_definitions_history(checkout):
+def test_a_backup_command_is_dropped_only_if_git_shows_its_removal(checkout):
     file, in_force = "stacks/shop/definition.yml", {"shop/backup": ["shop_dump"]}
     checkout.stacks = {"shop": {"folder": checkout.folder / "stacks/shop", "backup": []}}
     checkout.commit({"stack_definition": {}}, BEFORE, file)
@@ -243,12 +243,12 @@ def test_a_backup_command_ends_by_its_definitions_history(checkout):
     assert checkout.apply(in_force) == []
 
 
-def test_a_password_that_was_left_shows_a_removal_without_git(checkout):
+def test_a_leftover_backup_password_proves_a_removal_without_git(checkout):
     checkout.write(ALL, {"volume_backup_password": "p"})
     assert checkout.apply({BACKUPS: PLACE}) == []
 
 
-def test_a_template_changes_with_its_variable_and_not_with_the_shell(checkout, monkeypatch):
+def test_a_template_may_be_weakened_by_a_commit_but_not_by_the_environment(checkout, monkeypatch):
     checkout.commit({FIREWALL: "{{ is_public }}", "is_public": True}, BEFORE)
     checkout.commit({FIREWALL: "{{ is_public }}", "is_public": False}, AFTER)
     assert checkout.apply(ON) == []
@@ -259,7 +259,7 @@ def test_a_template_changes_with_its_variable_and_not_with_the_shell(checkout, m
     assert checkout.apply({BACKUPS: PLACE}, since=AFTER + 9) == [BACKUPS]
 
 
-def test_an_older_checkout_can_state_its_wish_or_leave_the_role_out(checkout, monkeypatch):
+def test_skipped_tags_skip_checks_or_an_extra_variable_allow_an_old_checkout(checkout, monkeypatch):
     checkout.commit(OFF, BEFORE)
     assert checkout.apply(ON, ansible_skip_tags=["docker_engine"]) == []
     assert checkout.apply(ON, skip_checks=trust_as_template("older-checkout")) == []
@@ -327,7 +327,7 @@ def test_a_manager_reports_the_protections_of_the_bundled_stacks():
     assert all(one["value"] == ROWS[name][1] for name, one in found.items())
 
 
-def test_only_a_full_clone_without_the_running_commit_is_behind(checkout, tmp_path):
+def test_only_a_full_clone_without_the_running_commit_gets_a_warning(checkout, tmp_path):
     def warns(commit, folder=checkout.folder):
         return bool(git.check_behind("shop", str(folder), commit))
 
@@ -358,7 +358,7 @@ def test_a_rollback_records_the_commit_that_it_returns_to():
 
 
 @pytest.mark.extended
-def test_a_deploy_warns_before_its_images_and_records_its_commit(tmp_path, monkeypatch):
+def test_a_deploy_warns_of_an_old_checkout_early_and_records_its_commit(tmp_path, monkeypatch):
     commit = Checkout(tmp_path).commit({}, BEFORE)
     current = {**recordings.RUNNING["current"], "commit": "a" * 40}
     monkeypatch.setitem(recordings.RUNNING, "current", current)

@@ -86,7 +86,9 @@ SPECS = {
 
 
 @pytest.mark.parametrize(("other", "same"), SPECS.values(), ids=SPECS)
-def test_spec_hash(other: dict[str, Any], same: bool) -> None:
+def test_the_spec_hash_ignores_image_replicas_and_forced_restarts(
+    other: dict[str, Any], same: bool
+) -> None:
     before = json.dumps(other)
     assert (release.spec_hash(other["Spec"]) == release.spec_hash(service()["Spec"])) == same
     assert json.dumps(other) == before
@@ -104,7 +106,9 @@ HASHES = {
 
 
 @pytest.mark.parametrize(("document", "same"), HASHES.values(), ids=HASHES)
-def test_config_hash(document: dict[str, Any], same: bool) -> None:
+def test_the_config_hash_ignores_image_replicas_and_unused_settings(
+    document: dict[str, Any], same: bool
+) -> None:
     assert (release.config_hashes(document) == release.config_hashes(COMPOSE)) == same
 
 
@@ -121,7 +125,9 @@ IMAGES = {
 
 
 @pytest.mark.parametrize(("wanted", "running", "same"), IMAGES.values(), ids=IMAGES)
-def test_same_image(wanted: str, running: str, same: bool) -> None:
+def test_same_image_compares_name_tag_and_any_requested_digest(
+    wanted: str, running: str, same: bool
+) -> None:
     assert release.same_image(wanted, running) == same
 
 
@@ -135,7 +141,9 @@ DRIFT: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("running", "expected"), DRIFT.values(), ids=DRIFT)
-def test_drift(running: dict[str, Any], expected: list[str]) -> None:
+def test_drift_names_the_parts_that_differ_from_the_record(
+    running: dict[str, Any], expected: list[str]
+) -> None:
     state = release.running_state([running], "shop")
     assert release.drift("web", state["web"], record()) == expected
     assert release.drift("web", state["web"], None) == []
@@ -211,7 +219,7 @@ PLANS: dict[str, tuple[dict[str, Any], list[dict[str, Any]], Any, str, list[str]
 @pytest.mark.parametrize(
     ("document", "services", "last", "action", "reasons", "line"), PLANS.values(), ids=PLANS
 )
-def test_plan(
+def test_the_plan_gives_each_service_its_action_and_reasons(
     document: dict[str, Any],
     services: list[dict[str, Any]],
     last: Any,
@@ -224,7 +232,7 @@ def test_plan(
     assert lines(entries) == ([line] if line else [])
 
 
-def test_plan_of_a_service_that_is_gone() -> None:
+def test_a_service_missing_from_the_file_is_planned_as_removed() -> None:
     other = {"services": {"api": {"image": "api:1"}}}
     entries = entries_of(other, release.running_state([service()], "shop"), record())
     assert {name: entry["action"] for name, entry in entries.items()} == {
@@ -233,7 +241,7 @@ def test_plan_of_a_service_that_is_gone() -> None:
     }
 
 
-def test_a_global_service_has_no_replicas_to_differ_in() -> None:
+def test_a_global_service_never_has_a_replica_change() -> None:
     running = service()
     running["Spec"]["Mode"] = {"Global": {}}
     document = changed("services", "web", "deploy", value={"mode": "global"})
@@ -242,7 +250,7 @@ def test_a_global_service_has_no_replicas_to_differ_in() -> None:
     assert "replicas" not in entries_of(document, state, record())["web"]["reasons"]
 
 
-def test_a_record_tells_what_runs_and_borrows_the_rest() -> None:
+def test_a_record_stores_the_running_state_and_inherits_the_other_fields() -> None:
     running = release.running_state([service(replicas=6)], "shop")
     given: dict[str, Any] = {"tag": None, "verdict": "converged", "who": "bob", "when": "later"}
     made = release.make_record(2, "shop", running, None, record(), secrets=None, **given)
@@ -269,7 +277,9 @@ KNOWN: dict[str, tuple[Record, list[Record], int | None]] = {
 
 
 @pytest.mark.parametrize(("new", "records", "number"), KNOWN.values(), ids=KNOWN)
-def test_known_as(new: Record, records: list[Record], number: int | None) -> None:
+def test_known_as_finds_an_identical_earlier_record(
+    new: Record, records: list[Record], number: int | None
+) -> None:
     assert (release.known_as(new, records) or {}).get("number") == number
 
 
@@ -296,7 +306,9 @@ PRUNE: dict[str, tuple[list[tuple[int, str]], int, list[int]]] = {
 
 
 @pytest.mark.parametrize(("given", "keep", "expected"), PRUNE.values(), ids=PRUNE)
-def test_prune(given: list[tuple[int, str]], keep: int, expected: list[int]) -> None:
+def test_pruning_removes_the_oldest_records_but_never_the_current_one(
+    given: list[tuple[int, str]], keep: int, expected: list[int]
+) -> None:
     records = [record(number=number, verdict=verdict) for number, verdict in given]
     assert release.to_prune(records, keep) == expected
 
@@ -327,7 +339,7 @@ RETIRED: dict[str, tuple[list[str], list[str], list[str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("before", "old", "named", "left"), RETIRED.values(), ids=RETIRED)
-def test_images_that_nothing_names(
+def test_only_images_that_no_release_references_are_retired(
     before: list[str], old: list[str], named: list[str], left: list[str]
 ) -> None:
     forgotten = [record(images={"web": image}) for image in old]
@@ -384,7 +396,7 @@ PREVIOUS: dict[str, tuple[list[tuple[str, str]], int | None]] = {
 
 @pytest.mark.parametrize("told", [False, True], ids=["by their images", "as recorded"])
 @pytest.mark.parametrize(("rows", "number"), PREVIOUS.values(), ids=PREVIOUS)
-def test_where_a_rollback_leads(
+def test_a_rollback_targets_the_previous_good_release(
     rows: list[tuple[str, str]], number: int | None, told: bool
 ) -> None:
     records = history(*rows)
@@ -398,8 +410,8 @@ def test_where_a_rollback_leads(
     assert (found["number"] if found else None) == number
 
 
-def test_a_rollback_leads_to_an_earlier_config() -> None:
-    """Seen: nobody could take a release back that had changed nothing else."""
+def test_a_release_that_changed_only_a_config_can_be_rolled_back() -> None:
+    """Releases with the same images but different configs are separate rollback targets."""
     records = history(("1", GOOD), ("1", GOOD))
     for number, record in enumerate(records):
         record["compose"] = {"configs": {"feeds": {"name": f"shop_feeds_{number}"}}}
@@ -407,26 +419,26 @@ def test_a_rollback_leads_to_an_earlier_config() -> None:
     assert release.history_lines(records)[0].endswith(", feeds 0")
 
 
-def test_forgetting_old_releases_makes_no_way_forward() -> None:
+def test_pruning_old_records_does_not_make_a_rollback_go_forward() -> None:
     written: list[Record] = []
     for record in reversed(history(("1", GOOD), ("2", GOOD), ("1", GOOD))):
         written.insert(0, release.placed(record, written))
     assert release.previous_record(written[:2]) is None
 
 
-def test_scaling_does_not_take_the_way_back() -> None:
+def test_pruning_after_repeated_scaling_keeps_the_rollback_target() -> None:
     scaled = [("3", GOOD)] * 4
     records = history(("1", GOOD), ("2", GOOD), ("x", BAD), *scaled)
     assert release.to_prune(records, 3) == [4, 3, 1]
 
 
-def test_history_for_people() -> None:
+def test_the_history_lists_the_newest_first_and_marks_the_current_release() -> None:
     newest, current, _oldest = release.history_lines(history(("1", GOOD), ("2", GOOD), ("3", BAD)))
     assert newest.startswith("  3: 3, rolled_back, now by ann: web 3@sha256:")
     assert current.startswith("* 2: 2, converged")
 
 
-def test_a_failed_release_is_recorded_as_what_was_to_run() -> None:
+def test_a_failed_release_records_the_intended_images() -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     running = release.running_state([service()], "shop")
     given: dict[str, Any] = {"tag": "2", "who": "", "when": "", "secrets": []}
@@ -457,14 +469,14 @@ SCALES: dict[str, tuple[dict[str, Any], dict[str, int], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("recorded", "asked", "wanted"), SCALES.values(), ids=SCALES)
-def test_kept_scale(
+def test_a_manual_scale_is_kept_until_the_inventory_changes(
     recorded: dict[str, Any], asked: dict[str, int], wanted: dict[str, Any]
 ) -> None:
     settings = {"port": 80, "web": {"replicas": 3}, "db": {"memory": 1}}
     assert release.kept_scale(settings, recorded, asked) == wanted
 
 
-def test_scale_is_recorded_and_lent() -> None:
+def test_the_scale_is_recorded_and_inherited_by_the_next_record() -> None:
     running = release.running_state([service()], "shop")
     given: dict[str, Any] = {"tag": "1", "verdict": GOOD, "who": "", "when": "", "secrets": []}
     scale = {"web": {"replicas": 6, "instead_of": 3}}
@@ -474,7 +486,7 @@ def test_scale_is_recorded_and_lent() -> None:
     assert release.make_record(2, "shop", running, None, first, scale={}, **given)["scale"] == {}
 
 
-def test_no_version_is_recorded_put_back_or_laid_over() -> None:
+def test_the_compose_version_key_is_never_recorded_or_deployed() -> None:
     old = {"version": "3.8", **COMPOSE}
     running = release.running_state([service()], "shop")
     given: dict[str, Any] = {"tag": "1", "verdict": GOOD, "who": "", "when": "", "secrets": []}
@@ -491,7 +503,7 @@ def test_no_version_is_recorded_put_back_or_laid_over() -> None:
     assert made["compose_sha256"] == lent["compose_sha256"]
 
 
-def test_a_pace_lies_over_the_whole_file() -> None:
+def test_an_update_config_overlay_is_merged_into_the_whole_file() -> None:
     document = changed("services", "web", "environment", "X", value="$HOME 1e3")
     usual = {"parallelism": 2, "delay": "1s", "order": "start-first"}
     document["services"]["web"]["deploy"]["update_config"] = usual
@@ -502,7 +514,7 @@ def test_a_pace_lies_over_the_whole_file() -> None:
     assert found["services"]["web"]["environment"]["X"] == "$$HOME 1e3"
 
 
-def test_how_long_new_tasks_of_a_running_service_may_take() -> None:
+def test_the_restart_timeout_follows_the_healthcheck_and_update_settings() -> None:
     second = 10**9
     check = {"StartPeriod": 60 * second, "Interval": 10 * second, "Retries": 3, "Timeout": second}
     body = {
@@ -521,7 +533,7 @@ def test_how_long_new_tasks_of_a_running_service_may_take() -> None:
     )
 
 
-def test_jobs_are_handed_over_where_something_of_them_changes() -> None:
+def test_only_changed_jobs_are_deployed() -> None:
     job = {"image": "job:1", "deploy": {"mode": "replicated-job"}}
     document = {**COMPOSE, "services": {**COMPOSE["services"], "old": job, "new": job}}
     entries = {"old": {"action": "unchanged"}, "new": {"action": "changed"}}
@@ -537,7 +549,7 @@ def test_jobs_are_handed_over_where_something_of_them_changes() -> None:
     assert deployable.jobs_in(document) == ["old", "new"]
 
 
-def test_what_a_release_takes_out_is_no_part_of_its_record() -> None:
+def test_a_removed_service_is_not_in_the_release_record() -> None:
     extra = service()
     extra["Spec"]["Name"] = "shop_old"
     running = release.running_state([service(), extra], "shop")
@@ -574,7 +586,7 @@ NEEDED: dict[str, tuple[dict[str, Any], str, dict[str, Any] | None, float]] = {
 
 
 @pytest.mark.parametrize(("document", "action", "pace", "least"), NEEDED.values(), ids=NEEDED)
-def test_seconds_needed(
+def test_the_release_timeout_follows_the_replicas_and_update_settings(
     document: dict[str, Any], action: str, pace: dict[str, Any] | None, least: float
 ) -> None:
     overlay = {"services": {"web": {"deploy": {"update_config": pace}}}} if pace else None
@@ -582,7 +594,7 @@ def test_seconds_needed(
     assert found == least + time_limits.SPARE_SECONDS
 
 
-def test_a_global_service_goes_from_node_to_node() -> None:
+def test_the_timeout_of_a_global_service_grows_with_the_node_count() -> None:
     document = deployed()
     deploy = document["services"]["web"]["deploy"]
     deploy["mode"] = "global"
@@ -591,7 +603,7 @@ def test_a_global_service_goes_from_node_to_node() -> None:
     assert timing.seconds_needed(document, entries, nodes=7) == 7 * 103 + 40 + 120
 
 
-def test_redeployable() -> None:
+def test_redeployable_escapes_dollars_and_applies_secrets_and_replicas() -> None:
     document = changed("services", "web", "healthcheck", value={"test": ["CMD-SHELL", "a $(b) $c"]})
     result = deployable.redeployable(document, {"db": "shop_db_2", "new": "shop_new_1"}, {"web": 6})
     assert result["services"]["web"]["healthcheck"]["test"] == ["CMD-SHELL", "a $$(b) $$c"]
@@ -601,8 +613,9 @@ def test_redeployable() -> None:
     assert deployable.redeployable(COMPOSE) == COMPOSE
 
 
-def test_a_number_of_replicas_is_no_other_configuration() -> None:
-    """Seen: after a rollback site.yml called a service changed whose file has no `deploy`."""
+def test_adding_a_replica_count_does_not_change_the_config_hash() -> None:
+    """A rollback adds `deploy.replicas` to a service that has no `deploy` key. The next site.yml
+    must not report that service as changed."""
     document = changed("services", "web", value={"image": "web:1"})
     again = deployable.redeployable(document, replicas={"web": 1})
     assert again["services"]["web"]["deploy"] == {"replicas": 1}
@@ -619,7 +632,9 @@ def test_a_number_of_replicas_is_no_other_configuration() -> None:
     ],
     ids=["another image", "another configuration", "only more of them", "nothing"],
 )
-def test_canary_overlay(path: tuple[str, ...], value: Any, watched: bool) -> None:
+def test_a_canary_overlay_is_made_only_for_an_image_or_config_change(
+    path: tuple[str, ...], value: Any, watched: bool
+) -> None:
     document = changed(*path, value=value)
     usual = {"parallelism": 2, "delay": "1s", "failure_action": "rollback", "order": "start-first"}
     document["services"]["web"]["deploy"]["update_config"] = usual
@@ -635,7 +650,7 @@ def test_canary_overlay(path: tuple[str, ...], value: Any, watched: bool) -> Non
     assert config == {**usual, "parallelism": 1, "delay": "45s"}
 
 
-def test_no_canary_of_a_single_task() -> None:
+def test_a_service_with_one_replica_gets_no_canary() -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"]["replicas"] = 1
     running = release.running_state([service(replicas=1)], "shop")
@@ -654,7 +669,9 @@ PACES: dict[str, tuple[dict[str, Any], dict[str, Any] | None]] = {
 
 
 @pytest.mark.parametrize(("asked", "expected"), PACES.values(), ids=PACES)
-def test_pace(asked: dict[str, Any], expected: dict[str, Any] | None) -> None:
+def test_serial_sets_the_parallelism_unless_there_is_a_canary(
+    asked: dict[str, Any], expected: dict[str, Any] | None
+) -> None:
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"]["update_config"] = {"order": "start-first"}
     running = release.running_state([service()], "shop")
@@ -663,8 +680,8 @@ def test_pace(asked: dict[str, Any], expected: dict[str, Any] | None) -> None:
     assert found == expected
 
 
-def test_a_canary_of_what_runs_on_every_node() -> None:
-    """Seen: its new tasks came on all nodes while the first one was watched."""
+def test_the_canary_of_a_global_service_updates_one_node_at_a_time() -> None:
+    """The other nodes must not get new tasks while the first task is being watched."""
     document = changed("services", "web", "image", value=f"reg:5000/web:2@{B}")
     document["services"]["web"]["deploy"] = {"mode": "global"}
     entries = {"web": {"action": "changed", "reasons": ["image"], "replicas_to": None}}
@@ -729,12 +746,13 @@ REFUSALS: dict[str, tuple[str, bool]] = {
 
 
 @pytest.mark.parametrize(("text", "passes"), REFUSALS.values(), ids=REFUSALS)
-def test_what_passes_by_itself(text: str, passes: bool) -> None:
+def test_only_temporary_swarm_errors_count_as_transient(text: str, passes: bool) -> None:
     assert transient.is_transient({"failed": True, "rc": 1, "stderr": text}) == passes
 
 
-def test_a_record_of_what_docker_refused_stops_no_later_release() -> None:
-    """Such a file was recorded as failed; the one that is right now could not be written down."""
+def test_the_record_of_a_file_that_docker_rejected_blocks_no_later_release() -> None:
+    """The record of a failed release can hold an invalid file. The corrected release must still be
+    recorded."""
     document = deployed()
     document["services"]["web"]["deploy"]["mode"] = "global"  # beside its replicas
     bad = {**record(), "number": 1, "verdict": "failed", "compose": document}

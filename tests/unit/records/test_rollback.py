@@ -64,7 +64,7 @@ def test_a_release_that_brings_an_old_setting_back_can_be_undone():
 
 
 @pytest.mark.parametrize("steps", [[], [SCALE, ROTATE], [V2, "undo"]], ids=str)
-def test_nothing_is_left_to_undo(steps):
+def test_previous_fails_if_there_is_no_release_to_undo(steps):
     with pytest.raises(rollback.MissingReleaseError, match="release=N"):
         chosen(recorded(*steps), "previous")
 
@@ -84,11 +84,11 @@ def test_after_an_interrupted_release_previous_is_the_last_good_one():
     ],
     ids=str,
 )
-def test_the_default_stays_and_warns_when_it_skips_a_change_of_settings(steps, number, warns):
+def test_the_default_rollback_warns_when_it_skips_a_settings_change(steps, number, warns):
     record = chosen(recorded(*steps), None)
     assert (record["number"], "-e release=2" in record.get("warning", "")) == (number, warns)
 
 
-def test_many_scalings_do_not_remove_the_target():
+def test_pruning_after_many_scalings_keeps_the_rollback_target():
     records = recorded(V2, SETTING, *({"replicas": count} for count in range(3, 15)))
     assert set(history.to_prune(records, 10)) == {3, 4, 5}

@@ -64,7 +64,7 @@ def standing(
     return services.standing(engine, "shop", [known], running, secrets)
 
 
-def test_a_stack_that_runs_as_it_was_released() -> None:
+def test_an_unchanged_healthy_stack_needs_no_deployment() -> None:
     found = standing()
     assert found is not None
     assert found["given_sha256"] == history.given_sha256(TEXT)
@@ -73,12 +73,12 @@ def test_a_stack_that_runs_as_it_was_released() -> None:
 
 
 @pytest.mark.parametrize("spoil", ["by hand", "a task that waits", "silent"])
-def test_whatever_is_not_as_it_was_is_looked_into(spoil: str) -> None:
+def test_drift_a_pending_task_or_an_engine_error_forces_a_full_comparison(spoil: str) -> None:
     assert standing(spoil) is None
 
 
 @pytest.mark.parametrize("secrets", [[], [*SECRETS, "shop_db_0123456789ab"]])
-def test_secrets_that_are_missing_or_left_are_looked_into(secrets: list[str]) -> None:
+def test_missing_or_leftover_secrets_force_a_full_comparison(secrets: list[str]) -> None:
     assert standing(secrets=secrets) is None
 
 
@@ -96,7 +96,7 @@ def test_secrets_of_a_stack_with_a_longer_name_are_not_left_over() -> None:
     assert history.summary([record()], {}, secrets)["own_secrets"] == ["shop_db_0123456789ab"]
 
 
-def test_records_of_earlier_versions_do_not_say_what_they_were_made_from() -> None:
+def test_a_record_without_a_source_hash_forces_a_full_comparison() -> None:
     assert standing(given_sha256=None) is None
     earlier = record()
     del earlier["given_sha256"]
@@ -108,6 +108,6 @@ def test_records_of_earlier_versions_do_not_say_what_they_were_made_from() -> No
     assert history.known_as(new, [copy.deepcopy(earlier)]) == earlier
 
 
-def test_a_file_is_told_by_its_jobs_too() -> None:
+def test_the_source_hash_includes_the_jobs_in_any_order() -> None:
     assert history.given_sha256(TEXT, ["b", "a"]) == history.given_sha256(TEXT, ["a", "b"])
     assert history.given_sha256(TEXT, ["a"]) != history.given_sha256(TEXT)

@@ -39,7 +39,7 @@ def of_stack(old: dict[str, Any], kind: str) -> list[dict[str, Any]]:
     return [item for item in old[kind] if item["Spec"]["Labels"].get(label) == STACK]
 
 
-def test_its_releases_are_understood(old: dict[str, Any]) -> None:
+def test_old_release_records_are_read_without_drift(old: dict[str, Any]) -> None:
     records = read_records(of_stack(old, "configs"))
     assert [(one["number"], one["tag"], one["verdict"]) for one in records] == [
         (1, "1.0", "converged")
@@ -55,7 +55,7 @@ def test_its_releases_are_understood(old: dict[str, Any]) -> None:
     }
 
 
-def test_its_release_deployed_again_changes_nothing(old: dict[str, Any]) -> None:
+def test_redeploying_the_old_release_changes_nothing(old: dict[str, Any]) -> None:
     records = read_records(of_stack(old, "configs"))
     record = current_record(records)
     assert record
@@ -66,7 +66,7 @@ def test_its_release_deployed_again_changes_nothing(old: dict[str, Any]) -> None
     )
 
 
-def test_its_lock_is_understood(old: dict[str, Any]) -> None:
+def test_the_owner_of_an_old_lock_is_read(old: dict[str, Any]) -> None:
     [left] = [item for item in old["configs"] if item["Spec"]["Name"] == lock.config_name(STACK)]
     assert left["Spec"]["Labels"][lock.LABEL] == "1"
     data = json.loads(base64.b64decode(left["Spec"]["Data"]))
@@ -74,7 +74,7 @@ def test_its_lock_is_understood(old: dict[str, Any]) -> None:
     assert (owner.user, owner.pid) == ("root", 28221)
 
 
-def test_its_secrets_keep_their_names(old: dict[str, Any]) -> None:
+def test_old_secrets_keep_their_names_and_are_not_obsolete(old: dict[str, Any]) -> None:
     """Whatever a service mounts has the form that full_name gives, so that it is found again."""
     used = objects.used_names(old["services"], "secret")
     assert len(used) == 6
@@ -83,14 +83,14 @@ def test_its_secrets_keep_their_names(old: dict[str, Any]) -> None:
     assert objects.obsolete(old["secrets"], used, "secret", []) == {}
 
 
-def test_its_registry_is_as_it_was_noted(old: dict[str, Any]) -> None:
+def test_the_old_registry_spec_matches_its_recorded_hash(old: dict[str, Any]) -> None:
     stacks = host.summarise_services(old["services"])
     noted = old["files"]["/etc/monsterstack-swarm-registry"].split()
     assert len(noted) == 2
     assert stacks["registry"]["services"]["registry"]["spec_sha256"] == noted[1]
 
 
-def test_its_services_get_a_login_and_none_is_under_way(old: dict[str, Any]) -> None:
+def test_old_services_get_a_renewed_login_and_none_is_deferred(old: dict[str, Any]) -> None:
     renewed, left = logins.at_registries(old["services"], ["registry.swarm.internal:5443"])
     assert sorted(name for name, _registry in renewed.values()) == [
         "monsterstack_frontend",
@@ -99,7 +99,7 @@ def test_its_services_get_a_login_and_none_is_under_way(old: dict[str, Any]) -> 
     assert left == []
 
 
-def test_its_compose_file_is_the_release(old: dict[str, Any]) -> None:
+def test_the_old_compose_file_has_the_images_of_its_release_record(old: dict[str, Any]) -> None:
     yaml = pytest.importorskip("yaml")
     text = old["files"]["/var/lib/monsterstack-swarm/stacks/monsterstack/compose.yml"]
     services = compose.parse(yaml.safe_load(text)).services
@@ -107,7 +107,7 @@ def test_its_compose_file_is_the_release(old: dict[str, Any]) -> None:
     assert {name: service.image for name, service in services.items()} == record["images"]
 
 
-def test_its_pins_are_labels(old: dict[str, Any]) -> None:
+def test_old_pins_are_node_labels(old: dict[str, Any]) -> None:
     labels = {node["Description"]["Hostname"]: node["Spec"]["Labels"] for node in old["nodes"]}
     assert labels == {
         "m1": {"zone": "a", "monsterstack.registry": "true"},

@@ -92,7 +92,7 @@ REJECTED = {
 
 
 @pytest.mark.parametrize(("swarm", "asked", "work"), PLANS.values(), ids=PLANS)
-def test_the_plan_has_only_what_is_left(swarm, asked, work):
+def test_the_recovery_plan_contains_only_the_remaining_steps(swarm, asked, work):
     plan = asdict(recovery_plan.plan(swarm, asked))
     assert (plan.pop("lines")[0] == recovery_plan.SECRETS) == asked.is_rehearsal
     assert {key: value for key, value in plan.items() if value and key != "stacks"} == work
@@ -163,7 +163,7 @@ def snapshot(volume, stack="shop", **more):
     return {"id": volume, "volume": volume, "stack": stack, "path": "/x", "time": 50, **more}
 
 
-def test_the_volumes_are_those_that_the_stacks_write_to():
+def test_recovery_selects_the_volumes_that_the_stacks_write_to():
     mounted = {
         "shop_db": mount(),
         "shop_cache": mount(),
@@ -206,7 +206,7 @@ CHOICES = {
 
 
 @pytest.mark.parametrize(("record", "files", "existing", "runs"), CHOICES.values(), ids=CHOICES)
-def test_other_data_is_replaced_only_on_request(record, files, existing, runs):
+def test_existing_data_is_replaced_only_on_request(record, files, existing, runs):
     seen = {"files": {"m1": Seen(), "m2": files}, "tmp": {"m1": Seen(True)}}
     if runs:
         assert recovery_data.plan(record, VOLUMES, seen, Existing(existing)).runs == runs

@@ -31,7 +31,7 @@ def service(image, environment):
 
 
 @pytest.mark.parametrize(("running", "named", "image", "quiet"), CASES.values(), ids=CASES)
-def test_image_and_settings(running, named, image, quiet):
+def test_only_a_new_or_changed_registry_image_gets_the_new_settings(running, named, image, quiet):
     found = container(running and service(*running), named)
     assert (found["image"], found["env"]) == (image, QUIET if quiet else {})
 

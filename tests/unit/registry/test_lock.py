@@ -124,7 +124,7 @@ ROWS: dict[str, tuple[str, dict[str, Any], dict[str, Any], bool]] = {
 
 
 @pytest.mark.parametrize(("secrets", "facts", "inputs", "wanted"), ROWS.values(), ids=ROWS)
-def test_the_registry_is_changed_with_the_clusters_lock(
+def test_the_cluster_lock_is_taken_only_if_the_registry_needs_a_change(
     tmp_path: Path, secrets: str, facts: dict[str, Any], inputs: dict[str, Any], wanted: bool
 ) -> None:
     assert locks(tmp_path, secrets, facts, **inputs) is wanted
@@ -206,7 +206,7 @@ LOCKS: dict[str, tuple[dict[str, Any], bool]] = {
 
 @pytest.mark.parametrize(("locked", "counts"), LOCKS.values(), ids=LOCKS)
 @pytest.mark.parametrize("reason", REASONS)
-def test_what_was_seen_before_a_wait_does_not_count(
+def test_facts_are_gathered_again_if_another_run_held_the_lock(
     tmp_path: Path, reason: str, locked: dict[str, Any], counts: bool
 ) -> None:
     """The other run has done the work meanwhile, so no node is drained for it."""
@@ -237,7 +237,7 @@ SILENT = {
 
 
 @pytest.mark.parametrize("reason", REASONS)
-def test_an_engine_that_does_not_start_ends_the_second_look_for_its_host_alone(
+def test_an_engine_that_fails_after_the_lock_excludes_only_its_host(
     tmp_path: Path, reason: str
 ) -> None:
     answers: Answers = {
@@ -253,7 +253,7 @@ def test_an_engine_that_does_not_start_ends_the_second_look_for_its_host_alone(
 
 
 @pytest.mark.parametrize("reason", REASONS)
-def test_without_the_lock_nobody_goes_on(tmp_path: Path, reason: str) -> None:
+def test_the_run_stops_if_the_cluster_lock_cannot_be_taken(tmp_path: Path, reason: str) -> None:
     answers: Answers = {
         f"{OURS}.stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
         f"{OURS}.work_plan": [({}, REASONS[reason])],
@@ -264,7 +264,7 @@ def test_without_the_lock_nobody_goes_on(tmp_path: Path, reason: str) -> None:
 
 
 @pytest.mark.parametrize("state", ["active", "locked"])
-def test_a_refusal_ends_the_run_beside_a_host_that_does_not_answer(
+def test_a_lock_failure_stops_the_run_even_with_an_unreachable_host(
     tmp_path: Path, state: str
 ) -> None:
     """Else the hosts that stand for several stacks would go on and release them."""
@@ -281,7 +281,7 @@ def test_a_refusal_ends_the_run_beside_a_host_that_does_not_answer(
 
 
 @pytest.mark.parametrize("options", [(), ("--tags", "docker_engine")], ids=["all", "a part"])
-def test_a_locked_manager_is_unlocked_whatever_part_is_asked_for(
+def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
     tmp_path: Path, options: tuple[str, ...]
 ) -> None:
     locked = {**INFO, "swarm": {"control_available": False, "state": "locked"}}

@@ -106,7 +106,7 @@ ROWS: dict[str, tuple[dict[str, Any], list[str], bool, bool]] = {
         True,
         False,
     ),
-    # Seen: the registry moved there, and no run brought the image.
+    # The registry can move to this manager, which then needs its image.
     "an archive that this manager lost": (
         {"archive": "/x.tar", "seen/tags": []},
         ["image"],
@@ -231,14 +231,14 @@ ROWS: dict[str, tuple[dict[str, Any], list[str], bool, bool]] = {
 
 
 @pytest.mark.parametrize(("changes", "parts", "changing", "certificate"), ROWS.values(), ids=ROWS)
-def test_what_a_host_needs(
+def test_the_plan_lists_only_the_steps_that_a_host_needs(
     changes: dict[str, Any], parts: list[str], changing: bool, certificate: bool
 ) -> None:
     plan = registry.make_plan(given(changes))
     assert (plan.parts, plan.changes, plan.certificate) == (parts, changing, certificate)
 
 
-def test_what_is_made_and_what_is_kept() -> None:
+def test_the_plan_lists_the_secrets_to_create_and_to_keep() -> None:
     seen = {"seen/secrets": [NAMES["key"], OLD], f"{WEB}/under_way": True}
     plan = registry.make_plan(given(seen))
     assert plan.secret_names == NAMES
@@ -259,13 +259,13 @@ class Rendered(dict[str, Any]):
         return super().__getitem__(name)
 
 
-def test_a_worker_costs_no_password() -> None:
+def test_planning_for_a_worker_evaluates_no_secret() -> None:
     inputs = Rendered(given({"manages": False, "holds": False, "seen/secrets": []}))
     assert registry.make_plan(inputs).parts == []
     assert not inputs.asked & {"secrets", "login", "secret_key", "certificate_info"}
 
 
-def test_no_value_gets_out() -> None:
+def test_the_plan_contains_no_secret_value() -> None:
     text = str(registry.make_plan(given({"seen/secrets": []})))
     for value in (*SECRETS.values(), *LOGIN[2:], KEY, digest(json.dumps(LOGIN))):
         assert value.strip() not in text

@@ -54,7 +54,9 @@ CASES = {
 
 @pytest.mark.parametrize(("facts", "variables", "proxied"), CASES.values(), ids=CASES)
 @pytest.mark.parametrize(("cluster", "level"), [(None, "error"), ("c1", "warning")])
-def test_the_way_to_the_registry(facts, variables, proxied, cluster, level):
+def test_a_proxy_without_an_exception_for_the_registry_is_reported(
+    facts, variables, proxied, cluster, level
+):
     info = machine("w1", cluster) | {"engine": facts}
     node = InventoryHost(name="w1", group="workers", address="192.0.2.1", info=info)
     found = proxies.check_proxies([node], {"w1": variables}, 5443)
@@ -62,6 +64,6 @@ def test_the_way_to_the_registry(facts, variables, proxied, cluster, level):
     assert "secret" not in str(found) + str(facts["proxy"])
 
 
-def test_the_default_name_is_the_roles():
+def test_the_registry_host_constant_matches_the_role_default():
     defaults = Path(__file__).parents[3] / "roles/registry/defaults/main.yml"
     assert yaml.safe_load(defaults.read_text())["registry_host"] == OWN

@@ -32,7 +32,7 @@ def test_defaults_that_the_engine_fills_into_a_section_are_no_difference() -> No
 
 
 @pytest.mark.parametrize("service", ["frontend", "imagebackend", "redis"])
-def test_what_runs_as_the_client_writes_it(service: str) -> None:
+def test_a_service_that_matches_its_stack_file_has_no_differences(service: str) -> None:
     assert spec_diff.differences(WRITTEN[service], RUNNING[service], NETWORKS) == []
 
 
@@ -109,7 +109,7 @@ CHANGED: dict[str, tuple[tuple[str, ...], Any, list[str]]] = {
 
 
 @pytest.mark.parametrize(("path", "value", "lines"), CHANGED.values(), ids=CHANGED)
-def test_what_differs_is_said_in_the_files_own_keys(
+def test_differences_are_reported_with_the_keys_of_the_stack_file(
     path: tuple[str, ...], value: Any, lines: list[str]
 ) -> None:
     spec = copy.deepcopy(RUNNING["imagebackend"])
@@ -170,7 +170,7 @@ SHOP = {
 }
 
 
-def test_digests_scale_and_names_are_taken_from_what_runs() -> None:
+def test_adoption_takes_digests_replicas_and_names_from_running_services() -> None:
     taken = adoption.take(MEANT, SHOP, {"shop_page": "hello"})
     # The second was deployed while no registry gave a digest.
     assert taken.images == {"web": "nginx:1.27@sha256:ab", "job": "docker.io/library/nginx:1.28"}
@@ -195,7 +195,7 @@ def test_a_config_with_another_content_is_not_taken_over() -> None:
     }
 
 
-def test_services_that_only_one_side_has() -> None:
+def test_services_only_in_the_file_or_only_in_the_cluster_are_reported() -> None:
     taken = adoption.take(MEANT, SHOP, {"shop_page": "hello"})
     file, cluster = {"web": SHOP["web"]}, {"job": SHOP["job"]}
     found = adoption.compare(MEANT, taken, file, cluster, {})

@@ -203,7 +203,7 @@ def record(swarm: Swarm) -> dict[str, Any]:
 
 
 @pytest.mark.extended
-def test_it_is_taken_over_as_it_runs_and_the_next_run_changes_nothing(
+def test_adoption_changes_no_service_and_the_next_run_is_a_no_op(
     tmp_path: Path, swarm: Swarm
 ) -> None:
     swarm.spec("legacy_web")["Mode"]["Replicated"]["Replicas"] = 5
@@ -221,7 +221,7 @@ def test_it_is_taken_over_as_it_runs_and_the_next_run_changes_nothing(
     assert set(taken["adopted"].values()) == {"legacy_token", "legacy_page"}
 
 
-def test_a_file_that_says_something_else_is_refused_unless_that_is_meant(
+def test_a_file_that_differs_from_the_cluster_is_rejected_unless_forced(
     tmp_path: Path, swarm: Swarm
 ) -> None:
     (tmp_path / "stacks/legacy/.env").write_text("GREETING=a secret greeting")
@@ -244,9 +244,8 @@ def test_a_file_that_says_something_else_is_refused_unless_that_is_meant(
 
 
 @pytest.mark.extended
-def test_a_release_names_what_was_changed_by_hand(tmp_path: Path, swarm: Swarm) -> None:
-    """Seen: a variable and a label were gone after a scaling that said only that the service did
-    not run as the last release had left it."""
+def test_a_release_lists_manual_changes_to_a_service(tmp_path: Path, swarm: Swarm) -> None:
+    """A release overwrites manual changes, so it lists each variable and label that it removes."""
     assert adopt(tmp_path).code == 0
     web = swarm.spec("legacy_web")
     web["TaskTemplate"]["ContainerSpec"].setdefault("Env", []).append("FOO=bar")
@@ -263,7 +262,7 @@ def test_a_release_names_what_was_changed_by_hand(tmp_path: Path, swarm: Swarm) 
 
 @pytest.mark.usefixtures("swarm")
 @pytest.mark.extended
-def test_what_does_not_run_is_no_stack_to_take_over(tmp_path: Path) -> None:
+def test_adopting_a_stack_that_does_not_run_is_rejected(tmp_path: Path) -> None:
     shutil.move(tmp_path / "stacks/legacy", tmp_path / "stacks/legasy")
     done = adopt(tmp_path, "stack=legasy")
     assert done.code != 0

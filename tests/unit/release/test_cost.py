@@ -133,7 +133,7 @@ def link(tmp_path, engine):
 
 
 @needs_client
-def test_one_call_gives_the_plan_that_the_manager_would_make(link):
+def test_the_controller_computes_the_managers_plan_with_one_call(link):
     schedule = {"mail": {"when": "0 3 * * *"}}
     planned = link.plan(shop(2), schedule=schedule, pipeline=3)
     assert len(link.calls) == 1
@@ -154,7 +154,9 @@ def test_a_rollback_and_a_manual_change_take_one_more_call_each(link, engine):
 
 @needs_client
 @pytest.mark.parametrize("failures", [0, 1, 2])
-def test_pulls_share_one_call_and_the_lint_sees_them(link, engine, monkeypatch, failures):
+def test_image_pulls_share_one_call_and_the_plan_uses_the_pulled_images(
+    link, engine, monkeypatch, failures
+):
     errors = [(1, "", "timeout")] * failures
 
     def run(words, text=None, real=commands.run):
@@ -175,7 +177,7 @@ def test_pulls_share_one_call_and_the_lint_sees_them(link, engine, monkeypatch, 
 
 
 @needs_client
-def test_the_first_call_looks_for_the_shell_of_a_new_image(link, engine, monkeypatch):
+def test_the_first_call_detects_the_shell_of_a_new_image(link, engine, monkeypatch):
     engine.kept["images/web%3A2/json"] = {"Config": {}}
     monkeypatch.setattr(manager_tools, "_has_shell", lambda _engine, _reference: True)
     planned = link.plan({**shop(2), dialect.KEY: {"web": {"ready_port": 80}}})

@@ -45,7 +45,7 @@ def changed(path, value):
     return document
 
 
-def test_the_service_stays_as_it_runs_and_the_plan_names_what_waits():
+def test_deferred_changes_leave_the_service_unchanged_and_are_listed():
     given = copy.deepcopy(NEW)
     found = deferred.defer(given, {"compose": OLD}, RUNNING)
     assert found.document["services"] == OLD["services"]
@@ -93,7 +93,9 @@ AT_ONCE = {
 
 
 @pytest.mark.parametrize(("document", "recorded", "running"), AT_ONCE.values(), ids=AT_ONCE)
-def test_nothing_waits(document, recorded, running):
+def test_nothing_is_deferred_for_a_new_restarting_or_unlabelled_service(
+    document, recorded, running
+):
     found = deferred.defer(document, recorded and {"compose": recorded}, running)
     assert (found.document, found.lines("shop")) == (document, [])
 
@@ -131,18 +133,18 @@ def waits(old, new, configs=None):
 @pytest.mark.parametrize(
     ("entries", "expected"), [(["user@2"], True), (["user"], False), (["user", "init"], False)]
 )
-def test_a_path_waits_again_only_with_a_new_revision(entries, expected):
+def test_a_path_is_deferred_again_only_with_a_new_revision(entries, expected):
     old = deferrals.marked({"user": "a"}, ["user"])
     assert waits(old, deferrals.marked({"user": "b"}, entries)) is expected
 
 
 @pytest.mark.parametrize(("level", "expected"), [("info", True), ("debug", False)])
-def test_only_the_named_arguments_wait(level, expected):
+def test_only_the_named_command_arguments_are_deferred(level, expected):
     new = deferrals.marked({"command": [f"--log={level}", "--new.a=1"]}, ["command.--new"])
     assert waits({"command": ["--log=info"]}, new) is expected
 
 
-def test_each_change_of_a_generated_service_waits():
+def test_changes_of_a_generated_service_are_deferred_until_a_new_image():
     first, second = {"user": "a"}, {"init": True, "deploy": {"mode": "global"}}
     assert waits(first, deferrals.generated(second))
     assert waits(deferrals.generated(first), deferrals.generated(second))
@@ -152,7 +154,7 @@ def test_each_change_of_a_generated_service_waits():
 @pytest.mark.parametrize(
     ("own", "expected"), [(["a.c=1"], True), (["a.c=2"], False), (["a.c=1", "a.b=5"], False)]
 )
-def test_our_sysctls_wait_and_the_users_do_not(own, expected):
+def test_our_sysctls_are_deferred_and_those_of_the_user_are_not(own, expected):
     new = deferrals.with_sysctls({"sysctls": own}, {"a.b": "5"})
     assert waits({"sysctls": {"a.c": "1"}}, new) is expected
 
@@ -161,7 +163,7 @@ def test_our_sysctls_wait_and_the_users_do_not(own, expected):
     ("lines", "expected"),
     [("limit 10\nglobal\n", True), ("limit 1", False), ("limit 10\nlocal", False)],
 )
-def test_a_change_waits_while_the_service_runs_with_the_users_values(lines, expected):
+def test_a_change_is_deferred_while_the_running_config_has_the_given_lines(lines, expected):
     old = {"configs": [{"source": "main"}]}
     labels = {deferred.LABEL: "user", deferrals.WHILE: lines}
     new = {**old, "user": "a", "deploy": {"labels": labels}}

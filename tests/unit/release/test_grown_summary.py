@@ -26,7 +26,7 @@ COUNTS = {
 
 
 @pytest.mark.parametrize(("results", "expected"), COUNTS.values(), ids=COUNTS)
-def test_a_later_count_replaces_that_of_preflight(results, expected):
+def test_a_recount_replaces_the_replica_counts_from_preflight(results, expected):
     outcome = {"stack": "shop", "services": {"web": BEFORE}}
     found = with_recount(outcome, [{}, {RECOUNTED: {"results": results}}])
     assert found["services"] == {"web": expected}

@@ -49,7 +49,7 @@ def done_by(call: dict[str, Any]) -> str:
 
 
 @pytest.mark.parametrize(("fails", "inputs", "order", "told"), RUNS.values(), ids=RUNS)
-def test_what_was_begun_is_ended(
+def test_locks_are_released_and_the_probe_is_stopped_even_after_a_failure(
     tmp_path: Path, fails: str, inputs: dict[str, Any], order: list[str], told: str
 ) -> None:
     answers: Answers = {
@@ -86,7 +86,7 @@ def test_what_was_begun_is_ended(
 
 
 @pytest.mark.extended
-def test_a_misspelt_input_is_refused(tmp_path: Path) -> None:
+def test_a_misspelt_role_parameter_is_rejected(tmp_path: Path) -> None:
     role = {"role": f"{OURS}.guard", "guard_work": "nothing.yml", "guard_stacks": "shop"}
     done = Stage(tmp_path, {}).play([{"hosts": "managers", "gather_facts": False, "roles": [role]}])
     assert done.code == 2, done.output
@@ -105,15 +105,17 @@ CALLS = {
 
 @pytest.mark.parametrize("call", CALLS.values(), ids=CALLS)
 @pytest.mark.extended
-def test_a_misspelt_variable_is_refused(tmp_path: Path, call: dict[str, Any]) -> None:
+def test_a_misspelt_variable_is_rejected_however_the_role_is_called(
+    tmp_path: Path, call: dict[str, Any]
+) -> None:
     done = Stage(tmp_path, {}).play([{"hosts": "managers", "gather_facts": False, **call}])
     assert done.code == 2, done.output
     assert "guard_stak: the role guard has no such input. Did you mean guard_stack?" in done.output
 
 
 @pytest.mark.extended
-def test_a_misspelt_key_of_the_work_is_refused(tmp_path: Path) -> None:
-    """Seen: the role's main.yml, a release, began instead."""
+def test_a_misspelt_key_in_guard_work_is_rejected(tmp_path: Path) -> None:
+    """With a misspelt `tasks_from`, Ansible would run the role's main.yml, which is a release."""
     work = {"name": f"{OURS}.stack", "task_from": "start.yml"}
     role = {"role": f"{OURS}.guard", "guard_work": work, "guard_stack": "shop"}
     done = Stage(tmp_path, {f"{OURS}.stack_lock": [({}, {})]}).play(
@@ -125,7 +127,7 @@ def test_a_misspelt_key_of_the_work_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_misspelt_wish_to_the_survey_is_refused(tmp_path: Path) -> None:
+def test_a_misspelt_input_of_the_survey_role_is_rejected(tmp_path: Path) -> None:
     """The operation would go on without the cluster's lock."""
     wish = {"ansible.builtin.import_playbook": "survey.yml", "vars": {"survey_lok": "cluster"}}
     done = Stage(tmp_path, {}).play([wish])
@@ -135,7 +137,7 @@ def test_a_misspelt_wish_to_the_survey_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_the_work_may_be_a_role_by_its_name(tmp_path: Path) -> None:
+def test_guard_work_accepts_a_role_name(tmp_path: Path) -> None:
     """Also in a loop, for one stack after the other."""
     given = {
         "guard_work": {"name": f"{OURS}.stack", "tasks_from": "stop.yml"},

@@ -122,7 +122,7 @@ ActionModule._from_here = note
 
 
 @pytest.mark.extended
-def test_a_stack_waits_for_the_edge_and_for_no_other_job(tmp_path, monkeypatch):
+def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, monkeypatch):
     def gated_stage(folder, answers):
         compared = answers[f"{OURS}.stack_release"]
         plan = compared.pop()[1]

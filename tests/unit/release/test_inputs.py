@@ -80,7 +80,7 @@ TAGS: dict[str, tuple[dict[str, Any] | None, dict[str, Any], Any]] = {
 
 
 @pytest.mark.parametrize(("running", "asked", "tag"), TAGS.values(), ids=TAGS)
-def test_one_formula_for_the_tag(
+def test_the_tag_comes_from_the_request_the_history_or_the_definition(
     running: dict[str, Any] | None, asked: dict[str, Any], tag: Any
 ) -> None:
     assert inputs(running=running, **asked).tag == tag
@@ -94,7 +94,9 @@ NOWHERE: dict[str, tuple[dict[str, Any], Any, str]] = {
 
 
 @pytest.mark.parametrize(("running", "release", "said"), NOWHERE.values(), ids=NOWHERE)
-def test_a_release_that_is_not_recorded(running: dict[str, Any], release: Any, said: str) -> None:
+def test_a_rollback_to_an_unrecorded_release_is_rejected(
+    running: dict[str, Any], release: Any, said: str
+) -> None:
     with pytest.raises(MissingReleaseError) as refused:
         inputs(running=running, recorded=True, release=release)
     assert said in str(refused.value)
@@ -117,7 +119,9 @@ SETTINGS: dict[str, tuple[Any, dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("given", "changes"), SETTINGS.values(), ids=SETTINGS)
-def test_the_inventorys_settings_lie_over_the_stacks(given: Any, changes: dict[str, Any]) -> None:
+def test_inventory_settings_are_deep_merged_over_those_of_the_stack(
+    given: Any, changes: dict[str, Any]
+) -> None:
     assert inputs({"settings": given}).settings == {**DEFINITION["settings"], **changes}
 
 
@@ -131,7 +135,7 @@ PORTS: dict[str, tuple[Any, int]] = {
 
 
 @pytest.mark.parametrize(("given", "port"), PORTS.values(), ids=PORTS)
-def test_the_port_is_a_number(given: Any, port: int) -> None:
+def test_the_port_is_converted_to_a_number_or_zero(given: Any, port: int) -> None:
     assert inputs({"settings": {"port": given}}).port == port
 
 
@@ -149,7 +153,9 @@ REPLICAS: dict[str, tuple[dict[str, Any], dict[str, Any], Any, Any]] = {
 
 
 @pytest.mark.parametrize(("running", "typed", "said", "replicas"), REPLICAS.values(), ids=REPLICAS)
-def test_replicas(running: dict[str, Any], typed: dict[str, Any], said: Any, replicas: Any) -> None:
+def test_scaled_replicas_persist_until_the_inventory_changes(
+    running: dict[str, Any], typed: dict[str, Any], said: Any, replicas: Any
+) -> None:
     found = inputs({"settings": {"web": {"replicas": said}}}, running, replicas=typed)
     assert found.settings["web"]["replicas"] == replicas
     assert found.settings["web"]["memory"] == DEFINITION["settings"]["web"]["memory"]
@@ -171,7 +177,7 @@ IMAGES: dict[str, tuple[dict[str, Any], dict[str, Any], set[str]]] = {
 
 
 @pytest.mark.parametrize(("inventory", "asked", "stays"), IMAGES.values(), ids=IMAGES)
-def test_images_known_and_unknown(
+def test_running_images_stay_known_unless_a_change_or_pull_affects_them(
     inventory: dict[str, Any], asked: dict[str, Any], stays: set[str]
 ) -> None:
     found = inputs(inventory, RUNNING, **asked)
@@ -200,15 +206,15 @@ def test_an_image_that_is_not_named_like_its_service_keeps_its_digest(images, as
     assert inputs({}, running, **asked).known.get("cache") == kept
 
 
-def test_a_stack_of_one_word() -> None:
+def test_a_definition_needs_only_a_tag() -> None:
     """All but the tag is optional, and an empty key is no other thing than none."""
     for more in ({}, dict.fromkeys(("settings", "build", "images", "pins", "backup", "smoke"))):
         found = stack_inputs("shop", Definition.of({"tag": "1", **more}), {}, Asked())
         assert (found.tag, found.port, found.images, found.smoke) == ("1", 0, {}, [])
 
 
-def test_a_tag_that_moves_is_asked_for_anew() -> None:
-    """`-e tag=latest` typed again after a push released nothing, and the run said converged."""
+def test_a_tag_passed_again_is_resolved_again_only_for_its_services() -> None:
+    """Passing `-e tag=latest` again after a push releases the new image."""
     definition = {"images": {"web": "acme/web:latest", "db": "postgres:latest"}}
     running = {"web": f"acme/web:latest{DIGEST}", "db": f"postgres:latest{DIGEST}"}
     there = {"current": {"number": 1, "tag": "latest", "images": running}}
@@ -221,7 +227,7 @@ def test_a_tag_that_moves_is_asked_for_anew() -> None:
     assert set(found.known) == {"db"}
 
 
-def test_a_tag_that_is_in_the_registry_keeps_its_name() -> None:
+def test_a_released_tag_keeps_its_repository_name() -> None:
     """Else -e tag=1.0, to go back, would be built of today's sources."""
     page: dict[str, Any] = {"context": ".", "dockerfile": "Dockerfile", "target": "", "args": {}}
     document = {"services": {"web": {"image": "web"}}}
@@ -240,7 +246,7 @@ def test_a_tag_that_is_in_the_registry_keeps_its_name() -> None:
 
 
 def test_two_stacks_do_not_share_an_image_of_a_common_name() -> None:
-    """Seen in the code: the second found the tag of the first, and ran its program."""
+    """Each stack has its own repository, so it never runs another stack's image of the same tag."""
     page: dict[str, Any] = {"context": ".", "dockerfile": "Dockerfile", "target": "", "args": {}}
     document = {"services": {"web": {"image": "web"}}}
     names = [
@@ -250,7 +256,7 @@ def test_two_stacks_do_not_share_an_image_of_a_common_name() -> None:
     assert names == ["shop/web", "blog/web"]
 
 
-def test_what_to_back_up_by_the_names_of_the_stack_file() -> None:
+def test_backup_volumes_and_services_get_the_stack_prefix() -> None:
     """So an instance has its own volume in its backup, not that of the stack it came from."""
     backup = [{"name": "data", "service": "db"}, {"name": "shop_x", "service": "shop_x"}]
     found = stack_inputs("shop", Definition.of({"backup": backup}), {}, Asked()).backup
@@ -259,8 +265,8 @@ def test_what_to_back_up_by_the_names_of_the_stack_file() -> None:
     assert found == [{"name": "shop-pr-12_data", "service": "shop-pr-12_db"}]
 
 
-def test_services_that_share_an_image_or_its_name() -> None:
-    """Seen: a worker was looked for in a registry, and two builds were pushed as one image."""
+def test_services_share_a_repository_only_if_they_share_a_build() -> None:
+    """A service that uses another's built image shares that build; two builds get two names."""
     page: dict[str, Any] = {"context": ".", "dockerfile": "Dockerfile", "target": "", "args": {}}
     other = {**page, "target": "admin"}
     services = {
@@ -285,8 +291,8 @@ def test_services_that_share_an_image_or_its_name() -> None:
     assert found["images"] == {"db": f"postgres:17{DIGEST}"}
 
 
-def test_names_of_no_service_are_refused() -> None:
-    """Seen: `settings: {wbe: {replicas: 3}}` was read by nobody, so web kept its number."""
+def test_unknown_service_names_in_a_definition_are_rejected() -> None:
+    """A misspelt service, as in `settings: {wbe: {replicas: 3}}`, is an error, not ignored."""
     definition = {
         "settings": {"port": 80, "wbe": {"replicas": 3}, "web": {"replicas": 3}},
         "images": {"nobody": "x:1"},

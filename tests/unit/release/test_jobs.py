@@ -63,7 +63,7 @@ def given(**more: Any) -> dict[str, Any]:
     return document
 
 
-def test_a_service_becomes_a_job_of_swarm() -> None:
+def test_a_before_service_becomes_a_replicated_job() -> None:
     document, made = jobs.split(GIVEN, ["migrate"])
     assert sorted(document["services"]) == ["cache", "db", "web"]
     assert made["migrate"] == {
@@ -83,7 +83,7 @@ def test_a_service_becomes_a_job_of_swarm() -> None:
     }
 
 
-def test_a_name_that_no_service_has() -> None:
+def test_an_unknown_service_in_before_is_rejected() -> None:
     with pytest.raises(ComposeError, match=r"before: migrat is not a service of this release \("):
         jobs.split(GIVEN, ["migrat"])
 
@@ -100,7 +100,9 @@ STEPS: dict[str, tuple[dict[str, Any], set[str], list[list[str]]]] = {
 
 
 @pytest.mark.parametrize(("more", "released", "expected"), STEPS.values(), ids=STEPS)
-def test_steps(more: dict[str, Any], released: set[str], expected: list[list[str]]) -> None:
+def test_new_dependencies_start_before_the_job(
+    more: dict[str, Any], released: set[str], expected: list[list[str]]
+) -> None:
     made = jobs.split(given(**more), ["migrate"])[1]
     work = sequence.Work(new=frozenset({"web", "db", "cache"} - released))
     steps = jobs.steps("shop", given(**more), made, True, work)
@@ -112,7 +114,7 @@ def test_steps(more: dict[str, Any], released: set[str], expected: list[list[str
     assert text["services"]["migrate"]["command"] == ["migrate", "$$HOME"]
 
 
-def test_two_jobs_run_in_their_order_and_what_they_need_once() -> None:
+def test_two_jobs_run_in_order_and_their_dependencies_start_once() -> None:
     both = given()
     both["services"]["seed"] = {"image": APP, "depends_on": ["migrate", "db"]}
     made = jobs.split(both, ["migrate", "seed"])[1]
@@ -151,7 +153,7 @@ def test_new_services_begin_before_a_global_one_changes(
         assert (step["job"], step["made"]) == (False, ["service edge_acme"])
 
 
-def test_they_begin_after_the_jobs_and_only_once() -> None:
+def test_new_services_start_after_the_job_steps_and_only_once() -> None:
     # A job's own step has begun db; acme is new beside it, and the global proxy changes.
     services = {
         "proxy": {"image": "proxy:2", "deploy": {"mode": "global"}},
@@ -207,7 +209,9 @@ RELEASES: dict[str, tuple[list[dict[str, Any]], bool]] = {
 
 
 @pytest.mark.parametrize(("records", "new"), RELEASES.values(), ids=RELEASES)
-def test_which_release_is_new(records: list[dict[str, Any]], new: bool) -> None:
+def test_a_release_is_new_unless_it_repeats_scales_or_rolls_back(
+    records: list[dict[str, Any]], new: bool
+) -> None:
     document, made = jobs.split(GIVEN, ["migrate"])
     assert jobs.is_new(document, made, records) == new
 

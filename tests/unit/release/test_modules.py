@@ -107,7 +107,7 @@ def test_a_release_makes_few_calls_and_prints_nothing_of_other_stacks(tmp_path, 
     assert not re.search("neighbourly|TaskTemplate|sealed:", done.output)
 
 
-def test_the_checks_read_each_list_once(tmp_path, engine):
+def test_the_cached_engine_requests_each_list_once(tmp_path, engine):
     reader = CachedEngine(f"unix://{tmp_path}/s")
     reader.get("/nodes").clear()
     engine.kept["nodes"] = []

@@ -10,13 +10,13 @@ from tests.unit.stand_ins import OURS
 WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
 
 
-def test_a_service_is_not_recreated_unasked(tmp_path):
+def test_a_service_is_not_recreated_without_the_recreate_option(tmp_path):
     done = released(tmp_path, plan={"obstacles": WORK, "rejections": ["web must be recreated"]})
     assert done.code == 2, done.output
     assert done.order("_stack_obstacles", "stack_secrets", "docker_stack") == []
 
 
-def test_a_rejected_release_is_undone_and_no_value_is_printed(tmp_path):
+def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
     """Its logs are on a node that SSH does not reach, which must not end the run unfinished."""
     compose = {"services": {"web": {"image": "web:2", "environment": {"SALT": "s3cret-s3cret"}}}}
     error = {"failed": True, "rc": 1, "stderr": 'cannot use "SALT=s3cret-s3cret"'}
@@ -49,7 +49,7 @@ def test_a_rejected_release_is_undone_and_no_value_is_printed(tmp_path):
 
 
 @pytest.mark.extended
-def test_a_second_attempt_a_leftover_job_and_a_port_in_mode_host(tmp_path):
+def test_a_retried_deploy_removes_old_jobs_and_tests_only_nodes_with_the_port(tmp_path):
     gone = {"failed": True, "rc": 1, "stderr": "The swarm does not have a leader."}
     answers = {
         "community.docker.docker_stack": [({}, gone), ({}, {})],

@@ -114,7 +114,7 @@ def test_a_release_keeps_the_replicas_that_swarm_can_replace(changed, rows, hold
     assert (None if plan.errors else plan.holds) == holds
 
 
-def test_a_held_service_gets_its_own_settings_back():
+def test_resuming_a_held_service_restores_its_original_spec():
     own = service("web", 3, 0.25)["Spec"] | {"Labels": {}, "UpdateConfig": {"Order": "start-first"}}
     hold = Hold(1, stop_first=True)
     spec = held.held_spec(held.held_spec(own, Hold(2)), hold)
@@ -179,14 +179,14 @@ UNEXCUSED = {
 
 
 @pytest.mark.parametrize("case", UNEXCUSED.values(), ids=UNEXCUSED)
-def test_an_outage_excuses_nothing_else(case):
+def test_an_outage_does_not_make_other_failures_count_as_converged(case):
     assert not verdict.Watch("shop").evaluate(snapshot(**case))["web"].converged
 
 
 @pytest.mark.parametrize(
     ("replicas", "expected"), [(4, ("warning", "place-away")), (5, ("error", "place-room"))]
 )
-def test_preflight_rejects_only_what_would_not_fit_with_the_node(replicas, expected):
+def test_preflight_rejects_only_replicas_that_do_not_fit_with_all_nodes_up(replicas, expected):
     swarm = {**ACTIVE, "node_id": "m1", "nodes": [summarise_node(one) for one in NODES]}
     hosts = [seen("m1", swarm=swarm), seen("w1", cpus=1), host("w2")]
     web = body(replicas, 0.4, constraints=["node.role == worker"])

@@ -50,7 +50,7 @@ def test_a_bad_release_is_rolled_back_before_the_counts_are_restored(tmp_path):
 
 
 @pytest.mark.extended
-def test_a_restored_replica_that_fails_fails_the_run_and_keeps_the_release(tmp_path):
+def test_a_failure_after_restoring_the_counts_fails_the_run_without_rollback(tmp_path):
     done = release(
         tmp_path, CONVERGED, CONVERGED | {"services": {"web": WEB | {"verdict": "failed"}}}
     )

@@ -191,7 +191,7 @@ PLANS = {
 
 
 @pytest.mark.parametrize(("asked", "compared", "lint", "wanted"), PLANS.values(), ids=PLANS)
-def test_the_plan(asked, compared, lint, wanted):
+def test_the_plan_selects_the_steps_of_a_release_and_hides_secrets(asked, compared, lint, wanted):
     plan = encode(planned(asked, compared, lint))
     for phase in ("inspect", "prepare", "deploy", "verify", "finish"):
         plan |= plan.pop(phase)
@@ -232,14 +232,14 @@ def test_a_rejected_plan_changes_nothing(asked, compared, lint, why):
 
 
 @pytest.mark.parametrize(("recorded", "port", "asked"), [(1, 80, 80), (1, 81, 0), (0, 81, 81)])
-def test_a_recorded_release_may_be_from_before_todays_port(recorded, port, asked):
+def test_the_smoke_test_of_a_recorded_release_ignores_a_port_added_later(recorded, port, asked):
     assert (
         planned({"recorded": recorded, "smoke": {**SMOKE, "port": port}}).verify.smoke["port"]
         == asked
     )
 
 
-def test_the_head_of_the_file_is_that_of_earlier_versions():
+def test_the_file_header_is_the_same_as_in_earlier_versions():
     """It is part of the hash by which a no-op run knows the file."""
     assert file_head("shop", "2") == (
         "# Written by monsterstack.swarm: edits are lost with its next run.\n"
@@ -297,7 +297,7 @@ OUTCOMES = {
 
 
 @pytest.mark.parametrize("row", OUTCOMES.values(), ids=OUTCOMES)
-def test_the_outcome(row):
+def test_task_results_decide_the_verdict_the_next_step_and_the_rollback(row):
     given, results, *wanted, why = row
     plan = planned(*given)
     outcome = ended(plan, **results)
@@ -307,14 +307,14 @@ def test_the_outcome(row):
     assert "s3cret" not in str(outcome)
 
 
-def test_a_job_that_has_ended_is_not_among_what_runs():
+def test_a_finished_job_is_not_listed_as_a_running_service():
     outcome = ReleaseOutcome.of(
         planned(), COMPARISON, TaskResults(convergence=JUDGED, early={"migrate": {}})
     )
     assert (outcome.services, outcome.early) == ({}, {"migrate": {}})
 
 
-def test_each_later_step_runs_once():
+def test_each_follow_up_step_runs_once():
     plan = planned({}, {**PACED, "unrecorded_jobs": ["old"]})
     steps = [
         ended(plan).next_step(plan, FollowUp(after))
@@ -346,7 +346,7 @@ def test_a_failure_ends_with_its_remedy(given, restored, verdict, remedy):
 
 
 @pytest.mark.parametrize(("current", "left"), [(RUNNING["current"], False), (None, True)])
-def test_a_failed_job(current, left):
+def test_a_failed_job_fails_the_release_without_a_rollback(current, left):
     plan = planned(running(current=current))
     outcome = ReleaseOutcome.of_step(plan, COMPARISON, STEP, REJECTED, [TOKEN], {})
     assert (outcome.verdict, outcome.rolls_back(plan)) == ("failed", False)
@@ -354,7 +354,7 @@ def test_a_failed_job(current, left):
     assert "s3cret" not in str(outcome)
 
 
-def test_a_hook_after_a_bad_release_does_not_call_it_good():
+def test_a_hook_failure_after_a_rollback_reports_that_the_release_failed():
     lines = hook_failure(
         planned({"hooks": {"after": "h"}}), "after", "Tell", "", Verdict.ROLLED_BACK
     )

@@ -42,7 +42,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize(("path", "value", "names"), CHANGES.values(), ids=CHANGES)
-def test_the_plan_names_what_changes(path, value, names):
+def test_the_plan_names_the_changed_keys_without_their_values(path, value, names):
     running = history.running_state([service()], "shop")
     entries = changes.entries_of(changed(*path, value=value), running, record())
     assert entries["web"]["changes"] == names
@@ -51,7 +51,7 @@ def test_the_plan_names_what_changes(path, value, names):
     assert "s3cret" not in text
 
 
-def test_a_record_without_its_file_names_nothing():
+def test_a_record_without_a_compose_file_yields_no_changed_keys():
     running = history.running_state([service()], "shop")
     other = changed(*WEB, "command", value=["x"])
     assert (
@@ -162,7 +162,9 @@ OBSTACLES = {
 
 
 @pytest.mark.parametrize(("document", "services", "given", "go"), OBSTACLES.values(), ids=OBSTACLES)
-def test_obstacles(document, services, given, go):
+def test_objects_that_block_an_update_are_planned_for_removal_or_rejected(
+    document, services, given, go
+):
     tasks = [task(one["ID"], given.get("state", "running")) for one in services]
     networks, recreate = [given.get("network", BACK)], given.get("recreate", ())
     found = obstacles.find("shop", document, services, tasks, networks, recreate)
@@ -178,7 +180,7 @@ def test_a_new_service_waits_for_the_port_that_it_takes_over():
     assert jobs.new_first("shop", document, entries, blocked=True) == []
 
 
-def test_only_a_job_that_no_release_has_is_waited_for():
+def test_only_jobs_outside_the_file_and_the_record_count_as_unrecorded():
     there = {name: {"mode": "replicatedjob"} for name in ("migrate", "kept", "dropped")}
     there["web"] = {"mode": "replicated"}
     assert jobs.unrecorded(there, file(kept={}), {"images": {"dropped": "web"}}) == ["migrate"]
@@ -202,7 +204,7 @@ BEYOND = {
 
 
 @pytest.mark.parametrize(("there", "beyond"), BEYOND.values(), ids=BEYOND)
-def test_a_rollback_first_undoes_what_was_never_recorded(there, beyond):
+def test_a_rollback_detects_changes_made_after_the_current_record(there, beyond):
     current = {"images": {"web": "2"}, "spec_hashes": {"web": "b"}}
     previous = {"images": {"web": "1", "old": "1"}, "spec_hashes": {"web": "a"}}
     assert is_beyond({"current": current, "previous": previous, "running": there}) is beyond

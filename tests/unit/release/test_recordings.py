@@ -118,7 +118,7 @@ RELEASES = {
 
 
 @pytest.mark.parametrize("name", RELEASES)
-def test_a_release_is_as_recorded(tmp_path, name):
+def test_a_release_matches_its_recording(tmp_path, name):
     command, cluster = RELEASES[name]
     done = release(tmp_path, *command, "-v", **cluster)
     assert done.code == (2 if name == "rolled-back" else 0), done.output
@@ -135,7 +135,7 @@ def test_a_release_is_as_recorded(tmp_path, name):
 
 
 @pytest.mark.extended
-def test_a_release_of_several_stacks_runs_to_its_end(tmp_path):
+def test_one_run_deploys_several_stacks(tmp_path):
     (tmp_path / "stacks/blog").mkdir(parents=True)
     (tmp_path / "stacks/blog/stack.yml").write_text("services: {web: {image: 'web:1'}}")
     survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]

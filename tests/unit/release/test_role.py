@@ -97,7 +97,7 @@ def recorded(done: Played) -> list[str]:
     return [c["args"]["verdict"] for c in done.of("stack_release") if "verdict" in c["args"]]
 
 
-def test_a_good_release(tmp_path: Path) -> None:
+def test_a_good_release_is_recorded_before_old_services_are_removed(tmp_path: Path) -> None:
     done = released(tmp_path)
     assert done.code == 0, done.output
     # A visitor's answer comes before the record; what the release takes out goes at the end.
@@ -125,7 +125,7 @@ def test_a_release_renders_its_template_once(tmp_path: Path) -> None:
     assert len(count.read_text()) == 1
 
 
-def test_a_release_asks_for_a_secret_twice_at_most(tmp_path: Path) -> None:
+def test_a_release_evaluates_a_secret_at_most_twice(tmp_path: Path) -> None:
     """To check the role's inputs, and for the plan."""
     count = tmp_path / "count"
     value = f"{{{{ lookup('ansible.builtin.pipe', 'echo >>{count}; echo sesame') }}}}"
@@ -134,7 +134,7 @@ def test_a_release_asks_for_a_secret_twice_at_most(tmp_path: Path) -> None:
     assert 0 < len(count.read_text()) <= 2
 
 
-def test_a_stack_that_stands_is_judged_without_a_call(tmp_path: Path) -> None:
+def test_an_unchanged_stack_is_evaluated_without_a_module_call(tmp_path: Path) -> None:
     """host_info has told it all, if the file is the one that the release was made from."""
     settled = {**GOOD, "services": {}}
     standing = {**PLAN, "deploy_needed": False, "stands": True, "settled": settled}
@@ -163,7 +163,7 @@ HANDED = ("job_absent", "docker_swarm_service", "docker_stack", "stack_verdict",
 
 @pytest.mark.parametrize("failing", ["", "migrate"])
 @pytest.mark.extended
-def test_a_job_before_the_services_change(tmp_path: Path, failing: str) -> None:
+def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, failing: str) -> None:
     log: dict[str, Any] = {"verdict": "converged", "report": LOG, "services": {"migrate": SERVICE}}
     if failing:
         log |= {"failed": True, "msg": "the stack shop is failed"}
@@ -200,7 +200,7 @@ def test_a_job_before_the_services_change(tmp_path: Path, failing: str) -> None:
 
 
 @pytest.mark.extended
-def test_a_failed_job_rolls_back_what_was_updated_for_it(tmp_path: Path) -> None:
+def test_a_failed_job_rolls_back_the_services_updated_before_it(tmp_path: Path) -> None:
     bad = {"failed": True, "msg": "no", "report": LOG, "services": {"migrate": SERVICE}}
     answers: Answers = {"monsterstack.swarm.stack_verdict": [({"logs": True}, bad), ({}, GOOD)]}
     only_waits = {**STEP, "services": ["cache"], "text": ""}
@@ -215,7 +215,7 @@ def test_a_failed_job_rolls_back_what_was_updated_for_it(tmp_path: Path) -> None
 
 
 @pytest.mark.extended
-def test_a_recorded_release_has_no_jobs(tmp_path: Path) -> None:
+def test_redeploying_a_recorded_release_skips_its_jobs(tmp_path: Path) -> None:
     """They are no part of what is recorded, so its file has no such service."""
     done = released(tmp_path, stack_before=["migrate", "web"], stack_recorded=1)
     assert done.code == 0, done.output
@@ -249,7 +249,7 @@ HOOKS: dict[str, tuple[list[dict[str, Any]], str, list[str], str]] = {
 
 @pytest.mark.parametrize(("verdicts", "failing", "said", "told"), HOOKS.values(), ids=HOOKS)
 @pytest.mark.extended
-def test_hooks(
+def test_hooks_run_around_a_release_and_a_failed_hook_fails_the_run(
     tmp_path: Path, verdicts: list[dict[str, Any]], failing: str, said: list[str], told: str
 ) -> None:
     hooks: dict[str, str] = {}
@@ -276,7 +276,7 @@ def test_hooks(
 
 
 @pytest.mark.extended
-def test_a_hook_whose_include_is_missing_says_what_became_of_the_release(tmp_path: Path) -> None:
+def test_a_hook_with_a_missing_include_reports_the_state_of_the_release(tmp_path: Path) -> None:
     hook = tmp_path / "before.json"
     hook.write_text(json.dumps([{"ansible.builtin.include_tasks": "missing.yml"}]))
     done = released(tmp_path, {}, stack_hooks={"before": str(hook)})
@@ -288,7 +288,7 @@ REFUSED = "rpc error: code = InvalidArgument desc = invalid memory value 2097152
 
 
 @pytest.mark.extended
-def test_what_swarm_refuses_half_way_is_judged_recorded_and_put_back(tmp_path: Path) -> None:
+def test_a_release_that_swarm_rejects_is_recorded_and_rolled_back(tmp_path: Path) -> None:
     refusal = {"failed": True, "rc": 1, "msg": "docker stack deploy failed", "stderr": REFUSED}
     done = released(tmp_path, {"community.docker.docker_stack": [({}, refusal), ({}, {})]})
     assert done.code == 2, done.output
@@ -302,7 +302,7 @@ def test_what_swarm_refuses_half_way_is_judged_recorded_and_put_back(tmp_path: P
 
 
 @pytest.mark.extended
-def test_a_leader_that_changes_is_waited_for(tmp_path: Path) -> None:
+def test_a_deploy_is_retried_during_a_leader_election(tmp_path: Path) -> None:
     gone = {"failed": True, "rc": 1, "msg": "failed", "stderr": "The swarm does not have a leader."}
     done = released(tmp_path, {"community.docker.docker_stack": [({}, gone), ({}, {})]})
     assert done.code == 0, done.output
@@ -315,7 +315,7 @@ def test_a_leader_that_changes_is_waited_for(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_service_that_is_created_after_its_timeout_fails_no_release(tmp_path):
+def test_a_deploy_is_retried_if_a_service_is_created_after_a_timeout(tmp_path):
     errors = ["code = DeadlineExceeded", "code = AlreadyExists: service shop_web already exists"]
     attempts = [({}, {"failed": True, "rc": 1, "msg": "failed", "stderr": one}) for one in errors]
     done = released(tmp_path, {"community.docker.docker_stack": [*attempts, ({}, {})]})
@@ -338,10 +338,10 @@ LOST = "Expecting value: line 1 column 1 (char 0)"
     ids=["after all was taken", "before anything was sent", "of a failure"],
 )
 @pytest.mark.extended
-def test_a_module_that_failed_is_no_word_of_swarm(
+def test_lost_client_output_is_retried_and_not_reported_as_a_rejection(
     tmp_path: Path, answer: dict[str, Any], times: int
 ) -> None:
-    """Seen on machines, the first two: what the client printed was lost."""
+    """The module can lose the Docker client's output. That failure is not a rejection by Swarm."""
     lost = {"failed": True, **answer}
     answers: list[Any] = [({}, lost)] * times + [({}, {})]
     done = released(tmp_path, {"community.docker.docker_stack": answers})
@@ -351,7 +351,7 @@ def test_a_module_that_failed_is_no_word_of_swarm(
     assert recorded(done) == ["converged" if times == 1 else "failed"]
 
 
-def test_what_answers_wrongly_is_no_good_release(tmp_path: Path) -> None:
+def test_a_failed_smoke_test_rolls_back(tmp_path: Path) -> None:
     wrong = {"failed": True, "wrong": True, "msg": "n1: status 500", "findings": ["n1: status 500"]}
     done = released(tmp_path, {"monsterstack.swarm.http_smoke": [({}, wrong)]})
     assert done.code == 2, done.output
@@ -366,7 +366,7 @@ def test_what_answers_wrongly_is_no_good_release(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_each_service_has_a_line_of_its_own(tmp_path: Path) -> None:
+def test_a_failure_report_prints_one_line_per_service(tmp_path: Path) -> None:
     report = ["web: pending, 0/1", "db: converged, 1/1"]
     bad = {**GOOD, "verdict": "pending", "report": report}
     quiet = {"deploy_needed": False, "plan": {"web": {"action": "unchanged"}}}
@@ -378,7 +378,7 @@ def test_each_service_has_a_line_of_its_own(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_jobs_that_ran_are_not_handed_over_again(tmp_path: Path) -> None:
+def test_finished_jobs_are_not_deployed_again(tmp_path: Path) -> None:
     """Swarm would run them once more: not in a release, and not when an earlier one comes back."""
     without = '{"services": {"web": {"image": "web:2"}}}\n'
     bad = {**GOOD, "verdict": "failed"}
@@ -394,7 +394,7 @@ CANARY = {"seconds": 45, "probe": {"folder": "/nowhere"}}
 
 @pytest.mark.parametrize("seen", ["good", "waiting"])
 @pytest.mark.extended
-def test_a_canary_of_which_nothing_was_seen_is_not_good(tmp_path: Path, seen: str) -> None:
+def test_an_unobserved_canary_is_rolled_back(tmp_path: Path, seen: str) -> None:
     probe = {"verdict": seen, "why": "so it was"}
     done = released(
         tmp_path,
@@ -410,7 +410,7 @@ def test_a_canary_of_which_nothing_was_seen_is_not_good(tmp_path: Path, seen: st
 
 
 @pytest.mark.extended
-def test_the_node_of_a_failed_task_is_asked_why(tmp_path: Path) -> None:
+def test_a_failed_tasks_cause_is_fetched_from_its_node(tmp_path: Path) -> None:
     ended = [{"service": "web", "container": "4c00", "node": name} for name in ("host1", "far")]
     state = {"OOMKilled": True, "ExitCode": 137}
     container = {"State": state, "HostConfig": {"Memory": 32 << 20}}
@@ -428,7 +428,7 @@ def test_the_node_of_a_failed_task_is_asked_why(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("logged", [True, False])
 @pytest.mark.extended
-def test_the_node_that_lacked_an_image_is_asked_why(
+def test_a_failed_pulls_cause_is_read_from_the_nodes_journal(
     logged: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     line = 'msg="pulling image failed" error="connection refused" task.id=t1'
@@ -446,8 +446,8 @@ def test_the_node_that_lacked_an_image_is_asked_why(
 
 
 @pytest.mark.extended
-def test_what_an_interrupted_run_had_begun_goes_with_the_bad_release(tmp_path: Path) -> None:
-    """Seen: the plan of the next run calls it changed, not new, and it stayed."""
+def test_a_rollback_removes_services_created_by_an_interrupted_run(tmp_path: Path) -> None:
+    """The plan lists such a service as changed, not as new. The rollback must still remove it."""
     bad = {**GOOD, "verdict": "failed"}
     answers: Answers = {"monsterstack.swarm.stack_verdict": [({}, bad)]}
     worker = {"services": ["web", "worker"], "plan": {"worker": {"action": "changed"}}}
@@ -456,8 +456,8 @@ def test_what_an_interrupted_run_had_begun_goes_with_the_bad_release(tmp_path: P
 
 
 @pytest.mark.extended
-def test_a_run_about_something_else_releases_no_other_image(tmp_path: Path) -> None:
-    """Seen: scale.yml after a rollback released the bad version again, which the file still had."""
+def test_a_run_that_must_keep_images_rejects_an_image_change(tmp_path: Path) -> None:
+    """After a rollback the file still names the bad image, and scale.yml must not deploy it."""
     change = {"action": "changed", "reasons": ["image", "replicas"], "unjudged": False}
     done = released(tmp_path, plan={"plan": {"web": change}}, stack_keep_images=True)
     assert done.code == 2, done.output
@@ -477,7 +477,7 @@ def test_an_image_that_was_set_by_hand_is_replaced(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_recorded_release_gets_the_replicas_of_today(tmp_path: Path) -> None:
+def test_redeploying_a_recorded_release_keeps_the_current_replicas(tmp_path: Path) -> None:
     running = {"web": {"replicas": 10}, "agent": {"replicas": None}, "api": {"replicas": 12}}
     done = released(
         tmp_path,
@@ -494,8 +494,8 @@ def test_a_recorded_release_gets_the_replicas_of_today(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_managers_that_choose_a_leader_are_asked_again(tmp_path: Path) -> None:
-    """Seen: the release had converged, and the next site.yml took it back."""
+def test_recording_a_release_is_retried_during_a_leader_election(tmp_path: Path) -> None:
+    """The record must be written, or the next site.yml would revert a converged release."""
     answers: Answers = {
         "monsterstack.swarm.stack_release": [
             ({"state": "recorded"}, {"failed": True, "msg": "The swarm does not have a leader."}),
@@ -519,7 +519,8 @@ FORM = {"name": "a login", "path": "/", "form": {"password": "x"}}
 
 
 def test_passwords_do_not_get_into_the_hosts_journal(tmp_path: Path) -> None:
-    """Seen: Ansible wrote `Invoked with compose={… POSTGRES_PASSWORD …}` on every manager."""
+    """Without no_log, Ansible writes a module's arguments to the host's journal (`Invoked
+    with`)."""
     asked: dict[str, dict[str, Any]] = {
         "stack_release": {"compose": {"services": {}}},
         "http_smoke": {"asked_from": "host", "addresses": [], "port": 1, "checks": [FORM]},

@@ -21,7 +21,7 @@ INSTANCE = {"name": "shop-pr-12", "from": "shop"}
 
 
 @pytest.mark.extended
-def test_a_playbook_about_one_stack_wants_its_name(tmp_path: Path) -> None:
+def test_a_single_stack_playbook_needs_a_name_if_there_are_several_stacks(tmp_path: Path) -> None:
     """Before anything of the inventory is looked at."""
     _stack, _name, *words = second_stack(tmp_path)
     done = run(tmp_path, "scale.yml", *words, "-e", "web=2", stacks=["shop", INSTANCE])
@@ -31,7 +31,7 @@ def test_a_playbook_about_one_stack_wants_its_name(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_an_instance_has_the_files_of_its_stack(tmp_path: Path) -> None:
+def test_an_instance_uses_its_stacks_files_and_its_own_variables(tmp_path: Path) -> None:
     """What the inventory says of it is found under its own name."""
     _stack, _name, *words = second_stack(tmp_path)
     words += ["-e", "stack=shop-pr-12"]
@@ -65,7 +65,7 @@ HOSTS = """
 
 
 @pytest.mark.extended
-def test_a_host_stands_for_each_stack(tmp_path: Path) -> None:
+def test_each_stack_gets_a_host_that_inherits_the_managers_variables(tmp_path: Path) -> None:
     """Its variables are templates still: one that needs the stack's name gets it."""
     inventory, play = tmp_path / "hosts.json", tmp_path / "play.yml"
     variables = {"ansible_connection": "local", "own": "of {{ stack }}", "no": "{{ undefined }}"}
@@ -78,8 +78,8 @@ def test_a_host_stands_for_each_stack(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_what_became_of_each_is_told_in_any_case(tmp_path: Path) -> None:
-    """A release that was refused ended the run with an error of Ansible's about `lines`."""
+def test_the_final_summary_reports_stacks_without_a_result_as_failed(tmp_path: Path) -> None:
+    """A rejected release has no `lines` in its summary, and the last play must handle that."""
     plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
     (tmp_path / "play.yml").write_text(json.dumps(plays[-1:]))
     released: dict[str, dict[str, Any]] = {
@@ -101,8 +101,8 @@ def test_what_became_of_each_is_told_in_any_case(tmp_path: Path) -> None:
         assert f"stack {name}: failed" in done.stdout
 
 
-def test_who_asked_is_a_machine() -> None:
-    """Asked from `stack shop` every node answered."""
+def test_a_stacks_host_is_reported_under_its_managers_name() -> None:
+    """Messages name the real machine that sends the requests, not the host `stack shop`."""
     groups = {"several_stacks": ["stack shop"], "swarm_primary": ["m1"]}
     for name, expected in (("stack shop", "m1"), ("w1", "w1")):
         action: Any = SimpleNamespace(_task=SimpleNamespace(delegate_to=None))

@@ -25,7 +25,7 @@ HOSTS: dict[str, dict[str, Any]] = {
 }
 
 
-def test_node_specs() -> None:
+def test_node_specs_carry_labels_pins_and_availability_from_the_inventory() -> None:
     replaced = [{"name": "w1", "id": "old", "role": "worker"}]
     assert node_specs(HOSTS, ["m1", "w1"], {"redis": ["w1"]}, replaced) == [
         {"hostname": "alpha", "labels": {"zone": "a"}, "pins": []},
@@ -49,7 +49,7 @@ NO_ZONE: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("variables", NO_ZONE.values(), ids=NO_ZONE)
-def test_a_zone_without_a_name_is_none_for_everybody(variables: dict[str, Any]) -> None:
+def test_an_empty_zone_is_treated_as_no_zone_everywhere(variables: dict[str, Any]) -> None:
     assert "zone" not in inventory_labels(variables)
     assert node_specs({"n": variables}, ["n"], {})[0]["labels"] == {}
     lines = release_summary(
@@ -72,7 +72,9 @@ ZONES: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("variables", "zone"), ZONES.values(), ids=ZONES)
-def test_a_zone(variables: dict[str, Any], zone: str) -> None:
+def test_the_zone_label_comes_from_node_labels_or_the_zone_variable(
+    variables: dict[str, Any], zone: str
+) -> None:
     assert inventory_labels(variables)["zone"] == zone
 
 
@@ -98,7 +100,9 @@ KEPT: dict[str, tuple[dict[str, Any] | None, bool, str]] = {
 
 
 @pytest.mark.parametrize(("current", "asked", "text"), KEPT.values(), ids=KEPT)
-def test_release_summary(current: dict[str, Any] | None, asked: bool, text: str) -> None:
+def test_the_summary_shows_the_tag_change_the_placement_and_the_urls(
+    current: dict[str, Any] | None, asked: bool, text: str
+) -> None:
     cluster = {"workers": True, "zones": True}
     lines = release_summary(
         RESULT, "shop", "1.0", asked, {"current": current}, HOSTS, HOSTS, 80, cluster
@@ -113,8 +117,8 @@ def test_a_restored_stack_without_a_record_is_not_called_new() -> None:
     assert "first release" not in lines[0]
 
 
-def test_release_summary_says_that_services_were_put_right() -> None:
-    """Seen: another run had changed them half-way, and this one said that it had kept what runs."""
+def test_the_summary_mentions_changes_even_if_the_tag_is_kept() -> None:
+    """A run that repairs half-updated services must not report that nothing changed."""
     current = {"current": {"tag": "1.0"}}
     lines = release_summary(
         RESULT, "shop", "1.0", False, current, HOSTS, HOSTS, 80, {}, deployed=True
@@ -132,7 +136,7 @@ NUMBERS = {
 
 
 @pytest.mark.parametrize(("number", "before", "run", "expected"), NUMBERS.values(), ids=NUMBERS)
-def test_release_summary_has_the_numbers_that_a_rollback_takes(number, before, run, expected):
+def test_the_summary_shows_the_release_numbers_needed_for_a_rollback(number, before, run, expected):
     result = {**RESULT, "record": {"number": number, "tag": "1.0"}}
     running = {"current": before and {"number": before, "tag": "1.0"}}
     lines = release_summary(result, "shop", "1.0", False, running, HOSTS, HOSTS, 80, {}, **run)
@@ -140,7 +144,9 @@ def test_release_summary_has_the_numbers_that_a_rollback_takes(number, before, r
 
 
 @pytest.mark.parametrize(("nodes", "said"), [(["w1", "w1"], True), (["w1", "alpha"], False)])
-def test_release_summary_says_what_ended_on_one_node(nodes: list[str], said: bool) -> None:
+def test_the_summary_advises_a_rebalance_if_all_tasks_are_on_one_node(
+    nodes: list[str], said: bool
+) -> None:
     page = {**RESULT["services"]["page"], "nodes": nodes}
     lines = release_summary(
         {**RESULT, "services": {"page": page}}, "shop", "1", False, {}, HOSTS, HOSTS, 80, {}
@@ -153,14 +159,16 @@ def test_release_summary_says_what_ended_on_one_node(nodes: list[str], said: boo
     ("current", "text"),
     [({"tag": "0.9"}, "the last good release is 0.9"), (None, "there is no good release yet")],
 )
-def test_a_dry_run_claims_no_release(current: dict[str, str] | None, text: str) -> None:
+def test_a_dry_run_summary_does_not_report_a_completed_release(
+    current: dict[str, str] | None, text: str
+) -> None:
     running = {"current": current}
     lines = release_summary(RESULT, "shop", "1.0", True, running, HOSTS, HOSTS, 80, {}, dry=True)
     assert lines[0] == f"stack shop, release 1.0: dry run, the stack would change; {text}"
     assert not any("converged" in line or "changed from" in line for line in lines)
 
 
-def test_release_summary_says_what_one_machine_lacks() -> None:
+def test_the_summary_notes_a_cluster_without_workers_or_zones() -> None:
     cluster = {"workers": False, "zones": False}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster)
     assert any("no workers" in line for line in lines)
@@ -202,7 +210,7 @@ def test_a_requested_route_shows_its_response_and_needs_no_smoke_test():
     assert lines[-1] == "  https://a.example/: 200, certificate verified"
 
 
-def test_release_summary_says_what_was_scaled() -> None:
+def test_the_summary_shows_manually_scaled_services() -> None:
     scale = {"web": {"replicas": 6, "instead_of": 3}}
     cluster = {"workers": True, "zones": True}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale)
@@ -221,7 +229,9 @@ ADDRESSES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
 
 
 @pytest.mark.parametrize(("host", "expected"), ADDRESSES.values(), ids=ADDRESSES)
-def test_addresses_of_nodes(host: dict[str, Any], expected: dict[str, str]) -> None:
+def test_a_node_address_comes_from_the_swarm_the_inventory_or_an_interface(
+    host: dict[str, Any], expected: dict[str, str]
+) -> None:
     info = {
         "swarm": {"node_addr": host.pop("node_addr", None)},
         "addresses": [
@@ -233,9 +243,9 @@ def test_addresses_of_nodes(host: dict[str, Any], expected: dict[str, str]) -> N
     assert node_addresses(hostvars, ["n"]) == expected
 
 
-def test_a_silent_node_is_known_by_the_others() -> None:
-    """Seen: keepalived refused the name of the one manager that was off, so site.yml went no
-    further on all others."""
+def test_the_address_of_an_unresponsive_node_comes_from_the_node_list() -> None:
+    """keepalived rejects a host name as a peer. A manager that is off still needs an address, or
+    site.yml fails on all other hosts."""
     listed = [{"hostname": "m3", "addr": "10.0.0.3"}, {"hostname": "m5", "addr": "0.0.0.0"}]
     seen = {"swarm": {"node_addr": "10.0.0.1", "nodes": listed}}
     hostvars: dict[str, dict[str, Any]] = {

@@ -34,7 +34,7 @@ def takes_the_lock(task: Task) -> bool:
     return guarded or task.get("monsterstack.swarm.stack_lock", {}).get("state") == "taken"
 
 
-def test_new_values_are_made_under_the_stacks_lock() -> None:
+def test_new_secret_values_are_generated_under_the_stacks_lock() -> None:
     tasks = list(tasks_of("rotate_secrets.yml"))
     lock = next((number for number, task in enumerate(tasks) if takes_the_lock(task)), len(tasks))
     using = [number for number, task in enumerate(tasks) if "renewed_secrets" in json.dumps(task)]
@@ -50,7 +50,7 @@ ROLLBACKS = {
 
 
 @pytest.mark.parametrize(("words", "said"), ROLLBACKS.values(), ids=ROLLBACKS)
-def test_a_rollback_chooses_under_the_stacks_lock(
+def test_a_rollback_selects_its_release_under_the_stacks_lock(
     tmp_path: Path, words: list[str], said: str
 ) -> None:
     """Only the answer of the lock has the releases here."""
@@ -77,8 +77,8 @@ def test_a_rollback_chooses_under_the_stacks_lock(
     assert ("enough" in done.output) == (not words), done.output
 
 
-def test_no_run_shows_a_compose_file(tmp_path: Path) -> None:
-    """Seen: `--check --diff` printed the passwords of an environment, the old ones and the new."""
+def test_a_compose_file_is_written_privately_and_never_printed(tmp_path: Path) -> None:
+    """A compose file can contain passwords, so `--diff` shows neither its old nor its new text."""
     file = tmp_path / "stacks/shop/compose.yml"
     given = {"path": str(file), "text": "PASSWORD: new"}
     play = {"hosts": "all", "gather_facts": False, "tasks": [{f"{OURS}.private_file": given}]}

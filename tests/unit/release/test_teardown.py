@@ -52,7 +52,7 @@ SWARMS: dict[str, tuple[list[str], bool, str]] = {
 
 
 @pytest.mark.parametrize(("stacks", "ends", "piece"), SWARMS.values(), ids=SWARMS)
-def test_a_swarm_does_not_end_with_the_stacks_of_others(
+def test_removing_the_swarm_is_rejected_while_other_stacks_run(
     stacks: list[str], ends: bool, piece: str
 ) -> None:
     params = {"stack": "mine", "alone": ends, "timeout": 1}
@@ -66,7 +66,7 @@ def test_a_swarm_does_not_end_with_the_stacks_of_others(
         assert stack_absent.remove_stack(module, engine)["removed"] == mine
 
 
-def test_a_network_that_others_use_is_found_before_anything_goes() -> None:
+def test_a_network_used_by_another_stack_stops_the_teardown_before_it_starts() -> None:
     class Shared(Listed):
         def get(self, path: str, filters: Any = None) -> list[dict[str, Any]]:
             if path == "/networks":
@@ -87,7 +87,9 @@ def test_a_network_that_others_use_is_found_before_anything_goes() -> None:
 
 
 @pytest.mark.parametrize("ends", [False, True])
-def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: Path) -> None:
+def test_teardown_checks_for_other_stacks_only_when_it_removes_the_swarm(
+    ends: bool, tmp_path: Path
+) -> None:
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove the stack"]
     modules = (f"{OURS}.stack_lock", f"{OURS}.stack_absent")
@@ -100,7 +102,7 @@ def test_teardown_asks_for_that_where_the_swarm_is_to_end(ends: bool, tmp_path: 
 
 
 @pytest.mark.parametrize("removed", [False, True], ids=["nobody removed it", "a manager did"])
-def test_neither_volumes_nor_swarm_go_where_no_manager_removed_the_stack(
+def test_volumes_and_swarm_are_kept_unless_a_manager_removed_the_stack(
     removed: bool, tmp_path: Path
 ) -> None:
     """The play before is passed over where the survey found no manager, or was skipped."""
@@ -128,7 +130,7 @@ def test_neither_volumes_nor_swarm_go_where_no_manager_removed_the_stack(
 
 
 def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) -> None:
-    """Seen: the worker stayed in a swarm without managers, and the next run refused that."""
+    """Otherwise a worker stays in a swarm without managers, which the next run rejects."""
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove its volumes"]
     refusal = {"failed": True, "msg": "a container uses it"}
@@ -145,15 +147,15 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
     done = stage.play([shown], *options, hosts=hosts)
     assert done.code == 2, done.output
     assert not done.of("docker_swarm"), done.output
-    # Seen: the stack was gone, and the swarm stayed for the sake of an engine that was stopped.
+    # A stopped engine must be found before the stack is removed, or the swarm stays behind.
     hosts["w1"]["survey_host"] = {"engine": {"state": "stopped"}}
     done = stage.play([shown], *options, hosts=hosts)
     assert done.code == 0, done.output
     assert [call["host"] for call in done.of("docker_swarm")] == ["m1"], done.output
 
 
-def test_the_way_back_names_the_stack_and_the_inventory(tmp_path: Path) -> None:
-    """Without them the command released another stack with this one's tag."""
+def test_the_redeploy_command_names_the_stack_the_inventory_and_the_tag(tmp_path: Path) -> None:
+    """Without the stack and inventory, the command would release another stack with this tag."""
     *_others, play = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     done = Stage(tmp_path, {}).play(
         [{**play, "hosts": "m1"}],
@@ -165,7 +167,7 @@ def test_the_way_back_names_the_stack_and_the_inventory(tmp_path: Path) -> None:
     assert command in done.output, done.output
 
 
-def test_the_module_refuses_that() -> None:
+def test_the_module_keeps_volumes_until_the_stack_is_removed() -> None:
     params = {"stack": "mine", "gone": False, "keep": False, "timeout": 1}
     module: Any = SimpleNamespace(check_mode=False, params=params)
     disk: Any = Disk()
@@ -192,8 +194,8 @@ class Disk:
 
 @pytest.mark.parametrize("check", [False, True], ids=["done", "dry run"])
 @pytest.mark.parametrize("keep", [True, False], ids=["kept", "removed"])
-def test_every_volume_that_is_left_is_named(keep: bool, check: bool) -> None:
-    """Seen: "volumes left: none" beside the volume of a stack that went earlier."""
+def test_every_remaining_volume_is_reported(keep: bool, check: bool) -> None:
+    """The list of remaining volumes includes those of stacks that no longer run."""
     params = {"stack": "mine", "gone": True, "keep": keep, "timeout": 1}
     module: Any = SimpleNamespace(check_mode=check, params=params)
     disk: Any = Disk()
@@ -204,7 +206,7 @@ def test_every_volume_that_is_left_is_named(keep: bool, check: bool) -> None:
     assert told["removed"] == ([] if keep else [f"volume mine_data on {node}"])
 
 
-def test_no_input_of_the_role_leads_past_the_confirmation(tmp_path: Path) -> None:
+def test_role_variables_cannot_bypass_the_confirmation(tmp_path: Path) -> None:
     typed = ("stack_name=shop", "stack_keep_volumes=false", "stack_gone=true", "stack_alone=false")
     done = Stage(tmp_path, {}).play(
         "teardown.yml", "-e", " ".join(["confirm=monsterstack", *typed])
@@ -224,7 +226,7 @@ def test_no_input_of_the_role_leads_past_the_confirmation(tmp_path: Path) -> Non
         pytest.param("mine-maintenance", "cron:1", False, id="a user's service"),
     ],
 )
-def test_the_maintenance_page_goes_with_its_stack(name: str, image: str, goes: bool) -> None:
+def test_the_maintenance_page_is_removed_with_its_stack(name: str, image: str, goes: bool) -> None:
     page = {"ID": "p", "Spec": {"Name": name, "TaskTemplate": {"ContainerSpec": {"Image": image}}}}
     deleted: list[str] = []
     engine: Any = SimpleNamespace(
@@ -251,7 +253,7 @@ def test_only_a_removed_stack_needs_no_call_to_unlock(mock_engine, run_tasks):
 
 
 @pytest.mark.parametrize("locked", ["mine", "shop"])
-def test_a_teardown_gives_up_only_images_that_no_other_stack_needs(locked):
+def test_a_teardown_removes_only_images_that_no_other_stack_needs(locked):
     own, recorded, running, stray = built = [f"reg:1/web@sha256:{n * 64}" for n in "1234"]
     records = {
         "mine": {"number": 1, "images": {"a": own, "b": recorded, "c": running}},
@@ -312,7 +314,7 @@ def test_files_and_images_stay_after_a_failure(node, mock_engine, gone):
     assert f"/images/{OWN}" not in node.deleted()
 
 
-def test_a_link_in_place_of_the_folder_goes_without_its_target(node):
+def test_a_symlinked_stack_folder_is_removed_without_its_target(node):
     (node.files / "link").symlink_to("shop")
     options = {"folder": str(node.files / "link"), "keep": True, "images": []}
     assert [clean(node, **options)["changed"] for _run in range(2)] == [True, False]

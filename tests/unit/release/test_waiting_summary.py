@@ -12,7 +12,7 @@ STACK = "services: {web: {image: 'web:1', deploy: {labels: {monsterstack.swarm.d
 
 
 @pytest.mark.extended
-def test_a_run_without_changes_names_the_command(tmp_path, monkeypatch):
+def test_a_no_op_run_prints_the_command_for_a_pending_update(tmp_path, monkeypatch):
     site = partial(recordings.release, playbook=recordings.AS_SITE, files={"stack.yml": STACK})
     compared = site(tmp_path / "compared", compared={**recordings.UNCHANGED, "waiting": ["web"]})
 

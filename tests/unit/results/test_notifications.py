@@ -40,7 +40,7 @@ EVENTS = {
 
 
 @pytest.mark.parametrize(("document", "stacks", "titles"), EVENTS.values(), ids=EVENTS)
-def test_which_runs_notify(document, stacks, titles):
+def test_only_runs_that_really_deploy_send_a_notification(document, stacks, titles):
     events = notifications.events(document, stacks, "")
     assert [event["title"] for event in events] == titles
     assert "log" not in json.dumps(events)
@@ -76,7 +76,7 @@ def test_each_kind_of_receiver_gets_its_format():
 
 @pytest.mark.waits
 @pytest.mark.extended
-def test_failing_receivers_give_warnings_and_keep_nobody_else_waiting():
+def test_failing_receivers_give_warnings_and_do_not_block_the_others():
     events = notifications.events(result(GOOD), ["shop"], "")
     paths = ["/silent", "/broken", "/moved", "/good"]
     with receiver() as (url, posts):
@@ -102,7 +102,7 @@ def test_failing_receivers_give_warnings_and_keep_nobody_else_waiting():
         [{"ntfy": "https://a.example/t", "on": "secret"}],
     ],
 )
-def test_a_wrong_entry_is_rejected_without_its_values(given):
+def test_an_invalid_receiver_is_rejected_without_printing_its_values(given):
     receivers, (finding,) = notifications.read_receivers("notifications", given)
     assert receivers == []
     assert "secret" not in str(finding)
@@ -139,7 +139,7 @@ def test_a_run_notifies_at_its_end_and_survives_a_broken_receiver(tmp_path):
         (result(GOOD, unreachable=["w1"]), []),
     ],
 )
-def test_the_junit_report(document, failed):
+def test_the_junit_report_marks_failed_runs_releases_and_services(document, failed):
     root = ElementTree.fromstring(junit.report(document))
     assert [case.get("name") for case in root.iterfind(".//testcase[failure]")] == failed
     assert root.get("failures") == str(len(failed))

@@ -26,7 +26,7 @@ def task(module: str, **args: Any) -> dict[str, Any]:
 
 
 @pytest.mark.extended
-def test_a_run_leaves_its_result(tmp_path: Path) -> None:
+def test_a_run_writes_its_errors_and_releases_to_result_json(tmp_path: Path) -> None:
     stage = Stage(
         tmp_path / "stage",
         {

@@ -69,7 +69,9 @@ RUNS: dict[str, tuple[list[Event], list[tuple[Any, ...]]]] = {
 
 
 @pytest.mark.parametrize(("events", "releases"), RUNS.values(), ids=RUNS)
-def test_releases(events: list[Event], releases: list[tuple[Any, ...]]) -> None:
+def test_the_result_lists_each_release_with_its_final_outcome(
+    events: list[Event], releases: list[tuple[Any, ...]]
+) -> None:
     result = RunResult("site.yml", "2026-12-18T16:22:13Z")
     for module, args, answer in events:
         result.take(module, "m1", args, answer)
@@ -77,14 +79,14 @@ def test_releases(events: list[Event], releases: list[tuple[Any, ...]]) -> None:
     assert found == releases
 
 
-def test_only_a_deployment_is_worth_a_notification() -> None:
+def test_only_a_stack_that_deploys_is_marked_for_notification() -> None:
     result = RunResult("site.yml", "2026-12-18T16:22:13Z")
     for module, args, answer in (plan(), plan("blog", deploys=False)):
         result.take(module, "m1", args, answer)
     assert result.deploying == {"shop"}
 
 
-def test_the_whole_document() -> None:
+def test_the_result_document_has_the_run_its_releases_and_its_probes() -> None:
     result = RunResult("rolling_update.yml", "2026-12-18T16:22:13Z")
     samples = [
         probe_samples.Sample(at, "192.0.2.1", False, 0.01, kind)

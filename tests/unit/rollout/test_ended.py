@@ -49,13 +49,15 @@ STATES: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("state", "lines"), STATES.values(), ids=STATES)
-def test_what_a_node_knows_of_an_ended_task(state: dict[str, Any], lines: list[str]) -> None:
+def test_an_oom_kill_or_a_failed_health_check_is_explained(
+    state: dict[str, Any], lines: list[str]
+) -> None:
     container = {"State": state, "HostConfig": {"Memory": 33554432}}
     item = {"service": "web", "node": "w1", "container": "4c00"}
     assert explain([{"container": container, "exists": True, "item": item}]) == lines
 
 
-def test_what_is_gone_or_cannot_be_asked_says_nothing() -> None:
+def test_a_removed_container_or_unreachable_node_gives_no_explanation() -> None:
     item = {"service": "web", "node": "w1", "container": "4c00"}
     assert not explain(
         [{"container": None, "exists": False, "item": item}, {"unreachable": True, "item": item}]

@@ -32,7 +32,7 @@ URL = "https://shop.test/"
         ('<a href="http://[x/"><a href="http://\x1b.localhost/"><a href><![x', ""),
     ],
 )
-def test_a_page_names_only_an_origin_that_clients_cannot_use(page, origin):
+def test_only_an_origin_that_clients_cannot_use_is_reported_from_a_page(page, origin):
     assert route_page.wrong_in_page(page.encode(), URL, 8000, ["web"])[0] == origin
 
 

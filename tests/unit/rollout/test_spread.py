@@ -122,7 +122,7 @@ MOVES = {
 
 
 @pytest.mark.parametrize(("places", "more", "before", "after"), MOVES.values(), ids=MOVES)
-def test_the_spread_comes_back_and_the_spec_stays(places, more, before, after):
+def test_the_spread_is_restored_and_the_spec_is_unchanged(places, more, before, after):
     swarm = Swarm(places, **more)
     spec = copy.deepcopy(swarm.spec)
     moved = respread.Mover(swarm, "shop", "web", lambda: None).restore(Spread(*before))
@@ -144,7 +144,7 @@ LEFT = {
 
 
 @pytest.mark.parametrize(("places", "more", "before"), LEFT.values(), ids=LEFT)
-def test_a_service_is_left_alone(places, more, before):
+def test_no_task_is_moved_if_it_is_needless_impossible_or_stop_first(places, more, before):
     swarm = Swarm(places, **more)
     assert respread.Mover(swarm, "shop", "web", lambda: None).restore(Spread(*before)) is None
     assert swarm.writes == 0
@@ -167,7 +167,7 @@ def test_the_spec_is_restored_when_the_lock_is_lost():
     ("places", "expected"),
     [(["a1", "b1"], Before(2, 2, ZONES)), (["a1", "a2"], Before(2, 1, ZONES)), (["a1"] * 2, None)],
 )
-def test_the_spread_before_a_release(places, expected):
+def test_the_spread_before_a_release_is_recorded_only_for_several_nodes(places, expected):
     snapshot = services.Snapshot.read(Swarm(places))
     assert before_release(snapshot.services[0], snapshot) == expected
 
@@ -182,6 +182,6 @@ def test_the_spread_before_a_release(places, expected):
         (["a1", "a1"], False, False),
     ],
 )
-def test_a_verdict_shows_a_narrower_spread(nodes, start_first, narrowed):
+def test_a_narrower_spread_is_detected_only_for_start_first_replicas(nodes, start_first, narrowed):
     judged = {"nodes": nodes, "desired": len(nodes), "start_first": start_first}
     assert Before(2, 2, ZONES).is_narrowed(judged) is narrowed

@@ -41,7 +41,7 @@ def faults(command, code, files):
 
 
 @pytest.mark.parametrize(("command", "code", "mode", "content", "word"), CASES.values(), ids=CASES)
-def test_a_fault_is_named_with_its_file(command, code, mode, content, word):
+def test_a_start_failure_is_explained_with_its_file_and_cause(command, code, mode, content, word):
     files = {"/app/start.sh": File(mode, content), "/bin/sh": SHELL}
     found = faults(command, code, lambda path: SHELL if "/ld-" in path else files.get(path))
     assert [word in fault and fault.startswith("/app/start.sh ") for fault in found] == (

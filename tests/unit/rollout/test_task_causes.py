@@ -46,7 +46,7 @@ def test_a_kill_for_lack_of_memory_is_a_finding(ends, levels):
     assert [finding.level for finding in findings(ends)] == levels
 
 
-def test_a_service_that_cannot_start_gets_its_fault_as_the_remedy():
+def test_the_remedy_for_a_service_that_cannot_start_names_the_cause():
     (finding,) = findings([TaskEnd("shop_web", NOW, 0, False, ["/start.sh has CRLF"])], running=0)
     assert finding.remedy == "/start.sh has CRLF."
 
@@ -60,7 +60,7 @@ def test_a_service_that_cannot_start_gets_its_fault_as_the_remedy():
         ({}, ["m2"], []),
     ],
 )
-def test_the_registry_is_down_only_with_a_node_that_nothing_reaches(holders, present, dead):
+def test_the_registry_node_is_dead_only_if_swarm_and_ssh_both_lose_it(holders, present, dead):
     nodes = [{"hostname": n, "status": s, "labels": {"r": "true"}} for n, s in holders.items()]
     nodes.append({"hostname": "m2", "status": "ready", "labels": {}})
     assert dead_holders(nodes, "r", present) == dead

@@ -577,7 +577,9 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
 
 
 @pytest.mark.parametrize(("given", "word", "final", "running", "piece"), RULES.values(), ids=RULES)
-def test_rule(given: dict[str, Any], word: str, final: bool, running: int, piece: str) -> None:
+def test_each_service_state_yields_the_expected_verdict(
+    given: dict[str, Any], word: str, final: bool, running: int, piece: str
+) -> None:
     result = look(**given)["web"]
     assert (result.verdict, result.final, result.running) == (word, final, running)
     assert piece in result.message
@@ -705,7 +707,7 @@ PLACES_COUNTED: dict[str, tuple[dict[str, Any], str, tuple[int, int], str]] = {
 @pytest.mark.parametrize(
     ("given", "word", "places", "piece"), PLACES_COUNTED.values(), ids=PLACES_COUNTED
 )
-def test_places_are_counted_not_tasks(
+def test_the_verdict_counts_slots_and_nodes_instead_of_tasks(
     given: dict[str, Any], word: str, places: tuple[int, int], piece: str
 ) -> None:
     result = look(**given)["web"]
@@ -713,7 +715,7 @@ def test_places_are_counted_not_tasks(
     assert piece in result.message
 
 
-def test_a_global_service_without_a_node_is_not_waited_for_all_the_time() -> None:
+def test_a_global_service_without_an_eligible_node_is_final_after_30_seconds() -> None:
     watch = Watch("shop", {"web": 7}, started=NOW - 60)
     one = service(mode=GLOBAL, constraints=SSD)
     finals = [
@@ -723,7 +725,7 @@ def test_a_global_service_without_a_node_is_not_waited_for_all_the_time() -> Non
     assert finals == [False, False, True]
 
 
-def test_a_good_service_in_detail() -> None:
+def test_a_converged_result_reports_its_nodes_digest_and_duration() -> None:
     result = look(GOOD)["web"]
     assert result.nodes == ("host-n1", "host-n2")
     assert ServiceReport(result, 0, Log()).to_json()["digest"] == "sha256:" + "a" * 64
@@ -733,7 +735,7 @@ def test_a_good_service_in_detail() -> None:
     )
 
 
-def test_the_reason_of_a_rollback_outlives_the_rollback() -> None:
+def test_the_reason_for_a_rollback_is_kept_after_it_completes() -> None:
     named = "abcdefghijklmnopqrstuvwxy"
     reason = f"update rolled back due to failure or early termination of task {named}"
     culprit = task(named, "failed", age=10, err="task: non-zero exit (1)", node="n2")
@@ -765,7 +767,9 @@ ERRORS: dict[str, tuple[dict[str, Any], str | None]] = {
 
 
 @pytest.mark.parametrize(("failed", "text"), ERRORS.values(), ids=ERRORS)
-def test_last_error(failed: dict[str, Any], text: str) -> None:
+def test_last_error_gives_the_engine_message_or_the_exit_code(
+    failed: dict[str, Any], text: str
+) -> None:
     result = look([GOOD[0], failed | {"Slot": 2}])["web"]
     assert text in (result.last_error or "")
 
@@ -789,7 +793,9 @@ EXITS: dict[str, tuple[float, dict[str, Any] | None, str]] = {
 
 
 @pytest.mark.parametrize(("lived", "check", "text"), EXITS.values(), ids=EXITS)
-def test_a_silent_exit(lived: float, check: dict[str, Any] | None, text: str) -> None:
+def test_a_late_exit_with_code_0_is_attributed_to_a_possible_health_failure(
+    lived: float, check: dict[str, Any] | None, text: str
+) -> None:
     found = service("rollback_completed")
     found["Spec"]["TaskTemplate"]["ContainerSpec"]["Healthcheck"] = check
     failed = task("f", "complete", exit=0, age=10, created=10 + lived)
@@ -797,7 +803,7 @@ def test_a_silent_exit(lived: float, check: dict[str, Any] | None, text: str) ->
     assert result.last_error == f"{text} (on host-n1)"
 
 
-def test_who_knows_why_a_task_ended() -> None:
+def test_an_ended_task_names_its_container_only_if_its_node_is_reachable() -> None:
     """Its container and its node, which may be asked only while the swarm reaches it."""
     failed = task("f", "failed", exit=137, slot=2)
     failed["Status"]["ContainerStatus"]["ContainerID"] = "4c00"
@@ -806,23 +812,23 @@ def test_who_knows_why_a_task_ended() -> None:
     assert look([GOOD[0], failed])["web"].ended is None
 
 
-def test_what_never_ran_has_no_log() -> None:
+def test_a_task_that_never_ran_is_not_chosen_for_its_log() -> None:
     waiting = task("b", "pending", slot=2, node="", err="no suitable node")
     assert look([GOOD[0], waiting])["web"].failed_task is None
 
 
-def test_a_failure_before_the_update_does_not_explain_it() -> None:
+def test_a_failure_before_the_update_is_not_reported_as_its_error() -> None:
     before = task("f", "failed", age=500, created=600, err="of the release before")
     result = look(GOOD, old=[before], update="rollback_completed")["web"]
     assert result.last_error is None
 
 
-def test_only_services_asked_for() -> None:
+def test_results_cover_the_requested_services_or_else_all() -> None:
     assert list(look(GOOD, wanted=["web", "api"])) == ["web", "api"]
     assert list(look(GOOD)) == ["web"]
 
 
-def test_seconds_of_a_final_verdict_stand_still() -> None:
+def test_the_duration_stops_growing_once_the_verdict_is_final() -> None:
     watch = Watch("shop", started=NOW - 40)
 
     def snapshot(now: float, tasks: list[dict[str, Any]]) -> Snapshot:
@@ -849,7 +855,7 @@ PLACES: dict[str, tuple[set[str], list[dict[str, Any]], bool]] = {
 
 
 @pytest.mark.parametrize(("updated", "seconds", "final"), PLACES.values(), ids=PLACES)
-def test_nobody_waits_for_a_node_that_is_away_and_that_nothing_here_brings_back(
+def test_an_unschedulable_task_ends_the_wait_only_if_nothing_was_updated(
     updated: set[str], seconds: list[dict[str, Any]], final: bool
 ) -> None:
     web, db = service(), {**service(), "ID": "other"}
@@ -875,7 +881,7 @@ def test_nobody_waits_for_a_node_that_is_away_and_that_nothing_here_brings_back(
     ],
     ids=["good", "paused", "failed", "rolled back", "no services"],
 )
-def test_overall(words: list[str], worst: str) -> None:
+def test_the_overall_verdict_is_the_worst_service_verdict(words: list[str], worst: str) -> None:
     assert Verdict.worst(map(Verdict, words)) == worst
 
 
@@ -889,14 +895,16 @@ KILLED = {
 
 
 @pytest.mark.parametrize(("error", "limit", "text"), KILLED.values(), ids=KILLED)
-def test_what_was_killed_has_its_limit_named(error: str, limit: int, text: str) -> None:
+def test_the_error_of_a_killed_task_names_its_memory_limit(
+    error: str, limit: int, text: str
+) -> None:
     failed = task("a", "failed", err=error)
     failed["Spec"] = {"Resources": {"Limits": {"MemoryBytes": limit}} if limit else {}}
     seen = Snapshot([service(replicas=1)], [failed], frozenset({"a"}), [node("n1")], NOW)
     assert text in (Watch("s", started=NOW).evaluate(seen).popitem()[1].last_error or "")
 
 
-def test_epoch() -> None:
+def test_epoch_parses_engine_timestamps_and_returns_zero_for_unset_ones() -> None:
     assert epoch("2026-11-22T21:00:00.123456789Z") == pytest.approx(1795381200.123456)
     assert epoch("2026-11-22T21:00:00Z") == 1795381200
     assert epoch("0001-01-01T00:00:00Z") == 0
@@ -934,13 +942,15 @@ STORIES: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("given", "expected"), STORIES.values(), ids=STORIES)
-def test_timeline(given: dict[str, Any], expected: list[str]) -> None:
+def test_the_timeline_lists_the_task_events_of_an_update(
+    given: dict[str, Any], expected: list[str]
+) -> None:
     snapshot = Snapshot([service("completed")], given["tasks"], frozenset(), NODES, NOW)
     watch = Watch("shop", given.get("before", {"web": 3}))
     assert watch.timeline(snapshot) == expected
 
 
-def test_what_was_moving_at_a_look_is_judged_to_its_end() -> None:
+def test_an_update_already_in_progress_is_followed_to_its_end() -> None:
     watch = Watch("shop", {"web": 7})
     tasks = [GOOD[0], OLD[1]]
 
@@ -966,7 +976,9 @@ SETTLED: dict[str, tuple[list[dict[str, Any]], int, bool]] = {
 
 
 @pytest.mark.parametrize(("tasks", "before", "enough"), SETTLED.values(), ids=SETTLED)
-def test_settled(tasks: list[dict[str, Any]], before: int, enough: bool) -> None:
+def test_one_snapshot_suffices_only_if_all_tasks_run_stably(
+    tasks: list[dict[str, Any]], before: int, enough: bool
+) -> None:
     ids = frozenset(one["ID"] for one in tasks)
     watch = Watch("shop", {"web": before}, started=NOW)
     outcome = settled(watch, Snapshot([service()], tasks, ids, NODES, NOW))
@@ -989,7 +1001,7 @@ BLIND: dict[str, tuple[float, float | None, dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("age", "monitor", "more", "word"), BLIND.values(), ids=BLIND)
-def test_without_a_health_check(
+def test_without_a_health_check_tasks_must_outlive_the_monitor_period(
     age: float, monitor: float | None, more: dict[str, Any], word: str
 ) -> None:
     found = service(**more)
@@ -1007,7 +1019,9 @@ WAITS: dict[str, tuple[float, float, str, bool]] = {
 
 
 @pytest.mark.parametrize(("since", "patience", "word", "final"), WAITS.values(), ids=WAITS)
-def test_patience(since: float, patience: float, word: str, final: bool) -> None:
+def test_repeated_failures_are_final_only_after_the_grace_period(
+    since: float, patience: float, word: str, final: bool
+) -> None:
     watch = Watch("shop", {}, started=NOW - since, patience=patience)
     tasks = [GOOD[0], *(one | {"Slot": 2} for one in CRASHES)]
     snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, NOW)
@@ -1021,7 +1035,8 @@ def test_patience(since: float, patience: float, word: str, final: bool) -> None
 def test_early_failures_do_not_end_the_wait_for_a_task_that_is_starting(
     failed_again: bool, word: str, final: bool
 ) -> None:
-    """The registry was away for a minute, and now a slow node pulls."""
+    """Pulls fail while the registry is down. A slow pull that starts afterwards still gets its
+    time."""
     watch = Watch("shop", {}, started=NOW - 30, patience=90)
     early = [GOOD[0], *(one | {"Slot": 2} for one in CRASHES)]
     late = [*early, task("pulling", "preparing", slot=2, age=-100)]
@@ -1050,7 +1065,9 @@ ILL: dict[str, tuple[list[dict[str, Any]], str | None]] = {
 
 
 @pytest.mark.parametrize(("tasks", "piece"), ILL.values(), ids=ILL)
-def test_what_is_ill_before_a_release(tasks: list[dict[str, Any]], piece: str | None) -> None:
+def test_services_that_are_unhealthy_before_a_release_are_listed(
+    tasks: list[dict[str, Any]], piece: str | None
+) -> None:
     snapshot = Snapshot([service()], tasks, frozenset(t["ID"] for t in tasks), NODES, NOW)
     found = verdict.unhealthy_services("shop", ["web", "not there"], snapshot)
     assert list(found) == (["web"] if piece else [])
@@ -1070,7 +1087,7 @@ WAITING: dict[str, tuple[list[dict[str, Any]], list[str]]] = {
 
 
 @pytest.mark.parametrize(("tasks", "expected"), WAITING.values(), ids=WAITING)
-def test_only_who_waits_for_a_place_is_left_out(
+def test_only_services_with_a_task_waiting_for_a_node_are_unscheduled(
     tasks: list[dict[str, Any]], expected: list[str]
 ) -> None:
     """An update would make Swarm forget the task; for all others it may end what is left over."""
@@ -1078,7 +1095,7 @@ def test_only_who_waits_for_a_place_is_left_out(
     assert verdict.unscheduled_services("shop", snapshot) == expected
 
 
-def test_the_verdict_leaves_aside_what_was_ill_before() -> None:
+def test_the_stack_verdict_ignores_services_that_were_already_unhealthy() -> None:
     results = {
         "web": Result(Verdict.CONVERGED, True, 2, 2, "all tasks run"),
         "sick": Result(Verdict.FAILED, False, 2, 0, "its tasks fail"),

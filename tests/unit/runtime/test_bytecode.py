@@ -51,7 +51,7 @@ def test_a_folder_that_cannot_be_created_is_ignored(tmp_path):
     startup_file.install(tmp_path / "file/python/version", "")
 
 
-def test_a_user_without_a_home_gets_no_folder(tmp_path, monkeypatch):
+def test_a_user_without_a_home_gets_no_cache_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     assert cached("~/.cache", "one") == "one"
     assert list(tmp_path.iterdir()) == []
@@ -118,7 +118,7 @@ print(sum(name in (phrases.__file__, text.__file__) for name in compiled))
         ("local", [], False),
     ],
 )
-def test_the_cache_hides_no_other_python_path(transport, given, added):
+def test_the_cache_does_not_override_an_existing_pythonpath(transport, given, added):
     task = SimpleNamespace(environment=given)
     action = SimpleNamespace(_task=task, _connection=SimpleNamespace(transport=transport))
     node_cache.use(action)

@@ -84,7 +84,7 @@ CONTRACT = {
 
 
 @pytest.mark.parametrize(("name", "expected"), CONTRACT.items(), ids=CONTRACT)
-def test_contract(found, name, expected):
+def test_each_compat_helper_returns_the_expected_value(found, name, expected):
     assert found["block"][name] == expected
 
 

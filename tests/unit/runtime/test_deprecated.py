@@ -127,7 +127,7 @@ def announced(run, *names):
 
 
 @pytest.mark.extended
-def test_filters(play):
+def test_deprecated_filters_still_work_and_warn(play):
     checks = cis.evaluate(test_cis.facts(test_cis.container()))
     ref, newer = f"reg/web:1@{DIGEST}", "reg/web:1@sha256:" + "cd" * 32
     variables = {
@@ -164,7 +164,7 @@ def test_filters(play):
 
 
 @pytest.mark.extended
-def test_renamed_modules(play, engine, tmp_path):
+def test_old_module_names_still_work_and_warn(play, engine, tmp_path):
     login = {"auths": {"reg.test": {"auth": base64.b64encode(b"ann:word").decode()}}}
     (tmp_path / "config.json").write_text(json.dumps(login))
     found = {"Descriptor": {"digest": DIGEST}}
@@ -185,7 +185,7 @@ def test_renamed_modules(play, engine, tmp_path):
 
 
 @pytest.mark.extended
-def test_doctor_and_status_report(play):
+def test_old_doctor_and_status_report_options_still_work_and_warn(play):
     cluster = Cluster()
     cluster.checkups["w1"]["disks"][0]["free"] = 0
     hosts = {
@@ -207,7 +207,7 @@ def test_doctor_and_status_report(play):
 
 
 @pytest.mark.extended
-def test_plans(play):
+def test_old_backup_plan_and_cluster_plan_options_still_work_and_warn(play):
     """With the variables that were the defaults, __host_info and __looked."""
     looked = test_archive_plan.looked({})
     hosts = {
@@ -241,7 +241,7 @@ def test_plans(play):
 
 
 @pytest.mark.extended
-def test_preflight(play):
+def test_old_preflight_options_still_work_and_warn(play):
     old = {
         "tags": {"my_tag": "-2"},
         "words": {"copies": {"kind": "whole", "least": 1}, "gently": {"kind": "bool"}},
@@ -268,7 +268,7 @@ def test_preflight(play):
     announced(run, *old, "info_variable", "memory_min_mb")
 
 
-def test_sealed_archive(play, tmp_path):
+def test_old_sealed_archive_options_still_work_and_warn(play, tmp_path):
     folder, kept = tmp_path / "folder", tmp_path / "kept"
     folder.mkdir()
     kept.mkdir()
@@ -298,7 +298,7 @@ def test_sealed_archive(play, tmp_path):
 
 
 @pytest.mark.extended
-def test_smoke_test_and_probe(play, port, tmp_path):
+def test_old_smoke_test_and_probe_options_still_work_and_warn(play, port, tmp_path):
     target = {"addresses": ["127.0.0.1"], "port": port}
     smoke = {**target, "checks": [{"name": "slow", "path": "/slow"}], "timeout": 0}
     probe = {**target, "folder": str(tmp_path / "probe"), "rate": 5, "duration": 6}
@@ -315,7 +315,7 @@ def test_smoke_test_and_probe(play, port, tmp_path):
 
 
 @pytest.mark.extended
-def test_stack_lint(play, engine):
+def test_old_stack_lint_options_and_results_still_work_and_warn(play, engine):
     engine.routes = {"GET /version": {}, "GET /swarm": {}, "GET /images/web:1/json": {}}
     engine.routes["GET /nodes"] = [test_verdict.node("n1")]
     compose = {
@@ -332,7 +332,7 @@ def test_stack_lint(play, engine):
     announced(run, "secrets_to_come", "level", "problem")
 
 
-def test_stack_lock(play, engine):
+def test_old_stack_lock_options_still_work_and_warn(play, engine):
     owner = {"user": "ann", "host": "desk", "pid": 1, "place": "there", "begun": "1", "since": 1.0}
     spec = {
         "Name": "shop_lock",
@@ -364,7 +364,7 @@ def test_stack_lock(play, engine):
     announced(run, "stale_after")
 
 
-def test_stack_secrets(play, engine):
+def test_old_stack_secrets_options_still_work_and_warn(play, engine):
     store = {"stack": "shop", "kind": "config", "secrets": {"page": "<p>"}, "key": "0123456789"}
     prune = {"stack": "shop", "kind": "config", "state": "pruned"}
     run = play({"stored": ("stack_secrets", store), "pruned": ("stack_secrets", prune)})
@@ -376,7 +376,7 @@ def test_stack_secrets(play, engine):
 
 
 @pytest.mark.extended
-def test_stack_verdict(play, engine):
+def test_old_stack_verdict_options_still_work_and_warn(play, engine):
     ago = test_verdict.NOW - time.time() + 60
     # Only tasks that were created since the deployment count as failures, so that one is ahead.
     tasks = {
@@ -418,7 +418,7 @@ def test_stack_verdict(play, engine):
     announced(run, "settle", "interval", "max_failures", "log_lines")
 
 
-def test_swarm_twins_and_swarm_unlock(play, engine):
+def test_old_swarm_twins_and_swarm_unlock_options_still_work_and_warn(play, engine):
     nodes = [
         {
             **test_verdict.node(f"{name}-{state}", state),
@@ -453,7 +453,7 @@ def test_the_firewalls_data_port_has_a_default(play):
     assert play({"port": defaults["docker_engine_firewall_data_port"].strip("{}")}).port == 4789
 
 
-def test_stack_login(tmp_path):
+def test_stack_login_still_logs_in_and_warns(tmp_path):
     registry = {"registry_manager": "m1", "registry_user": "ann", "registry_password": "word"}
     answers = {"community.docker.docker_login": [({}, {})]}
     done = released(tmp_path, answers, stack_login=True, **registry)
@@ -464,7 +464,7 @@ def test_stack_login(tmp_path):
 
 
 @pytest.mark.extended
-def test_a_run_that_uses_no_old_name_has_no_notice(tmp_path):
+def test_a_run_without_deprecated_names_prints_no_deprecation_warning(tmp_path):
     report = f"report={tmp_path}/lint.json"
     done = ansible_playbook("-i", "inventory/example", "playbooks/lint.yml", "-e", report)
     assert done.returncode == 0, done.stdout

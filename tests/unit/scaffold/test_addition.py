@@ -78,7 +78,7 @@ def home(tmp_path):
     return Home(root, root / "inventory", {"blog": ["blog.test"], "edge": []})
 
 
-def test_a_repository_inside_the_project_is_no_part_of_it(home):
+def test_a_nested_git_repository_is_not_part_of_the_project(home):
     assert home.holds(home.root / "wiki")
     assert not home.holds(home.root.parent)
     (home.root / "wiki/.git").mkdir()
@@ -141,7 +141,7 @@ def test_an_application_in_the_project_becomes_a_stack_with_its_own_host(home):
 
 
 @pytest.mark.extended
-def test_another_repository_gets_the_cluster_and_its_clone_the_values(home, tmp_path):
+def test_another_repository_gets_cluster_access_and_can_export_its_env_values(home, tmp_path):
     (home.root / "credentials").mkdir()
     (home.root / "credentials/secret_key").write_text("k" * 64)
     shop = tmp_path / "shop"

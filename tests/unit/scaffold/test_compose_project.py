@@ -91,7 +91,7 @@ def test_the_web_service_is_routed_unless_it_is_ambiguous(tmp_path, ports, optio
         ("compose.yml .env", "a.yml b.yml"),
     ],
 )
-def test_the_files_are_those_of_compose(tmp_path, present, expected):
+def test_init_chooses_the_same_files_as_docker_compose(tmp_path, present, expected):
     for name in present.split():
         (tmp_path / name).write_text("COMPOSE_FILE=a.yml:b.yml" if name == ".env" else WEB)
     (choice,) = application_files.choices(tmp_path)
@@ -143,7 +143,7 @@ def test_a_second_run_rejects_options_that_would_have_no_effect(tmp_path):
 
 
 @pytest.mark.parametrize("source", ["image: 'web:1'", "build: ."])
-def test_the_pipeline_leaves_the_names_of_applications_free(tmp_path, source):
+def test_the_pipelines_files_do_not_collide_with_the_applications_files(tmp_path, source):
     files = {"compose.yml": WEB.replace("image: 'web:1'", source), "Dockerfile": "FROM scratch"}
     planned = plan(tmp_path, files, domain="blog.test")
     planned = compose_project.with_pipeline(planned, tmp_path, "blog", None)
@@ -166,7 +166,7 @@ def test_the_pipeline_leaves_the_names_of_applications_free(tmp_path, source):
         (["192.0.2.1", "2001:db8::2"], True),
     ],
 )
-def test_a_record_that_leads_elsewhere_gets_a_warning(monkeypatch, records, warns):
+def test_a_dns_record_that_points_outside_the_cluster_gets_a_warning(monkeypatch, records, warns):
     answers = [(0, 0, 0, "", (address, 0)) for address in records]
     monkeypatch.setattr("socket.getaddrinfo", lambda *_query: answers)
     node = {"ansible_host": "192.0.2.1", "survey_host": {"addresses": [{"address": "2001:db8::1"}]}}

@@ -44,7 +44,7 @@ def contents(folder):
     }
 
 
-def test_from_an_empty_directory_to_what_a_runner_needs(tmp_path):
+def test_init_and_export_credentials_give_a_project_that_ci_can_run(tmp_path):
     """One test, because each step needs the one before it."""
     home, clone = tmp_path / "My Café", {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
     given = json.dumps({"dir": home.name})
@@ -143,7 +143,7 @@ def test_every_package_that_a_runner_installs_has_one_version(tmp_path):
     assert {one.name.lower() for one in pins + needed} <= exact
 
 
-def test_github_runs_the_commands_that_the_scenario_proves_for_gitlab():
+def test_the_github_and_gitlab_pipelines_run_the_same_commands():
     def commands(name):
         text = (project.EXAMPLE / name).read_text()
         text = text.replace("${GITHUB_SHA::8}", "$CI_COMMIT_SHORT_SHA")

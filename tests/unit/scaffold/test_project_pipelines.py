@@ -209,13 +209,13 @@ def test_previews_of_closed_requests_are_removed_even_without_a_service(runner):
     assert runner.removed() == [8, 10]
 
 
-def test_a_failed_removal_does_not_keep_the_other_previews(runner):
+def test_a_failed_removal_does_not_stop_the_pruning_of_other_previews(runner):
     runner.states({7: "closed", 8: "closed"})
     assert not runner.succeeds("prune", FAILS=f"shop-{runner.kind}-7")
     assert runner.removed() == [7, 8]
 
 
-def test_nothing_is_removed_without_an_answer(runner):
+def test_no_preview_is_removed_if_the_api_or_the_status_request_fails(runner):
     assert not runner.succeeds("prune")
     runner.states({7: "closed", 8: "closed"})
     assert not runner.succeeds("prune", GITHUB_TOKEN="expired", CI_JOB_TOKEN="expired")

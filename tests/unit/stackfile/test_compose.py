@@ -32,7 +32,7 @@ SECONDS = {
 
 
 @pytest.mark.parametrize(("text", "value"), SECONDS.values(), ids=SECONDS)
-def test_seconds(text: Any, value: float) -> None:
+def test_durations_are_parsed_into_seconds(text: Any, value: float) -> None:
     assert compose_values.seconds(text) == pytest.approx(value)
 
 
@@ -48,7 +48,7 @@ SIZES = {
 
 
 @pytest.mark.parametrize(("text", "value"), SIZES.values(), ids=SIZES)
-def test_size(text: Any, value: int) -> None:
+def test_sizes_are_parsed_into_bytes(text: Any, value: int) -> None:
     assert compose.size(text) == value
 
 
@@ -87,7 +87,7 @@ FULL: dict[str, Any] = {
 }
 
 
-def test_a_full_service() -> None:
+def test_every_field_of_a_full_service_is_parsed() -> None:
     document = compose.parse(FULL)
     assert document.secrets == {"db": "shop_db_abc", "own": None}
     assert document.configs == {"conf": "shop_conf"}
@@ -115,7 +115,7 @@ def test_a_full_service() -> None:
     )
 
 
-def test_defaults_are_swarms() -> None:
+def test_omitted_keys_get_the_defaults_of_swarm() -> None:
     service = compose.parse({"services": {"web": {"image": "w"}}}).services["web"]
     assert (service.replicas, service.mode, service.healthcheck) == (1, "replicated", None)
     assert service.update.failure_action == "pause"
@@ -137,7 +137,7 @@ PORTS: dict[str, tuple[Any, list[Port]]] = {
 
 
 @pytest.mark.parametrize(("item", "ports"), PORTS.values(), ids=PORTS)
-def test_ports(item: Any, ports: list[Port]) -> None:
+def test_short_and_long_port_syntax_is_parsed(item: Any, ports: list[Port]) -> None:
     document = compose.parse({"services": {"web": {"ports": [item]}}})
     assert list(document.services["web"].ports) == ports
 
@@ -153,7 +153,7 @@ VOLUMES: dict[str, tuple[Any, Volume]] = {
 
 
 @pytest.mark.parametrize(("item", "volume"), VOLUMES.values(), ids=VOLUMES)
-def test_volumes(item: Any, volume: Volume) -> None:
+def test_short_and_long_volume_syntax_is_parsed(item: Any, volume: Volume) -> None:
     document = compose.parse({"services": {"web": {"volumes": [item]}}})
     assert document.services["web"].volumes == (volume,)
 
@@ -167,7 +167,9 @@ HEALTH: dict[str, tuple[Any, bool | None]] = {
 
 
 @pytest.mark.parametrize(("body", "disabled"), HEALTH.values(), ids=HEALTH)
-def test_healthcheck(body: Any, disabled: bool | None) -> None:
+def test_a_health_check_is_parsed_as_absent_disabled_or_enabled(
+    body: Any, disabled: bool | None
+) -> None:
     found = compose.parse({"services": {"w": {"healthcheck": body}}}).services["w"].healthcheck
     assert (found.disabled if found else None) == disabled
 
@@ -204,7 +206,9 @@ BAD: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("document", "message"), BAD.values(), ids=BAD)
-def test_refused(document: dict[str, Any], message: str) -> None:
+def test_an_invalid_service_is_rejected_with_a_specific_message(
+    document: dict[str, Any], message: str
+) -> None:
     with pytest.raises(ComposeError, match=message):
         compose.parse(document)
 
@@ -247,7 +251,7 @@ def replaced(part: Any, odd: Any) -> list[Any]:
 
 
 @pytest.mark.parametrize("odd", ODD.values(), ids=ODD)
-def test_whatever_stands_in_a_file_it_is_read_or_refused_in_words(odd: Any) -> None:
+def test_any_odd_value_is_parsed_or_raises_compose_error(odd: Any) -> None:
     for document in replaced(FULL, odd)[1:]:
         try:
             found = compose.parse(document)
@@ -267,7 +271,7 @@ ODD_NUMBERS = {n: ODD[n] for n in list(ODD)[: list(ODD).index("empty")]}
 
 
 @pytest.mark.parametrize("odd", ODD_NUMBERS.values(), ids=ODD_NUMBERS)
-def test_an_odd_number_is_refused_where_it_stands(odd: Any) -> None:
+def test_an_invalid_number_is_rejected_with_its_location(odd: Any) -> None:
     documents = {
         "web, replicas": one({"deploy": {"replicas": odd}}),
         "web, memory limit": one({"deploy": {"resources": {"limits": {"memory": odd}}}}),
@@ -303,7 +307,7 @@ PLAIN: dict[str, tuple[str, Any]] = {
 
 
 @pytest.mark.parametrize(("text", "value"), PLAIN.values(), ids=PLAIN)
-def test_plain_words_mean_what_they_mean_to_docker(text: str, value: Any) -> None:
+def test_unquoted_yaml_scalars_are_read_as_docker_reads_them(text: str, value: Any) -> None:
     found = compose.load(f"services: {{}}\nvalue: {text}\n")["value"]
     assert (found, type(found)) == (value, type(value))
 
@@ -316,14 +320,14 @@ TEXTS = [
 
 
 @pytest.mark.parametrize("text", TEXTS, ids=ascii)
-def test_no_value_changes_on_its_way_to_a_file_and_back(text: str) -> None:
+def test_dump_and_load_preserve_every_string(text: str) -> None:
     document = {"services": {"web": {"labels": {"x": text, text or "empty": "y"}}}}
     written = compose.dump(document)
     assert compose.load(written) == document
     assert not any(char in written for char in "\x7f\x85\u2028\ufeff")
 
 
-def test_a_merge_is_still_one() -> None:
+def test_yaml_merge_keys_are_resolved() -> None:
     text = "x-base: &base {a: 1}\nservices: {web: {<<: *base, b: 2}}\n"
     assert compose.load(text)["services"]["web"] == {"a": 1, "b": 2}
 
@@ -340,7 +344,7 @@ NO_FILES = {
 
 
 @pytest.mark.parametrize("text", NO_FILES.values(), ids=NO_FILES)
-def test_what_is_no_compose_file(text: str) -> None:
+def test_invalid_yaml_or_a_non_mapping_is_rejected(text: str) -> None:
     with pytest.raises(ComposeError):
         compose.load(text)
 
@@ -353,7 +357,7 @@ def test_what_is_no_compose_file(text: str) -> None:
     ],
     ids=["environment", "secret"],
 )
-def test_a_refusal_quotes_no_password(document: dict[str, Any]) -> None:
+def test_an_error_message_does_not_contain_the_password(document: dict[str, Any]) -> None:
     with pytest.raises(ComposeError, match="a text was found") as refusal:
         compose.parse(document)
     assert "hunter2" not in str(refusal.value)
@@ -376,10 +380,11 @@ RESTARTS: dict[str, tuple[dict[str, Any], tuple[str, int | None], bool]] = {
 
 
 @pytest.mark.parametrize(("body", "policy", "ignored"), RESTARTS.values(), ids=RESTARTS)
-def test_what_restart_means(
+def test_restart_becomes_a_restart_policy_or_is_marked_as_ignored(
     body: dict[str, Any], policy: tuple[str, int | None], ignored: bool
 ) -> None:
-    """Seen: Swarm was said to ignore it, and after three failures the service stayed down."""
+    """Docker's client turns `restart: on-failure:3` into a restart policy, so the service stays
+    down after three failures. The key is not reported as ignored then."""
     service = compose.parse(one(body)).services["web"]
     assert (service.restart.condition, service.restart.max_attempts) == policy
     assert ("restart" in service.ignored) == ignored

@@ -140,18 +140,20 @@ TRANSLATED: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("given", "taken"), TRANSLATED.values(), ids=TRANSLATED)
-def test_translation(given: dict[str, Any], taken: dict[str, Any]) -> None:
+def test_compose_keys_are_translated_to_their_stack_file_form(
+    given: dict[str, Any], taken: dict[str, Any]
+) -> None:
     assert become(given) == taken
 
 
 @needs_client
-def test_the_client_takes_what_was_translated(tmp_path: Path) -> None:
+def test_the_docker_client_accepts_the_translated_keys(tmp_path: Path) -> None:
     bodies = [{"image": "nginx", **taken} for _given, taken in TRANSLATED.values()]
     services = {f"s{number}": body for number, body in enumerate(bodies)}
     assert config(tmp_path, {"services": services}).keys() == services.keys()
 
 
-def test_anchors_merges_and_sections_for_people() -> None:
+def test_anchors_and_merges_are_resolved_and_extension_sections_dropped() -> None:
     text = """
         version: "3.8"
         name: shop
@@ -299,20 +301,23 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
 
 
 @pytest.mark.parametrize(("document", "problem"), WRONG.values(), ids=WRONG)
-def test_what_is_wrong(document: Mapping[str, Any] | str, problem: str) -> None:
+def test_each_mistake_is_reported_with_its_location_and_remedy(
+    document: Mapping[str, Any] | str, problem: str
+) -> None:
     (finding,) = read(document).findings
     assert str(finding).startswith(problem)
 
 
-def test_a_key_whose_lines_are_comments_is_as_good_as_absent() -> None:
-    """Seen: the lint was content, and the manager refused `environment must be a mapping`."""
+def test_a_key_without_a_value_is_dropped() -> None:
+    """A key whose entries are all commented out is null. Docker rejects that with `environment must
+    be a mapping`."""
     keys = ("environment", "labels", "command", "healthcheck", "logging", "networks", "deploy")
     result = read(service(dict.fromkeys(keys)))
     assert not result.findings
     assert set(result.document["services"]["web"]) <= {"image"}
 
 
-def test_everything_wrong_is_said_at_once() -> None:
+def test_all_mistakes_are_reported_in_one_run() -> None:
     result = read(service({"hostname": "$A", "user": "$B", "env_file": "no.env"}), "[]")
     assert len(result.findings) == 4
 
@@ -380,12 +385,14 @@ MERGED: dict[str, tuple[dict[str, Any], dict[str, Any], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("below", "above", "both"), MERGED.values(), ids=MERGED)
-def test_merging(below: dict[str, Any], above: dict[str, Any], both: dict[str, Any]) -> None:
+def test_a_later_file_is_merged_into_an_earlier_one_key_by_key(
+    below: dict[str, Any], above: dict[str, Any], both: dict[str, Any]
+) -> None:
     assert become(below, above) == both
 
 
 @needs_client
-def test_the_client_merges_the_same(tmp_path: Path) -> None:
+def test_the_docker_client_merges_files_the_same_way(tmp_path: Path) -> None:
     below, above, both = (
         {
             f"s{row}": {"image": "nginx", **bodies[part]}
@@ -410,13 +417,13 @@ MENDED: dict[str, tuple[dict[str, Any], dict[str, Any], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("below", "above", "both"), MENDED.values(), ids=MENDED)
-def test_merging_otherwise(
+def test_merging_replaces_health_tests_honours_false_and_drops_duplicates(
     below: dict[str, Any], above: dict[str, Any], both: dict[str, Any]
 ) -> None:
     assert become(below, above) == both
 
 
-def test_merging_of_the_other_sections() -> None:
+def test_merging_combines_the_services_and_networks_of_both_files() -> None:
     below = {**service({}), "networks": {"a": {"driver": "overlay"}, "b": {}}}
     above = {"services": {"db": {"image": "postgres"}}, "networks": {"a": {"external": True}}}
     document = read(below, above).document
@@ -446,11 +453,13 @@ ENVIRONMENTS: dict[str, tuple[list[dict[str, Any]], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize(("bodies", "found"), ENVIRONMENTS.values(), ids=ENVIRONMENTS)
-def test_environment(bodies: list[dict[str, Any]], found: dict[str, Any]) -> None:
+def test_env_file_and_environment_are_combined_in_order_of_precedence(
+    bodies: list[dict[str, Any]], found: dict[str, Any]
+) -> None:
     assert become(*bodies, values={"C": "c"}) == {"environment": found}
 
 
-def test_secrets_and_configs() -> None:
+def test_secrets_and_configs_are_read_and_become_external_references() -> None:
     given = {
         "secrets": {
             "file": {"file": "app.conf"},
@@ -486,7 +495,9 @@ PROFILES = {
 
 
 @pytest.mark.parametrize(("profiles", "names"), PROFILES.values(), ids=PROFILES)
-def test_profiles(profiles: tuple[str, ...], names: list[str]) -> None:
+def test_a_service_with_profiles_is_included_only_if_one_is_active(
+    profiles: tuple[str, ...], names: list[str]
+) -> None:
     shell = {"image": "busybox", "profiles": ["debug", "tools"]}
     document = {"services": {"web": {"image": "nginx"}, "shell": shell}}
     # What a later file says of a service does not start it.
@@ -496,13 +507,13 @@ def test_profiles(profiles: tuple[str, ...], names: list[str]) -> None:
     assert "profiles" not in result.document["services"].get("shell", {})
 
 
-def test_a_misspelt_profile() -> None:
+def test_a_misspelt_profile_is_rejected_with_a_suggestion() -> None:
     document = {"services": {"web": {"image": "a"}, "sh": {"image": "a", "profiles": ["debug"]}}}
     (finding,) = read(document, profiles=("debgu",)).findings
     assert str(finding) == "0.yml: no service has the profile debgu. Did you mean debug?"
 
 
-def test_a_profile_that_only_a_variable_or_another_file_names() -> None:
+def test_a_profile_can_come_from_a_variable_or_a_later_file() -> None:
     shell: dict[str, Any] = {"image": "busybox", "profiles": ["${P}"]}
     document = {"services": {"web": {"image": "a"}, "sh": shell}}
     found = read(document, values={"P": "x"}, profiles=("x",))
@@ -512,7 +523,7 @@ def test_a_profile_that_only_a_variable_or_another_file_names() -> None:
     assert found.document["services"]["sh"]["image"] == "busybox"
 
 
-def test_what_does_not_run_needs_no_files() -> None:
+def test_a_service_of_an_inactive_profile_needs_no_files_or_variables() -> None:
     shell = {
         "image": "busybox",
         "profiles": ["debug"],
@@ -534,14 +545,16 @@ BUILDS = {
 
 
 @pytest.mark.parametrize(("build", "found"), BUILDS.values(), ids=BUILDS)
-def test_builds(build: Any, found: dict[str, Any]) -> None:
+def test_a_build_section_is_normalised_and_removed_from_the_service(
+    build: Any, found: dict[str, Any]
+) -> None:
     # X has a value among the variables, and for W the Dockerfile has its own.
     result = read({"services": {"web": {"build": build}}}, values={"X": "2"})
     assert result.builds == {"web": found}
     assert result.document["services"] == {"web": {}}
 
 
-def test_a_misspelt_key_of_a_build_is_refused() -> None:
+def test_a_misspelt_build_key_is_rejected() -> None:
     """The last stage of the Dockerfile would be built and released instead."""
     build = {"context": ".", "traget": "run", "cache_from": ["web:1"], "x-note": 1}
     (found,) = read({"services": {"web": {"build": build}}}).findings
@@ -549,7 +562,7 @@ def test_a_misspelt_key_of_a_build_is_refused() -> None:
     assert found.remedy == "Did you mean target?"
 
 
-def test_completed() -> None:
+def test_completed_applies_resolved_images_and_replica_settings() -> None:
     body = {"image": "shop/web:1", "deploy": {"replicas": 2, "mode": "replicated"}}
     document = {"services": {"web": body, "db": {"image": "postgres"}}}
     settings = {"web": {"replicas": 5}, "db": {"replicas": 1}, "port": 80}
@@ -564,21 +577,21 @@ def test_completed() -> None:
     }
 
 
-def test_nothing_comes_from_the_shell_of_the_manager() -> None:
+def test_a_variable_without_a_value_is_not_taken_from_the_managers_shell() -> None:
     document = read(service({"environment": ["HOME", "A=1"]})).document
     made = conversion.completed(document, {}, {}, {}, {})
     assert made["services"]["web"]["environment"] == {"A": "1"}
 
 
 @needs_client
-def test_values_reach_the_client_as_they_are(tmp_path: Path) -> None:
+def test_dollars_in_values_reach_the_docker_client_unchanged(tmp_path: Path) -> None:
     """It fills in variables again: a dollar in a value is none."""
     document = read(service({"hostname": "$A"}), values={"A": "${B}$$c"}).document
     answer = config(tmp_path, compose.escaped(document))
     assert answer["web"]["hostname"] == "${B}$$c"
 
 
-def test_names() -> None:
+def test_docker_stack_yml_comes_first_among_the_stack_file_names() -> None:
     assert conversion.names("shop")[:4] == [
         "docker-stack.yml",
         "docker-stack.yaml",
@@ -596,5 +609,5 @@ def test_names() -> None:
     ],
     ids=["one-level", "two-levels", "ambiguous"],
 )
-def test_a_misplaced_key_gets_its_section(body, remedy):
+def test_the_remedy_for_a_misplaced_key_names_the_right_section(body, remedy):
     assert [finding.remedy for finding in read(service(body)).findings] == [remedy]

@@ -142,13 +142,15 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("more", "findings"), JUDGED.values(), ids=JUDGED)
-def test_what_a_definition_may_say(more: dict[str, Any], findings: list[str]) -> None:
+def test_invalid_definition_keys_and_values_are_reported_with_a_remedy(
+    more: dict[str, Any], findings: list[str]
+) -> None:
     content = {"stack_definition": {"tag": "1.0", **more}}
     said = [str(finding) for finding in check_definition(FILE, content)]
     assert said == [f"{FILE}: stack_definition.{finding}" for finding in findings]
 
 
-def test_a_secret_of_the_wrong_kind_is_not_shown() -> None:
+def test_a_secret_of_the_wrong_type_is_not_printed() -> None:
     content = {"stack_definition": {"tag": "1", "secrets": {"pin": 4711, "key": ["hidden"]}}}
     said = " ".join(str(finding) for finding in check_definition(FILE, content))
     assert "secrets.pin" in said
@@ -179,12 +181,14 @@ WHOLE: dict[str, tuple[Any, list[str]]] = {
 
 
 @pytest.mark.parametrize(("content", "findings"), WHOLE.values(), ids=WHOLE)
-def test_all_that_is_wrong_with_a_file(content: Any, findings: list[str]) -> None:
+def test_all_structural_errors_of_a_definition_file_are_reported(
+    content: Any, findings: list[str]
+) -> None:
     said = [str(finding) for finding in check_definition(FILE, content)]
     assert said == [f"{FILE}: {finding}" for finding in findings]
 
 
-def test_a_stack_file_of_dockers_is_told_from_a_definition() -> None:
+def test_a_docker_stack_file_is_distinguished_from_a_definition() -> None:
     assert is_stack_file({"version": "3.8", "services": {}})
     assert not is_stack_file({"stack_definition": {"services": {}}})
     assert not is_stack_file("services")
@@ -210,7 +214,7 @@ def rows(path: str, key: Key) -> Iterator[str]:
         yield from rows(f"{path}NAME." if key.kind == "dictionary" else path, key.each)
 
 
-def test_the_page_is_the_schema() -> None:
+def test_the_table_in_the_docs_matches_the_schema() -> None:
     """After a change of the schema: the table that this wants is the one for the page."""
     page = (PROJECT / "docs/definition.md").read_text(encoding="utf-8")
     table = "\n".join(["| key | kind | meaning |", "|---|---|---|", *rows("", SCHEMA)])
@@ -218,7 +222,7 @@ def test_the_page_is_the_schema() -> None:
 
 
 @pytest.mark.parametrize("page", ["definition.md", "stacks.md"])
-def test_the_examples_of_the_pages_are_definitions(page: str) -> None:
+def test_the_example_definitions_in_the_docs_are_valid(page: str) -> None:
     text = (PROJECT / "docs" / page).read_text(encoding="utf-8")
     examples = [part.split("```")[0] for part in text.split("```yaml\n")[1:]]
     definitions = [one for one in examples if "stack_definition:" in one]

@@ -45,7 +45,7 @@ def test_a_value_that_yaml_changes_needs_quotes(tmp_path, inventory, text):
     assert found["where"].endswith("shop_env.A")
 
 
-def test_values_that_keep_their_text_need_none(tmp_path):
+def test_values_that_yaml_preserves_need_no_quotes(tmp_path):
     inventory = (
         "shop_env: {A: 80, B: true, C: False, D: '0022', E: 2001-01-01}\nother_env: {A: 0120}"
     )
@@ -80,7 +80,7 @@ UNKNOWN = [
 
 
 @pytest.mark.parametrize(("wrong", "place"), UNKNOWN)
-def test_a_name_that_nothing_has(tmp_path, wrong, place):
+def test_a_reference_to_an_unknown_name_is_reported_with_its_key(tmp_path, wrong, place):
     taken = take(tmp_path, {**RIGHT, **wrong})
     assert taken["errors"] == []
     assert [one["where"].partition("stack_definition.")[2] for one in taken["remarks"]] == (
@@ -94,13 +94,13 @@ def test_an_undefined_variable_is_named_with_its_key(tmp_path):
         take(tmp_path, {"tag": "1", "pins": {"a": "{{ nope }}"}})
 
 
-def test_a_key_twice(tmp_path):
+def test_a_duplicate_key_is_rejected_with_its_line(tmp_path):
     (tmp_path / "definition.yml").write_text("stack_definition:\n  tag: '1'\n  tag: '2'")
     with pytest.raises(AnsibleOptionsError, match="line 3: tag"):
         stack_files.nodes_of(tmp_path / "definition.yml")
 
 
-def test_a_broken_link_is_no_missing_definition(tmp_path):
+def test_a_broken_symlink_as_definition_is_an_error(tmp_path):
     (tmp_path / "shop").mkdir()
     (tmp_path / "shop/compose.yml").write_text(STACK)
     (tmp_path / "shop/definition.yml").symlink_to("gone.yml")
@@ -118,7 +118,7 @@ def test_a_broken_link_is_no_missing_definition(tmp_path):
         ("something else", []),
     ],
 )
-def test_the_lines_of_what_a_template_misses(tmp_path, message, lines):
+def test_an_undefined_template_variable_is_traced_to_its_lines(tmp_path, message, lines):
     template = tmp_path / "compose.yml.j2"
     template.write_text("# imgae prot\n{{ imgae.web }}\n{{ settings.prot }}\n{{ a['prot'] | x.y }}")
     assert stack_files.lines_with_undefined(template, message) == lines

@@ -33,7 +33,7 @@ DOTENV = {
 
 
 @pytest.mark.parametrize(("text", "found"), DOTENV.values(), ids=DOTENV)
-def test_dotenv(text: str, found: dict[str, str]) -> None:
+def test_dotenv_syntax_is_parsed_as_in_compose(text: str, found: dict[str, str]) -> None:
     assert read_dotenv(text, {}, {}).values == found
 
 
@@ -41,12 +41,12 @@ def test_dotenv(text: str, found: dict[str, str]) -> None:
     ("text", "problem"),
     [("X=1\nnot this", "line 2 is not NAME=VALUE"), ('X=1\nY="a\n', "line 2 has a quote")],
 )
-def test_wrong_dotenv(text: str, problem: str) -> None:
+def test_a_syntax_error_is_rejected_with_its_line(text: str, problem: str) -> None:
     with pytest.raises(ValueError, match=problem):
         read_dotenv(text, {}, {})
 
 
-def test_what_is_given_wins_inside_other_values_too():
+def test_supplied_values_override_the_file_in_interpolation_too():
     found = read_dotenv("DB=dev\nURL=pg://${DB}$PWD", {"DB": "prod"}, {"PWD": "/shop", "DB": "x"})
     assert found.values == {"DB": "prod", "URL": "pg://prod/shop"}
 
@@ -61,7 +61,7 @@ def test_values_that_lack_a_variable_are_named_with_their_lines():
     ["A=aa\n" + "A=$A$A\n" * 100, "A=" + "${U:-" * 5000 + "}" * 5000],
     ids=["doubling", "nesting"],
 )
-def test_limits(text):
+def test_excessive_expansion_or_nesting_is_rejected(text):
     with pytest.raises(ValueError, match=r"line \d+ .* more than"):
         read_dotenv(text, {}, {})
 

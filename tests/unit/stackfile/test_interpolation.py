@@ -97,7 +97,7 @@ SPECIFIED = {
 @pytest.mark.parametrize(
     ("text", "value"), [*FILLED.values(), *SPECIFIED.values()], ids=[*FILLED, *SPECIFIED]
 )
-def test_fill(text: str, value: str) -> None:
+def test_variables_are_interpolated_with_every_operator(text: str, value: str) -> None:
     values = Values(KNOWN)
     assert values.fill(text) == value
     assert not values.missing
@@ -105,7 +105,7 @@ def test_fill(text: str, value: str) -> None:
 
 # Docker's client makes `test  = 0 a` of the last one.
 @pytest.mark.parametrize("text", [*REFUSED, "test $? = 0 $A"])
-def test_a_dollar_that_begins_no_variable(text: str) -> None:
+def test_a_dollar_that_begins_no_variable_is_rejected(text: str) -> None:
     with pytest.raises(FormatError):
         Values(KNOWN).fill(text)
 
@@ -113,13 +113,15 @@ def test_a_dollar_that_begins_no_variable(text: str) -> None:
 @pytest.mark.parametrize(
     "text", ["${U:-" * 3000 + "}" * 3000, "$U-" * 3000 + "${"], ids=["braces", "bare"]
 )
-def test_defaults_without_end(text: str) -> None:
+def test_excessively_nested_defaults_are_rejected(text: str) -> None:
     with pytest.raises(FormatError):
         Values(KNOWN).fill(text)
 
 
 @pytest.mark.parametrize(("text", "value", "missing"), MISSING.values(), ids=MISSING)
-def test_without_a_value(text: str, value: str, missing: dict[str, str]) -> None:
+def test_an_unset_variable_becomes_empty_and_is_recorded_as_missing(
+    text: str, value: str, missing: dict[str, str]
+) -> None:
     values = Values(KNOWN)
     assert values.fill(text) == value
     assert values.missing == missing
@@ -145,7 +147,7 @@ def environment(answer: subprocess.CompletedProcess[str]) -> dict[str, Any]:
 
 
 @needs_client
-def test_the_client_fills_in_the_same(tmp_path: Path) -> None:
+def test_the_docker_client_interpolates_the_same_values(tmp_path: Path) -> None:
     given = {name: text for name, (text, _value) in FILLED.items()}
     answer = environment(ask({"environment": given}, tmp_path))
     assert answer == {name: value for name, (_text, value) in FILLED.items()}
@@ -153,7 +155,7 @@ def test_the_client_fills_in_the_same(tmp_path: Path) -> None:
 
 @needs_client
 @pytest.mark.parametrize("text", [*REFUSED, "${U:?say it}", "${E:?m}", "${U?m}", "$U?m"])
-def test_the_client_refuses_the_same(tmp_path: Path, text: str) -> None:
+def test_the_docker_client_rejects_the_same_interpolations(tmp_path: Path, text: str) -> None:
     answer = ask({"hostname": text}, tmp_path)
     assert answer.returncode
     assert "invalid interpolation format" in answer.stderr
@@ -170,7 +172,7 @@ LINES = {
 
 
 @pytest.mark.parametrize(("text", "line"), LINES.values(), ids=LINES)
-def test_line_of(text: str, line: int) -> None:
+def test_line_of_finds_the_first_real_use_of_a_variable(text: str, line: int) -> None:
     assert line_of(text, "A") == line
 
 
@@ -191,19 +193,19 @@ WRONG_ENV_FILES = ("X =1", "export X=1", "=1", "X Y")
 
 
 @pytest.mark.parametrize(("text", "found"), ENV_FILES.values(), ids=ENV_FILES)
-def test_env_file(text: str, found: dict[str, str]) -> None:
+def test_an_env_file_is_parsed_with_literal_values(text: str, found: dict[str, str]) -> None:
     assert read_env_file(text, KNOWN) == found
 
 
 @pytest.mark.parametrize("text", WRONG_ENV_FILES)
-def test_wrong_env_file(text: str) -> None:
+def test_an_invalid_env_file_is_rejected_with_its_line(text: str) -> None:
     with pytest.raises(ValueError, match="line 2"):
         read_env_file(f"Z=1\n{text}", KNOWN)
 
 
 @needs_client
 @pytest.mark.parametrize("text", [text for text, _found in ENV_FILES.values()], ids=ENV_FILES)
-def test_the_client_reads_an_env_file_so(tmp_path: Path, text: str) -> None:
+def test_the_docker_client_reads_an_env_file_the_same_way(tmp_path: Path, text: str) -> None:
     (tmp_path / "web.env").write_bytes(text.encode())
     answer = environment(ask({"env_file": "web.env"}, tmp_path))
     assert answer == read_env_file(text, KNOWN)
@@ -211,6 +213,6 @@ def test_the_client_reads_an_env_file_so(tmp_path: Path, text: str) -> None:
 
 @needs_client
 @pytest.mark.parametrize("text", WRONG_ENV_FILES)
-def test_the_client_refuses_an_env_file_so(tmp_path: Path, text: str) -> None:
+def test_the_docker_client_rejects_the_same_env_files(tmp_path: Path, text: str) -> None:
     (tmp_path / "web.env").write_text(text)
     assert "invalid env file" in ask({"env_file": "web.env"}, tmp_path).stderr

@@ -48,7 +48,7 @@ LINKS = {
 
 
 @pytest.mark.parametrize(("more", "edge", "expected"), LINKS.values(), ids=LINKS)
-def test_where_a_link_leads(more, edge, expected):
+def test_a_link_uses_the_edge_route_or_else_a_tunnel(more, edge, expected):
     found = links_of(Definition.of(DEFINITION | more), edge)
     assert [(one["url"], one["tunnel"]) for one in found] == ([expected] if expected else [])
 
@@ -127,7 +127,7 @@ def test_a_file_that_cannot_be_a_config_is_named(tmp_path, content):
     assert [one.where for one in with_folder(tmp_path).findings] == [f"{tmp_path}/rules/bad.yml"]
 
 
-def test_a_missing_folder_is_an_error_and_an_empty_name_is_none(tmp_path):
+def test_a_missing_folder_is_an_error_and_an_empty_name_is_ignored(tmp_path):
     assert [one.where for one in with_folder(tmp_path).findings] == [f"{tmp_path}/rules"]
     assert with_folder(tmp_path, "").findings == []
 
@@ -156,5 +156,5 @@ def test_networks_are_shared_by_listed_stacks_and_the_users_own_stack_wins(tmp_p
         (["edge"], ["edge"]),
     ],
 )
-def test_a_run_without_a_name_is_about_the_application(listed, meant):
+def test_a_run_without_a_stack_name_prefers_the_application_stack(listed, meant):
     assert without_edge(listed) == meant

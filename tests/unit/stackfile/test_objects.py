@@ -28,7 +28,9 @@ OTHER = {
 
 
 @pytest.mark.parametrize("other", OTHER.values(), ids=OTHER)
-def test_the_hash_depends_on(other: tuple[str, str, str, str]) -> None:
+def test_the_hash_depends_on_the_value_the_key_and_the_short_name(
+    other: tuple[str, str, str, str],
+) -> None:
     first = objects.full_name("shop", "db", "key", "s3cret")
     assert objects.full_name(*other)[-12:] != first[-12:]
 
@@ -41,12 +43,14 @@ BAD = {
 
 
 @pytest.mark.parametrize(("stack", "name", "value", "message"), BAD.values(), ids=BAD)
-def test_refused(stack: str, name: str, value: str, message: str) -> None:
+def test_an_invalid_name_or_an_empty_value_is_rejected(
+    stack: str, name: str, value: str, message: str
+) -> None:
     with pytest.raises(ValueError, match=message):
         objects.full_name(stack, name, "key", value)
 
 
-def test_a_long_name_of_a_config_is_cut() -> None:
+def test_a_long_config_name_is_truncated_and_stays_unique() -> None:
     """Docker takes `long_` and 46 letters, and our hash would have made 73 of them."""
     names = [f"grafana_provisioning_dashboards_node_exporter_{end}" for end in ("full", "half")]
     full = [objects.full_name("long", name, "key", "{}", "config") for name in names]
@@ -65,7 +69,7 @@ def service(**references: Any) -> dict[str, Any]:
     return {"Spec": {"TaskTemplate": {"ContainerSpec": references}}}
 
 
-def test_obsolete_spares_what_is_used_kept_or_not_ours() -> None:
+def test_used_kept_and_foreign_secrets_are_not_obsolete() -> None:
     services = [
         service(Secrets=[{"SecretName": "s_used"}]),
         service(Configs=[{"ConfigName": "s_conf"}]),
@@ -91,7 +95,9 @@ GOING_BACK = {
 
 
 @pytest.mark.parametrize(("state", "needed"), GOING_BACK.items(), ids=map(str, GOING_BACK))
-def test_what_a_service_may_go_back_to_is_used(state: str | None, needed: bool) -> None:
+def test_a_previous_secret_counts_as_used_until_the_update_ends(
+    state: str | None, needed: bool
+) -> None:
     updated = {
         **service(Secrets=[{"SecretName": "s_new"}]),
         "PreviousSpec": service(Secrets=[{"SecretName": "s_old"}])["Spec"],
@@ -100,7 +106,7 @@ def test_what_a_service_may_go_back_to_is_used(state: str | None, needed: bool) 
     assert ("s_old" in objects.used_names([updated], "secret")) is needed
 
 
-def test_names_of_many_are_those_of_each() -> None:
+def test_full_names_and_the_filter_agree_with_full_name() -> None:
     values = {"db": "s3cret", "pin": 1234}
     assert objects.full_names("shop", values, "key") == {
         "db": objects.full_name("shop", "db", "key", "s3cret"),
@@ -109,7 +115,7 @@ def test_names_of_many_are_those_of_each() -> None:
     assert secret_names(values, "shop", "key") == objects.full_names("shop", values, "key")
 
 
-def test_the_filter_says_whose_secret_it_was() -> None:
+def test_the_filter_error_names_the_stack_and_the_secret() -> None:
     with pytest.raises(AnsibleFilterError, match="secrets of the stack shop: db is empty"):
         secret_names({"db": ""}, "shop", "key")
 
@@ -123,5 +129,7 @@ SHORT: dict[str, tuple[str, str | None]] = {
 
 
 @pytest.mark.parametrize(("full", "short"), SHORT.values(), ids=SHORT)
-def test_short_name(full: str, short: str | None) -> None:
+def test_short_name_is_returned_only_for_the_stacks_own_hashed_names(
+    full: str, short: str | None
+) -> None:
     assert objects.short_name("shop", full) == short

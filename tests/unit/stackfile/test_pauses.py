@@ -64,9 +64,7 @@ def test_a_service_pauses_if_all_its_tasks_stop_first(deploy, nodes, expected):
         ({"update_config": {"order": "start-first"}}, "start-first"),
     ],
 )
-def test_a_service_with_a_volume_gets_a_check_and_one_label_lets_it_overlap(
-    tmp_path, deploy, order
-):
+def test_a_service_with_a_volume_stops_first_unless_marked_concurrent(tmp_path, deploy, order):
     given = {**web(volumes=["media:/media"], deploy=deploy), "volumes": {"media": None}}
     translated = compose.parse(read(tmp_path, given, routes=ROUTES).document)
     assert translated.services["web"].update.order == order
@@ -74,7 +72,9 @@ def test_a_service_with_a_volume_gets_a_check_and_one_label_lets_it_overlap(
 
 
 @needs_client
-def test_a_running_service_with_a_volume_gets_its_check_with_its_next_image(tmp_path, monkeypatch):
+def test_a_running_service_with_a_volume_gets_a_healthcheck_on_its_next_image(
+    tmp_path, monkeypatch
+):
     manager = Manager(tmp_path)
     monkeypatch.setattr(commands, "run", manager.command)
     with monkeypatch.context() as patch:
@@ -128,7 +128,7 @@ def test_the_plan_names_the_volume_the_wait_and_the_setting():
     assert "30 s" not in notice(shop(), shop("app:2"), ["image"], without_waiting)
 
 
-def test_the_plan_names_no_pause_if_the_task_stays():
+def test_the_plan_announces_a_pause_only_if_the_task_is_replaced():
     relabelled = shop(deploy=routed("web", labels={"team": "a"})["deploy"])
     assert notice(shop(), relabelled, ["config"]) == ""
     assert "volume media" in notice(shop(), shop(environment={"A": "1"}), ["config"])

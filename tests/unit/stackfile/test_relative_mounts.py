@@ -81,7 +81,7 @@ FORMS = {
 
 
 @pytest.mark.parametrize("entry", FORMS.values(), ids=FORMS)
-def test_a_file_is_a_config(shop, entry):
+def test_a_mounted_file_becomes_a_config(shop, entry):
     stack = read(shop, entry)
     assert files(stack) == {"/etc/site.conf": b"a=1\n"}
     assert "volumes" not in stack.document["services"]["web"]
@@ -89,7 +89,7 @@ def test_a_file_is_a_config(shop, entry):
 
 
 @pytest.mark.parametrize("entry", ["./html:/srv:ro", "./html/:/srv/"])
-def test_a_folder_is_its_files_over_a_read_only_tmpfs(shop, entry):
+def test_a_mounted_folder_becomes_configs_on_a_read_only_tmpfs(shop, entry):
     stack = read(shop, entry)
     assert files(stack) == {"/srv/index.html": b"hello", "/srv/img/a $b.png": b"\x89PNG\xff"}
     assert stack.document["services"]["web"]["volumes"] == [
@@ -102,14 +102,14 @@ def test_only_an_executable_gets_a_mode(shop):
     assert [one.get("mode") for one in body["configs"]] == [0o555, None]
 
 
-def test_an_empty_file_is_a_template_that_gives_nothing(shop):
+def test_an_empty_file_becomes_a_template_that_renders_empty(shop):
     stack = read(shop, "./acme.json:/acme.json")
     assert files(stack) == {"/acme.json": b'{{""}}'}
     assert list(map(objects.template_driver, stack.configs.values())) == ["golang"]
     assert [one.rule for one in stack.remarks] == ["bind-written"]
 
 
-def test_inner_mounts_lie_over_a_folder(shop):
+def test_inner_mounts_override_the_files_of_a_folder(shop):
     stack = read(shop, "./html:/srv", "./site.conf:/srv/index.html", "/srv/img")
     assert files(stack) == {"/srv/index.html": b"a=1\n"}
 
@@ -128,7 +128,7 @@ def test_an_edit_changes_only_the_services_that_mount_the_file(shop):
 
 
 @needs_client
-def test_the_client_takes_the_result(shop, tmp_path):
+def test_the_docker_client_accepts_the_converted_mounts(shop, tmp_path):
     stack = read(shop, "./html:/srv", "./run.sh:/run.sh", "./data:/data")
     body = config(tmp_path, compose.escaped(deployed(stack)))["web"]
     assert {one["target"] for one in body["configs"]} == set(files(stack))
@@ -149,7 +149,7 @@ FOLDERS = {
 
 
 @pytest.mark.parametrize("entry", FOLDERS)
-def test_which_folders_are_data(shop, entry):
+def test_data_folders_become_volumes_and_other_folders_become_configs(shop, entry):
     volume, rule = FOLDERS[entry]
     stack = read(shop, entry)
     assert bool(files(stack)) == (volume is None)
@@ -164,12 +164,12 @@ def test_a_reader_shares_the_volume_of_a_writer(shop):
     assert parsed["other"].volumes == (compose.Volume("volume", "dir-static", "/out"),)
 
 
-def test_data_inside_of_data_gets_a_warning(shop):
+def test_nested_data_folders_get_a_warning(shop):
     stack = read(shop, "./a:/x", "./a/b:/y", "./ab:/z")
     assert [one.rule for one in stack.remarks].count("bind-written") == 1
 
 
-def test_data_is_pinned_and_guarded(shop):
+def test_a_data_folder_is_pinned_and_abandoning_its_volume_is_reported(shop):
     nodes = [Node("w1", node_id="w1"), Node("w2", node_id="w2")]
     first = volumes.pinned("shop", deployed(read(shop, "./kept:/srv")), volumes.Cluster(nodes))
     parsed = compose.parse(first)
@@ -183,7 +183,7 @@ def test_data_is_pinned_and_guarded(shop):
 
 
 @pytest.mark.parametrize("entry", ["/a:/a", "~/a:/a", "a:/a", "/a", "./{{.Task.Slot}}:/a"])
-def test_other_mounts_stay(shop, entry):
+def test_mounts_that_are_not_plain_relative_paths_are_unchanged(shop, entry):
     stack = read(shop, entry)
     assert stack.document == {"services": {"web": {"image": "nginx", "volumes": [entry]}}}
 
@@ -211,7 +211,7 @@ REJECTED = {
 
 
 @pytest.mark.parametrize(("entry", "prepare", "named"), REJECTED.values(), ids=REJECTED)
-def test_what_cannot_be_carried_is_named(shop, entry, prepare, named):
+def test_a_mount_that_cannot_be_converted_is_rejected_with_its_path(shop, entry, prepare, named):
     (shop.parent / "x").write_text("of the controller")
     if prepare:
         prepare(shop)

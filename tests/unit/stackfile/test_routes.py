@@ -69,7 +69,9 @@ ROUTES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
 
 
 @pytest.mark.parametrize(("more", "labels"), ROUTES.values(), ids=ROUTES)
-def test_labels(more: dict[str, Any], labels: dict[str, str]) -> None:
+def test_a_route_is_translated_into_traefik_labels(
+    more: dict[str, Any], labels: dict[str, str]
+) -> None:
     assert labels_of("shop", [{**WEB, **more}]) == {"web": {**ALWAYS, **labels}}
 
 
@@ -95,12 +97,14 @@ UNFIT: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("more", "wrong"), UNFIT.values(), ids=UNFIT)
-def test_what_templates_may_make_of_a_route(more: dict[str, Any], wrong: str) -> None:
+def test_an_invalid_route_value_is_rejected_after_templating(
+    more: dict[str, Any], wrong: str
+) -> None:
     (found,) = check_evaluated("f", {"routes": [{**WEB, **more}]})["routes"]
     assert wrong in str(found)
 
 
-def test_routes_that_are_right_once_evaluated() -> None:
+def test_valid_routes_pass_and_a_duplicate_host_and_path_is_rejected() -> None:
     routes: list[dict[str, Any]] = [
         {**WEB, "port": "80", "sticky": "true", "headers": {"Server": "", "X-A": "$1, 'b'"}},
         {**WEB, "path": "/a", "users": ["ann:$2y$05$x"], "allow": ["192.0.2.7", "2001:db8::/32"]},
@@ -119,7 +123,7 @@ def test_only_a_redirect_can_be_permanent() -> None:
     assert (found.level, found.where) == ("error", "f: stack_definition.routes[0].permanent")
 
 
-def test_who_is_no_visitor_asks_where_everybody_gets_everything() -> None:
+def test_open_host_returns_only_a_host_with_an_unrestricted_root_route() -> None:
     shut: list[dict[str, Any]] = [
         {"path": "/api"},
         {"users": ["ann:x"]},
@@ -133,7 +137,7 @@ def test_who_is_no_visitor_asks_where_everybody_gets_everything() -> None:
     assert open_host([*routes, {**WEB, "path": "/"}]) == "shop.example.com"
 
 
-def test_several_routes_of_a_service_and_an_instance_have_names_of_their_own() -> None:
+def test_router_names_are_unique_per_route_and_stack_instance() -> None:
     routes = [WEB, {**WEB, "host": "www.shop.example.com", "redirect": "shop.example.com"}]
     first = set(rules_of(labels_of("shop", routes)["web"]))
     other = set(rules_of(labels_of("shop_pr.12", routes)["web"]))
@@ -157,11 +161,13 @@ BALANCED: dict[str, tuple[dict[str, str], dict[str, str]]] = {
 
 
 @pytest.mark.parametrize(("own", "more"), BALANCED.values(), ids=BALANCED)
-def test_own_labels_are_balanced_by_swarm(own: dict[str, str], more: dict[str, str]) -> None:
+def test_custom_routers_use_swarms_load_balancer_by_default(
+    own: dict[str, str], more: dict[str, str]
+) -> None:
     assert balanced(own) == {**own, **more}
 
 
-def test_names_in_rules() -> None:
+def test_hosts_of_returns_the_unique_lowercase_hosts_of_the_rules() -> None:
     rules = [
         "Host(`a.example`, `B.example`) && Path(`/x`)",
         "HostRegexp(`^c`)",
@@ -182,7 +188,7 @@ def test_a_routed_service_joins_the_edge_and_stays_in_its_own_network() -> None:
     assert made["services"]["db"] == DOCUMENT["services"]["db"]
 
 
-def test_own_labels_count_where_the_service_is_in_the_edges_network() -> None:
+def test_custom_labels_are_completed_only_for_services_on_the_edge_network() -> None:
     service = {
         "image": "shop/web:1",
         "networks": ["front"],
@@ -199,9 +205,9 @@ def test_own_labels_count_where_the_service_is_in_the_edges_network() -> None:
     assert conversion.completed(document, {}, {}, {}, {}) == document
 
 
-def test_labels_that_the_edge_would_stumble_over() -> None:
-    """Seen in Traefik: it drops a service that is said to have a balancer and has none, and takes
-    any network where the one that is named is not the service's."""
+def test_labels_that_would_break_traefik_routing_are_left_out() -> None:
+    """Traefik drops a service that is labelled lbswarm but has no virtual IP. It also picks an
+    arbitrary network if the service is not on the named one."""
     network = {"traefik.docker.network": "traefik-public"}
     service = {
         "image": "shop/web:1",
@@ -224,7 +230,7 @@ def test_one_rule_at_two_entry_points_is_no_conflict() -> None:
     assert said == [f"rule Host(`mon.example`){one}" for one in (" at grafana", " at prom", "")]
 
 
-def test_visitors_are_led_to_the_maintenance_page() -> None:
+def test_clients_outside_the_allow_list_are_routed_to_the_maintenance_page() -> None:
     routes = labels_of("shop", [WEB, {**WEB, "path": "/api"}])
     labels = closed("shop", routes, "Zurück um 15:00 <3", ["192.0.2.0/24", "2001:db8::7"])
     router = "traefik.http.routers.shop-maintenance-page"
@@ -242,8 +248,9 @@ def test_visitors_are_led_to_the_maintenance_page() -> None:
         closed("shop", routes, allow=["office"])
 
 
-def test_the_page_of_one_stack_leaves_the_others_open() -> None:
-    """Seen in Traefik: the page for *.example.com took the other names along."""
+def test_a_wildcard_maintenance_page_leaves_other_stacks_reachable() -> None:
+    """The page for *.example.com needs a lower Traefik priority than the routes of other stacks
+    under that domain."""
     labels = closed("shop", labels_of("shop", [{**WEB, "host": "*.example.com"}]))
     page = int(labels["traefik.http.routers.shop-maintenance-page.priority"])
     # The stack itself can still be released: nobody else has its rule.
@@ -255,15 +262,15 @@ def test_the_page_of_one_stack_leaves_the_others_open() -> None:
     assert page < int(deeper["traefik.http.routers.blog-web.priority"])
 
 
-def test_a_path_with_a_slash_at_its_end_guards_the_page_without_it() -> None:
-    """Seen: /admin/ asked for a password, and /admin showed the same page to everybody."""
+def test_a_path_with_a_trailing_slash_also_matches_without_the_slash() -> None:
+    """A password on /admin/ must also protect /admin, which can serve the same page."""
     labels = labels_of("shop", [{**WEB, "path": "/admin/", "strip_path": True}])["web"]
     rule = "Host(`shop.example.com`) && (Path(`/admin`) || PathPrefix(`/admin/`))"
     assert labels[f"{ROUTER}.rule"] == rule
     assert labels["traefik.http.middlewares.shop-web-strip.stripprefix.prefixes"] == "/admin"
 
 
-def test_what_two_stacks_cannot_both_have() -> None:
+def test_stacks_conflict_over_a_traefik_name_unless_a_middleware_is_identical() -> None:
     def named(kind: str, options: str) -> list[str]:
         return claims({f"traefik.http.{kind}": options})
 
@@ -276,13 +283,13 @@ def test_what_two_stacks_cannot_both_have() -> None:
     assert owner_of(auth, {auth: "shop_web"}) is None
 
 
-def test_a_route_with_a_time_limit_claims_its_rule_as_any_other() -> None:
+def test_a_route_with_a_timeout_claims_its_rule_like_any_other_route() -> None:
     limited = claims(labels_of("shop", [{**WEB, "answer_within": "1s"}])["web"])
     rules = [claim for claim in limited if claim.startswith("rule ")]
     assert rules == ["rule Host(`shop.example.com`)"]
 
 
-def test_the_page_comes_before_a_path_with_letters_beyond_ascii() -> None:
+def test_the_maintenance_page_outranks_a_route_with_a_non_ascii_path() -> None:
     """Traefik counts the bytes of a rule."""
     routes = labels_of("shop", [{**WEB, "path": "/gr\u00fc\u00dfe", "allow": ["10.0.0.1"]}])
     page = closed("shop", routes)["traefik.http.routers.shop-maintenance-page.priority"]
@@ -290,13 +297,13 @@ def test_the_page_comes_before_a_path_with_letters_beyond_ascii() -> None:
 
 
 def test_no_two_routes_of_a_stack_have_one_name() -> None:
-    """Seen: Traefik drops both routers, and two sites are gone."""
+    """Traefik drops both routers if they share a name, which takes both sites offline."""
     routes = [WEB, {**WEB, "path": "/a"}, {**WEB, "service": "web-2"}, {**WEB, "service": "web_2"}]
     names = [name for labels in labels_of("shop", routes).values() for name in rules_of(labels)]
     assert names == ["shop-web", "shop-web-3", "shop-web-2", "shop-web-2-2"]
 
 
-def test_routes_beside_labels_of_ones_own() -> None:
+def test_generated_route_labels_are_merged_with_custom_labels() -> None:
     port = "traefik.http.services.old.loadbalancer.server.port"
     own = {
         "traefik.docker.network": "edge",
@@ -352,7 +359,7 @@ MISREAD: dict[str, tuple[dict[str, str], list[str]]] = {
 
 
 @pytest.mark.parametrize(("labels", "said"), MISREAD.values(), ids=MISREAD)
-def test_labels_that_are_not_read_as_they_are_meant(
+def test_labels_that_traefik_would_misread_are_reported(
     labels: dict[str, str], said: list[str]
 ) -> None:
     found = [text for text, _remedy in misread(labels)]

@@ -56,7 +56,7 @@ def places(plain, folder):
     return [one.where.removeprefix(f"{folder}/") for one in plain.read.findings]
 
 
-def test_the_only_stack_file_counts_whatever_its_name(tmp_path):
+def test_a_single_stack_file_is_used_whatever_its_name(tmp_path):
     files = {"web-agent.yml": web(), "prometheus.yml": "global: {}", ".gitlab-ci.yml": web()}
     plain = read(tmp_path / "shop", {**files, "web-agent.override.yml": web()})
     assert (plain.files, list(services(plain))) == (["web-agent.yml"], ["web"])
@@ -65,17 +65,17 @@ def test_the_only_stack_file_counts_whatever_its_name(tmp_path):
     assert stack_names([str(tmp_path)]) == {"shop"}
 
 
-def test_of_several_unusual_names_none_is_guessed(tmp_path):
+def test_several_stack_files_with_unusual_names_are_rejected(tmp_path):
     (finding,) = read(tmp_path, {"a.yml": web(), "b.yaml": web()}).read.findings
     assert "a.yml, b.yaml" in finding.problem
 
 
-def test_a_broken_link_does_not_give_way_to_the_next_name(tmp_path):
+def test_a_broken_stack_file_link_is_an_error_instead_of_being_skipped(tmp_path):
     (tmp_path / "docker-stack.yml").symlink_to("gone.yml")
     assert places(read(tmp_path, {MAIN: web()}), tmp_path) == ["docker-stack.yml"]
 
 
-def test_an_override_file_is_named_or_listed(tmp_path):
+def test_an_override_file_is_reported_as_unread_unless_it_is_listed(tmp_path):
     files = {
         "docker-compose.yml": web(environment={"MODE": "base"}),
         "docker-compose.override.yml": web(environment={"MODE": "override"}),
@@ -88,7 +88,7 @@ def test_an_override_file_is_named_or_listed(tmp_path):
     assert (plain.passed_over, rules(plain)) == ([], [])
 
 
-def test_paths_begin_beside_the_first_file(tmp_path):
+def test_relative_paths_resolve_from_the_folder_of_the_first_file(tmp_path):
     write(tmp_path, {"deploy/stack.yml": web(env_file="app.env", build=".", hostname="$HOST")})
     write(tmp_path, {"app.env": "MODE=dev", "Dockerfile": "", "deploy/.env": "HOST=h"})
     definition = {"files": ["deploy/stack.yml"]}
@@ -107,7 +107,7 @@ def test_paths_begin_beside_the_first_file(tmp_path):
 
 @needs_client
 @pytest.mark.parametrize("seed", range(5))
-def test_the_client_finds_the_same_files(tmp_path, seed):
+def test_the_docker_client_resolves_env_file_paths_the_same_way(tmp_path, seed):
     rng = random.Random(seed)
     folders = [".", "a", "a/b", "c", "c/a"]
     top = tmp_path / "x/shop"
@@ -133,7 +133,7 @@ def test_the_client_finds_the_same_files(tmp_path, seed):
     assert ours == theirs
 
 
-def test_pwd_is_the_folder_and_its_mounts_are_carried(tmp_path):
+def test_pwd_is_the_stack_folder_and_its_mounts_are_converted(tmp_path):
     document = web(configs=["c"], volumes=["${PWD}/a.conf:/a.conf:ro", "$DATA:/data", "/srv:/srv"])
     document["configs"] = {"c": {"file": "$PWD/site.conf"}}
     files = {MAIN: document, "site.conf": "a=1", "a.conf": "b=2", ".env": "DATA=$PWD/data"}
@@ -144,7 +144,7 @@ def test_pwd_is_the_folder_and_its_mounts_are_carried(tmp_path):
 
 
 @pytest.mark.parametrize("source", ["{}/data", "$PWD/data"])
-def test_a_full_path_that_the_user_gave_stays_a_path_of_the_nodes(tmp_path, source):
+def test_an_absolute_path_given_by_the_user_stays_a_bind_mount(tmp_path, source):
     files = {MAIN: web(volumes=[f"{source.format(tmp_path)}:/data"])}
     plain = read(tmp_path, files, {"PWD": str(tmp_path)} if "$" in source else {})
     assert services(plain)["web"]["volumes"] == [f"{tmp_path}/data:/data"]
@@ -168,7 +168,7 @@ def test_a_value_that_lacks_a_variable_is_an_error_where_it_is_used(tmp_path):
     assert "hunter2" not in str(plain.read.findings)
 
 
-def test_env_files_of_windows_and_of_compose(tmp_path):
+def test_env_file_quotes_get_a_warning_and_utf_16_is_rejected(tmp_path):
     plain = read(tmp_path, {MAIN: web(env_file="app.env"), "app.env": 'TITLE="two words"'})
     assert services(plain)["web"]["environment"] == {"TITLE": '"two words"'}
     assert rules(plain) == ["env-quotes"]
@@ -178,7 +178,7 @@ def test_env_files_of_windows_and_of_compose(tmp_path):
     assert "UTF-8" in finding.remedy
 
 
-def test_a_stack_file_in_utf_16_with_a_second_document(tmp_path):
+def test_a_utf_16_stack_file_is_read_and_its_second_document_is_reported(tmp_path):
     plain = read(tmp_path, {MAIN: f"{json.dumps(web())}\n---\na: b".encode("utf-16")})
     assert (list(services(plain)), rules(plain)) == (["web"], ["yaml-dropped"])
 
@@ -234,7 +234,7 @@ def test_an_included_file_has_its_own_folder_and_variables(tmp_path):
 
 
 @needs_compose
-def test_compose_includes_the_same(tmp_path):
+def test_docker_compose_resolves_includes_the_same_way(tmp_path):
     write(tmp_path, INCLUDING)
     theirs = compose_config(tmp_path, {})["services"]
     assert {name: body["environment"] for name, body in theirs.items()} == compose.escaped(
@@ -307,7 +307,7 @@ def comparable(body):
 
 @needs_compose
 @pytest.mark.parametrize("seed", range(3))
-def test_compose_extends_random_services_the_same(tmp_path, seed):
+def test_docker_compose_extends_random_services_the_same_way(tmp_path, seed):
     rng = random.Random(seed)
     bases, own = {}, {}
     for number in range(40):
@@ -350,5 +350,5 @@ WRONG = {
 
 
 @pytest.mark.parametrize(("document", "place"), WRONG.values(), ids=WRONG)
-def test_what_is_wrong_with_include_and_extends(tmp_path, document, place):
+def test_an_invalid_include_or_extends_is_reported_at_its_location(tmp_path, document, place):
     assert places(read(tmp_path, {MAIN: document}), tmp_path) == [place]

@@ -136,7 +136,7 @@ def shown(step):
 
 
 @pytest.mark.parametrize(("services", "case", "expected"), ORDERS.values(), ids=ORDERS)
-def test_the_order_of_a_release(services, case, expected):
+def test_release_steps_follow_the_depends_on_conditions(services, case, expected):
     given = document(services)
     lasting, made = jobs.split(given, case.get("before", []))
     names = {key: frozenset(case.get(key, "").split()) for key in ("new", "changed", "ill", "held")}
@@ -151,7 +151,7 @@ OPTIONAL = {**DONE, "required": False}
 
 
 @pytest.mark.parametrize(("worker", "optional"), [(OPTIONAL, True), (DONE, False)])
-def test_a_job_may_fail_if_nobody_requires_it(worker, optional):
+def test_a_job_is_optional_only_if_no_service_requires_it(worker, optional):
     given = document({"web": app(warm=OPTIONAL), "worker": app(warm=worker), "warm": app()})
     (step,) = jobs.steps("shop", given, jobs.split(given, [])[1], True, sequence.Work())
     assert step["optional"] is optional
@@ -172,7 +172,7 @@ def test_a_job_may_fail_if_nobody_requires_it(worker, optional):
         ({"deploy": {"mode": "global"}}, "global-job", "none", None),
     ],
 )
-def test_how_an_awaited_service_runs(more, mode, condition, attempts):
+def test_a_service_whose_completion_is_awaited_runs_as_a_job(more, mode, condition, attempts):
     given = document({"web": app(migrate=DONE), "migrate": {**app(), **more}})
     deploy = jobs.split(restarts.translated(given), [])[1]["migrate"]["deploy"]
     policy = deploy["restart_policy"]
@@ -226,17 +226,17 @@ FINDINGS = {
 
 
 @pytest.mark.parametrize(("services", "expected"), FINDINGS.values(), ids=FINDINGS)
-def test_what_the_reader_finds(services, expected):
+def test_depends_on_mistakes_are_reported_with_level_and_location(services, expected):
     stack = read(services)
     assert [(f.level, f.where, f.rule) for f in stack.findings + stack.remarks] == expected
 
 
-def test_a_cycle_is_named():
+def test_a_dependency_cycle_is_reported_with_its_path():
     (found,) = read(FINDINGS["a cycle"][0]).findings
     assert "web -> a -> b -> web" in found.problem
 
 
-def test_files_with_both_forms_are_merged():
+def test_list_and_mapping_forms_of_depends_on_are_merged():
     first = {"web": listed("cache", "db"), "cache": DB, "db": DB}
     merged = read(first, {"web": app(db=HEALTHY)}).document
     assert merged["services"]["web"]["depends_on"] == ["cache", "db"]
@@ -248,7 +248,7 @@ def rules(services, name):
     return {one.rule for one in found if one.where == f"service {name}"}
 
 
-def test_the_lint_calls_only_what_has_no_effect_ignored():
+def test_the_lint_reports_depends_on_as_ignored_only_if_it_has_no_effect():
     assert rules(CHAIN, "migrate") == set()
     assert "ignored-depends-on" not in rules(CHAIN, "web")
     assert "ignored-depends-on" in rules({"web": listed("db"), "db": DB}, "web")
@@ -272,7 +272,7 @@ RESTARTS = {
 
 
 @pytest.mark.parametrize(("more", "condition"), RESTARTS.values(), ids=RESTARTS)
-def test_restart_no(more, condition):
+def test_restart_no_becomes_on_failure_except_for_servers_and_explicit_policies(more, condition):
     once = restarts.translated(document({"one": {**app(), "restart": "no", **more}}))
     assert compose.parse(once).services["one"].restart.condition == condition
     assert restarts.translated(once) == once
@@ -377,7 +377,7 @@ def test_jobs_run_once_for_each_new_release():
         ({"mem_limit": "64M"}, None),
     ],
 )
-def test_a_change_of_the_job_alone(more, order):
+def test_a_job_reruns_alone_only_if_its_image_tag_or_command_changes(more, order):
     cluster, changed = Cluster(), {**SIMPLE, "migrate": {**SIMPLE["migrate"], **more}}
     cluster.release(SIMPLE)
     assert cluster.release(changed).order == order
@@ -392,7 +392,7 @@ def test_a_job_that_is_added_runs():
 
 
 @needs_client
-def test_a_takeover_runs_no_job_and_changes_no_service_that_runs_on():
+def test_a_takeover_runs_no_job_and_changes_no_long_running_service():
     services = copy.deepcopy(CHAIN)
     services["worker"]["restart"] = "no"
     cluster = Cluster()
@@ -411,7 +411,7 @@ def test_a_takeover_runs_no_job_and_changes_no_service_that_runs_on():
 @pytest.mark.parametrize(
     ("options", "order"), [({"serial": 2}, "api"), ({"canary_seconds": 9}, "")]
 )
-def test_a_step_has_the_pace_of_its_release_and_no_canary(options, order):
+def test_a_step_uses_the_parallelism_of_its_release_and_never_a_canary(options, order):
     services = {"web": app(api=HEALTHY), "api": {**app(), "scale": 4}}
     cluster = Cluster()
     cluster.release(services)

@@ -61,7 +61,7 @@ def test_binary_files_and_templates_are_stored_as_by_docker(section):
     assert adopted == getattr(stack, section)
 
 
-def test_a_new_driver_is_a_new_name():
+def test_a_template_driver_changes_the_object_name():
     contents = (objects.content_of(b"a"), objects.content_of(b"a", "golang"))
     assert len({objects.full_name("shop", "c", "k", one) for one in contents}) == 2
 
@@ -115,7 +115,7 @@ REJECTED = {
 
 
 @pytest.mark.parametrize(("body", "sections", "where"), REJECTED.values(), ids=REJECTED)
-def test_what_cannot_work_is_rejected(body, sections, where):
+def test_an_unusable_build_secret_template_driver_or_env_file_is_rejected(body, sections, where):
     assert [one.where for one in read(body, **sections).findings] == [f"f: {where}"]
 
 
@@ -142,7 +142,7 @@ def test_a_repeated_entry_is_dropped_and_in_a_template_rejected(given, taken):
 
 
 @needs_client
-def test_the_client_takes_what_is_left(tmp_path):
+def test_the_docker_client_accepts_the_deduplicated_entries(tmp_path):
     bodies = [read(given).document["services"]["web"] for given, _taken in TWICE.values()]
     services = {f"s{number}": body for number, body in enumerate(bodies)}
     assert config(tmp_path, {"services": services}).keys() == services.keys()
@@ -164,7 +164,7 @@ WARNED = {
 
 
 @pytest.mark.parametrize("named", WARNED)
-def test_what_has_no_effect_gets_a_warning(named):
+def test_a_setting_without_effect_gets_a_warning(named):
     body, rule = WARNED[named]
     stack = read(body)
     (remark,) = stack.remarks
@@ -210,7 +210,7 @@ MISSPELT = ["s3cret{{.Node.Hostnme}}", "{{.Node.Labels.zone}}", "{{.Task.Slot}"]
 
 
 @pytest.mark.parametrize("value", TEMPLATES + TEXTS)
-def test_braces_in_the_environment(value):
+def test_environment_braces_are_escaped_unless_they_form_a_valid_template(value):
     document = deployed(read({"environment": {"SALT": value.replace("$", "$$")}}))
     sent = value if value in TEMPLATES else value.replace("{{", '{{"{{"}}')
     assert document["services"]["web"]["environment"] == {"SALT": sent}

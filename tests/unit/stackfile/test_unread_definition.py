@@ -37,14 +37,14 @@ def play(tmp_path, plays, definition, *words):
     return stage.play(plays, "-e", words, hosts=hosts, stack_dir=str(tmp_path / "manager"))
 
 
-def test_a_teardown_keeps_pins_and_secrets(tmp_path):
+def test_a_teardown_with_an_invalid_definition_keeps_pins_and_secrets(tmp_path):
     done = play(tmp_path, "teardown.yml", NO_YAML, "confirm=shop")
     assert done.code == 0, done.output
     assert "shop.data" in done.of("cluster_plan")[0]["args"]["pins"]
     assert done.of("stack_absent")[0]["args"]["keep_secrets"] is True
 
 
-def test_the_swarm_does_not_end_with_them(tmp_path):
+def test_removing_the_swarm_is_rejected_with_an_invalid_definition(tmp_path):
     done = play(tmp_path, "teardown.yml", NO_YAML, "confirm=shop swarm=true")
     assert done.code == 2, done.output
     assert not done.order("stack_lock", "stack_absent", "docker_swarm")

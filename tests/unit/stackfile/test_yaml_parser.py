@@ -32,7 +32,7 @@ READ = {
 
 
 @pytest.mark.parametrize(("text", "value"), READ.values(), ids=READ)
-def test_values(text, value):
+def test_yaml_edge_cases_load_with_the_expected_values(text, value):
     assert load(text) == value
 
 
@@ -56,13 +56,13 @@ def test_numbers_where_docker_wants_text_stay_as_typed():
     }
 
 
-def test_aliases_share_nothing():
+def test_aliases_are_independent_copies():
     first, second = load("[&a {b: []}, *a]")
     assert first["b"] is not second["b"]
 
 
 @pytest.mark.parametrize("text", ["a: [1]\n---\nb: 2", "\n\na: !override [1]"])
-def test_what_docker_drops_is_a_warning_or_an_error(text):
+def test_yaml_that_docker_ignores_causes_a_warning_or_an_error(text):
     warnings = []
     assert load(text, warnings.append) == {"a": [1]}
     assert [one.partition(":")[0] for one in warnings] == ["line 3"]
@@ -115,7 +115,7 @@ except YamlError as error:
 
 
 @pytest.mark.parametrize(("text", "limit"), BEYOND.values(), ids=BEYOND)
-def test_beyond_a_limit_the_refusal_needs_little_memory(text, limit):
+def test_yaml_beyond_a_limit_is_rejected_with_little_memory(text, limit):
     command = [sys.executable, "-c", CAPPED]
     said = subprocess.check_output(command, input=text, text=True, cwd=PROJECT / "collections")
     assert limit in said

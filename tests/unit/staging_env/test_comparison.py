@@ -178,7 +178,9 @@ CASES = {
 
 
 @pytest.mark.parametrize(("given", "expected"), CASES.values(), ids=CASES)
-def test_what_the_stacks_have_in_common_is_found(tmp_path, given, expected):
+def test_secrets_and_resources_that_staging_shares_with_production_are_found(
+    tmp_path, given, expected
+):
     assert compared(tmp_path, **given) == expected
 
 

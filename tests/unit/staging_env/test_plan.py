@@ -67,14 +67,14 @@ def test_no_secret_and_no_outside_address_is_copied(name):
     assert re.fullmatch(VALUES[name][1], found[name])
 
 
-def test_equal_passwords_stay_equal_and_an_earlier_one_stays():
+def test_equal_passwords_stay_equal_and_an_existing_one_is_kept():
     values = {"URL": "mysql://a:old@db", "DB_PASSWORD": "old"}
     found = derive(values)
     assert found["URL"] == f"mysql://a:{found['DB_PASSWORD']}@db" != values["URL"]
     assert derive(values, {"DB_PASSWORD": "kept"})["URL"] == "mysql://a:kept@db"
 
 
-def test_an_env_file_is_read_as_it_was_written():
+def test_env_values_survive_a_round_trip_through_a_dotenv_file():
     values = {"A": "a \"b\" 'c' $d ${e} \\ #f\ng", "B": "", "C": "*"}
     assert read_dotenv(as_dotenv(values), {}, {}).values == values
 
@@ -98,7 +98,9 @@ SHARING = {
 
 
 @pytest.mark.parametrize(("web", "own", "domain", "rules"), SHARING.values(), ids=SHARING)
-def test_what_an_instance_shares_is_reported(tmp_path, web, own, domain, rules):
+def test_env_files_and_volumes_shared_with_an_instance_are_reported(
+    tmp_path, web, own, domain, rules
+):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     volumes = {"own": {}, "fixed": {"name": "data"}}
@@ -127,7 +129,7 @@ def inputs(current=(), **definition):
     return vars(stack_inputs("shop", Definition.of(written), {}, Asked(), {"current": current}))
 
 
-def test_services_and_jobs_get_the_other_stacks_digests_and_keep_them():
+def test_promoted_services_and_jobs_get_and_keep_the_sources_digests():
     expected = {**RELEASE["images"], **RELEASE["job_images"]}
     assert promotion.promoted("try", RELEASE, inputs(), False) == {"known": expected, "unknown": []}
     assert inputs(RELEASE)["known"] == expected
@@ -149,12 +151,12 @@ def test_images_that_the_other_stack_has_not_run_are_rejected(edit):
     "running",
     [{}, {"web": {"drift": ["image"]}}, {"web": {"drift": [], "update_state": "updating"}}],
 )
-def test_a_stack_that_does_not_run_its_release_gives_no_images(running):
+def test_promotion_from_a_stack_that_does_not_run_its_release_is_rejected(running):
     with pytest.raises(ValueError, match="stack try"):
         promotion.source_release("try", {"current": RELEASE, "running": running})
 
 
-def test_other_build_arguments_are_found():
+def test_differing_build_arguments_are_detected():
     own, theirs = (inputs(build_args={"URL": url, "SAME": 1}) for url in "ab")
     assert promotion.other_arguments(own, theirs) == ["migrate.URL", "web.URL"]
 

@@ -42,7 +42,7 @@ def test_a_defect_is_silent_unless_a_message_names_it(body, more, message):
     assert verdict(body, **more, output=message) is Verdict.TOLD
 
 
-def test_only_an_accepted_stack_without_hidden_changes_works():
+def test_only_an_accepted_stack_without_hidden_changes_counts_as_working():
     assert verdict() is Verdict.WORKS
     assert verdict(is_rejected=True) is Verdict.TOLD
     assert verdict(ours={}, is_rejected=True, output="a.yml: correct it") is Verdict.TOLD

@@ -101,7 +101,9 @@ CASES: dict[str, tuple[str, Run, Specs, list[str]]] = {
 
 
 @pytest.mark.parametrize(("words", "run", "after", "complaints"), CASES.values(), ids=CASES)
-def test_what_is_not_meant(words: str, run: Run, after: Specs, complaints: list[str]) -> None:
+def test_a_spec_change_that_the_playbook_does_not_intend_fails_the_check(
+    words: str, run: Run, after: Specs, complaints: list[str]
+) -> None:
     if not complaints:
         assert_as_meant(words.split(), run, BEFORE, after)
         return
@@ -110,17 +112,17 @@ def test_what_is_not_meant(words: str, run: Run, after: Specs, complaints: list[
     assert not [piece for piece in complaints if piece not in str(failure.value)]
 
 
-def test_what_a_test_means_itself_is_allowed() -> None:
+def test_a_test_can_allow_further_spec_changes() -> None:
     assert_as_meant(["site.yml"], CHANGED, printed(EMPTIED), printed(LOCKED), ["swarm/.*"])
 
 
-def test_two_nodes_of_one_name() -> None:
+def test_nodes_with_the_same_hostname_are_compared_separately() -> None:
     twins = printed(nodes=[node("w1", "old", "down"), node("w1", "new", zone="a")])
     assert {"node w1/Labels/zone", "node w1 old/Role"} <= set(twins)
     assert set(differences(twins, printed(nodes=[node("w1", "new", zone="a")]))) == {"node w1 old"}
 
 
-def test_the_table_names_playbooks() -> None:
+def test_the_table_of_intended_changes_names_only_existing_playbooks() -> None:
     there = {path.name for path in (PROJECT / "playbooks").glob("*.yml")}
     assert not set(MEANT) - there
 
@@ -135,7 +137,7 @@ def test_ansibles_own_lines_satisfy_no_assertion_on_messages():
 
 
 @pytest.mark.parametrize("probes", [[], [{"requests": 0, "failed": 0}]], ids=["none", "idle"])
-def test_no_loss_needs_requests(probes):
+def test_counting_lost_requests_fails_if_no_request_was_sent(probes):
     assert Run(0, "", result={"probes": [{"requests": 9, "failed": 2}] * 2}).lost == 4
     with pytest.raises(AssertionError, match="the output"):
         assert Run(0, "the output", result={"probes": probes}).lost == 0

@@ -18,7 +18,7 @@ def test_secrets_are_masked(secret):
     assert evidence.masked(f"a {secret} b", ["x\nfrom-a-file\n", ""]) == "a [masked] b"
 
 
-def test_each_node_gets_a_file(tmp_path):
+def test_each_node_gets_a_log_file_even_if_one_is_unreachable(tmp_path):
     def dead(*_words):
         raise AssertionError("no route")
 

@@ -32,7 +32,7 @@ if has_passed unit >/dev/null; then echo skips; else echo runs; fi
         ("record unit 0 5; echo 2 >new", "runs"),
     ],
 )
-def test_what_is_skipped(tmp_path, before, expected):
+def test_a_step_is_skipped_only_if_it_passed_on_the_same_sources(tmp_path, before, expected):
     done = subprocess.run(
         ["bash", "-c", SCRIPT, PROJECT, before],
         cwd=tmp_path,

@@ -59,7 +59,7 @@ def run(*command, cwd=PROJECT, **variables):
     )
 
 
-def test_all_collects_every_machine_test(tmp_path):
+def test_bin_test_all_collects_every_machine_test(tmp_path):
     plan = run("bash", "-c", ALL, ARTIFACTS=tmp_path)
     assert plan.returncode == 0, plan.stdout + plan.stderr
     seeds = dict(re.findall(r"(?m)^suite (\S+) (.*)", plan.stdout))
@@ -119,7 +119,7 @@ def run_suite(tmp_path):
 
 
 @pytest.mark.waits
-def test_runs_rotate_and_a_given_seed_does_not_disturb_them(run_suite):
+def test_samples_rotate_between_runs_unaffected_by_an_explicit_seed(run_suite):
     first = run_suite("rented")
     assert run_suite("rented", SEED="4") == (0, ["good"])
     runs = [first, run_suite("rented"), run_suite("rented")]
@@ -179,5 +179,5 @@ NODES = {
 
 
 @pytest.mark.parametrize(("rows", "count"), NODES.values(), ids=NODES)
-def test_the_health_of_nodes(rows, count):
+def test_the_health_check_reports_each_node_in_an_unexpected_state(rows, count):
     assert len(health.node_problems(rows, ["m"], ["w"])) == count

@@ -25,7 +25,7 @@ PAGES = {
 
 
 @pytest.mark.parametrize(("text", "good"), PAGES.values(), ids=PAGES)
-def test_a_run_is_compared_with_the_page(text, good, tmp_path):
+def test_a_page_passes_only_if_output_and_exit_codes_match(text, good, tmp_path):
     assert run(commands(text), tmp_path, tmp_path / "logs") is good
 
 

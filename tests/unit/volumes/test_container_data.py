@@ -137,7 +137,7 @@ RELEASES = {
 
 
 @pytest.mark.parametrize(("compared", "counts"), RELEASES.values(), ids=RELEASES)
-def test_a_release_counts_only_the_tasks_that_it_ends(run, compared, counts):
+def test_a_release_checks_only_the_tasks_that_it_replaces(run, compared, counts):
     assert run.released(compared) == (["/app/db", "/app/media"] if counts else [])
 
 
@@ -147,7 +147,7 @@ def test_scaling_down_removes_the_last_tasks_of_the_fullest_node():
     assert replaced_tasks.surplus(tasks, 1) == {"t2", "t3"}
 
 
-def test_copied_paths_and_the_labels_of_the_new_file_count_at_once(run):
+def test_copied_and_disposable_paths_are_not_reported_as_data_loss(run):
     label = {"labels": {DISPOSABLE: "/app/db"}}
     assert run.released(comparison(label)) == ["/app/media"]
     assert run.released(comparison({"deploy": label})) == ["/app/media"]
@@ -167,7 +167,9 @@ def test_copied_paths_and_the_labels_of_the_new_file_count_at_once(run):
     ],
     ids=["new", "force", "strict", "older", "skipped", "ignored"],
 )
-def test_the_projects_rules_decide_about_a_database(run, rules, variables, levels, questions):
+def test_the_lint_rules_set_the_severity_of_a_database_in_a_container(
+    run, rules, variables, levels, questions
+):
     data = run.data(rules=rules, **variables)
     result = data.protect(data.tasks)
     assert [one["level"] for one in result["container_data"]] == levels
@@ -175,7 +177,7 @@ def test_the_projects_rules_decide_about_a_database(run, rules, variables, level
     assert [str(one.level) for one in data.diagnose()] == levels
 
 
-def test_a_run_asks_until_the_answer_is_yes_and_then_no_more(run):
+def test_a_run_prompts_until_the_loss_is_confirmed_once(run):
     data, run.answer = run.data(), b""
     assert data.protect(data.tasks)["failed"]
     run.answer = b"y"
@@ -184,7 +186,7 @@ def test_a_run_asks_until_the_answer_is_yes_and_then_no_more(run):
 
 
 @pytest.mark.parametrize("case", ["dry run", "accepted", "no database"])
-def test_these_runs_only_warn(run, case):
+def test_a_dry_run_an_accepted_loss_and_plain_files_only_warn(run, case):
     run._task.check_mode = case == "dry run"
     known = facts([UPLOADS]) if case == "no database" else facts()
     data = run.data(known, NEW_PROJECT if case == "accepted" else {})
@@ -262,7 +264,7 @@ def task_in(file):
     return next(task for task in [*entries, *inner] if ACTION in task)
 
 
-def test_each_command_applies_the_definition_of_the_stack_whose_task_it_ends(tmp_path):
+def test_each_command_applies_the_lint_rules_of_the_affected_stack(tmp_path):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "compose.yml").write_text("services: {web: {image: web}}")

@@ -244,7 +244,9 @@ def test_collectstatic_gets_no_finding_where_nothing_shows_the_end_of_the_start(
         ("/app/media/2027/01/sample.png", "/app/media/2027/01", True),
     ],
 )
-def test_the_folder_is_the_highest_without_files_of_the_image(web, shipped, folder, among_sources):
+def test_the_reported_folder_is_the_highest_without_image_files(
+    web, shipped, folder, among_sources
+):
     web.ship(shipped)
     for number in range(30):
         web.write(f"/app/media/2027/01/{number}.png", LATER, bytes(10))
@@ -276,7 +278,7 @@ def test_links_and_pipes_are_not_followed_and_odd_names_are_printable(web, tmp_p
 
 
 @pytest.mark.parametrize("name", ["{}", "{}/a"], ids=["files", "folders"])
-def test_a_scan_without_time_still_finds_a_database_beside_a_large_folder(web, name):
+def test_a_timed_out_scan_still_finds_a_database_beside_a_large_folder(web, name):
     for number in range(1200):
         web.write(f"/app/media/{name.format(number)}", LATER)
     web.write("/app/var/data/shop", LATER, SQLITE)
@@ -302,7 +304,7 @@ def test_only_the_named_stacks_are_scanned(web):
     assert [(one.service, one.slot) for one in scanner.tasks(5, ["shop"])] == [("shop_web", 2)]
 
 
-def test_the_nightly_backup_reports_the_same(web, monkeypatch):
+def test_the_nightly_backup_reports_the_same_findings_as_the_scan(web, monkeypatch):
     web.write("/app/db", LATER, SQLITE)
     web.write("/app/media/a", LATER)
     monkeypatch.setattr(
@@ -336,7 +338,7 @@ print(flush=True)
 
 @pytest.mark.waits
 @pytest.mark.parametrize(("how", "is_certain"), [('"$@"; true', True), ('exec "$@"', False)])
-def test_the_start_ends_when_the_script_has_started_its_server(monkeypatch, how, is_certain):
+def test_startup_ends_when_the_entrypoint_script_starts_its_server(monkeypatch, how, is_certain):
     monkeypatch.setattr(container_layers, "LASTING_SECONDS", 0)
     command = ["sh", "-c", f"sleep 1; {how}", "sh", sys.executable, "-c", SERVER]
     started = time.time()

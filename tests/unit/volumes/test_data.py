@@ -124,7 +124,7 @@ PINS = {
 
 
 @pytest.mark.parametrize(("document", "there", "expected"), PINS.values(), ids=PINS)
-def test_which_services_are_pinned(document, there, expected):
+def test_only_services_that_could_leave_their_local_volume_are_pinned(document, there, expected):
     given = copy.deepcopy(document)
     result = arranged(document, there)
     assert pinned_services(result) == expected
@@ -297,7 +297,7 @@ GUARDED = {
 
 
 @pytest.mark.parametrize(("document", "there", "held", "rules"), GUARDED.values(), ids=GUARDED)
-def test_what_a_release_may_do_to_data(document, there, held, rules):
+def test_a_release_that_would_lose_access_to_its_data_is_reported(document, there, held, rules):
     assert [finding.rule for finding in checked(document, there, held).findings] == rules
 
 
@@ -305,7 +305,7 @@ def test_a_cache_may_be_left_behind():
     assert checked(file(one(W2)), cluster(file(one(W1))), ON_W1, CACHE).findings == []
 
 
-def test_the_remedy_is_the_move_that_fits():
+def test_the_remedy_names_the_matching_volume_move_command():
     (to_node,) = checked(file(one(W2)), cluster(file(one(W1))), ON_W1).findings
     (to_shared,) = checked(file(), PINNED, ON_W1, SHARED).findings
     assert "volume_move.yml -e stack=s -e volume=data -e to=w2" in to_node.remedy
@@ -334,7 +334,7 @@ PLACES = {
 
 
 @pytest.mark.parametrize(("document", "there", "held", "node"), PLACES.values(), ids=PLACES)
-def test_which_node_gets_a_pin(document, there, held, node):
+def test_a_pin_goes_to_the_node_with_the_data_or_the_best_eligible_one(document, there, held, node):
     assert checked(document, there, held).labels == {PIN: node}
 
 
@@ -344,16 +344,16 @@ def test_a_new_volume_goes_to_a_node_that_the_inventory_reaches():
     assert data.check(release).labels == {PIN: "m1"}
 
 
-def test_a_further_volume_goes_beside_the_first():
+def test_a_second_volume_is_pinned_to_the_node_of_the_first():
     outcome = checked(file(one(mount=["data:/data", "other:/other"])), PINNED, ON_W1)
     assert (outcome.labels, outcome.findings) == ({"monsterstack.volume.s_other": "w1"}, [])
 
 
-def test_an_update_of_a_pinned_service_asks_no_node():
+def test_an_update_of_a_pinned_service_queries_no_node():
     assert data.questions(data.Release("s", compose.parse(file(one(RULE))), {"web"}, PINNED)) == []
 
 
-def test_shared_storage_is_tried_from_the_eligible_nodes():
+def test_write_access_to_shared_storage_is_tested_from_eligible_nodes():
     failing = dict.fromkeys(("m1", "w2"), "Permission denied")
     outcome = checked(file(one(WORKERS)), cluster(), wishes=SHARED, writes=failing)
     (finding,) = outcome.findings
@@ -369,7 +369,7 @@ def test_the_folder_of_a_running_service_is_never_made_again():
     )
 
 
-def test_the_lint_without_a_cluster_knows_the_pins_and_the_names_of_the_volumes():
+def test_the_offline_lint_applies_pins_and_reports_unknown_volumes():
     swarm = lint.Swarm(free=cluster().nodes)
     found = lint.planned_findings("s", file(), swarm, {"date": {"shared": True}}, ())
     assert [finding.rule for finding in found if "volume" in finding.rule] == ["volume-unknown"]
@@ -393,7 +393,9 @@ def test_passwords_of_volumes_are_masked():
         ({"Type": "bind", "Source": "/var/run/docker.sock"}, {}, 0, False),
     ],
 )
-def test_a_drain_leaves_no_only_copy_behind(mount, labels, elsewhere, refused):
+def test_a_drain_is_rejected_if_it_would_leave_the_only_copy_behind(
+    mount, labels, elsewhere, refused
+):
     spec = {
         "Name": "s_web",
         "Labels": labels,
@@ -412,7 +414,7 @@ def test_a_pin_is_on_one_node_only():
     assert stack_data.relabelled("w2", {PIN: "w2"}, {}) == {"Labels": {PIN: "true"}}
 
 
-def test_the_last_mount_at_the_longest_path_counts():
+def test_the_file_system_type_is_that_of_the_last_longest_mount():
     table = "/dev/a / ext4 rw\nsystemd-1 /mnt/shared autofs rw\nh:/x /mnt/shared nfs4 rw\n"
     assert [folders.type_of(p, table) for p in ("/mnt/shared/a", "/mnt/shared2")] == [
         "nfs4",
@@ -438,13 +440,13 @@ def test_a_pinned_volume_moves_with_its_label():
     )
 
 
-def test_a_constraint_that_excludes_the_target_gives_way_to_a_pin():
+def test_a_constraint_that_excludes_the_target_is_replaced_by_a_pin():
     document = file(one(W1, WORKERS))
     found = planned(document, cluster(document))
     assert (constraints(found), found.labels) == ([WORKERS, RULE], {PIN: "w2"})
 
 
-def test_all_under_one_pin_moves_together():
+def test_all_volumes_with_the_same_pin_move_together():
     rule = "node.labels.db == true"
     document = file(one(rule), cron=one(rule, mount="other:/o"), page=one(rule, mount=[]))
     found = planned(document, cluster(document, labels={"db": "w1"}), pins=["db"])
@@ -452,7 +454,7 @@ def test_all_under_one_pin_moves_together():
     assert [copy["source"] for copy in found.copies] == ["s_data", "s_other"]
 
 
-def test_a_move_to_the_shared_storage_and_back():
+def test_a_volume_can_move_to_shared_storage_and_back():
     there = planned(file(one(RULE)), PINNED, "shared")
     assert there.copies == [{"source": "s_data", "target": "/mnt/shared/s/data"}]
     assert (there.sender, constraints(there), there.unpinned) == ("w1", [], [PIN])

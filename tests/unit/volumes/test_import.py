@@ -49,7 +49,7 @@ PLANS = {
 
 
 @pytest.mark.parametrize("case", PLANS)
-def test_the_data_goes_where_its_services_find_it(case):
+def test_an_import_targets_the_node_of_its_services_or_is_rejected(case):
     document, runs, given, has, hosts = PLANS[case]
     request = replace(imports.Request("s", "data", "old", "now"), **given)
     nodes = {n: replace(imports.Seen(n, 2**40), **has.get(n, {})) for n in ("m1", "w1", "w2")}
@@ -138,7 +138,7 @@ def run_import(engine, source, body=None, local=False, meanwhile=lambda: None):
 
 
 @pytest.mark.parametrize("kind", ["volume", "folder", "local folder", "tar", "local tar"])
-def test_files_arrive_with_owners_modes_and_links_once(engine, old, tmp_path, kind):
+def test_an_import_preserves_owners_modes_and_links_and_is_idempotent(engine, old, tmp_path, kind):
     folder = fill(tmp_path / "my: d\\ata") if "folder" in kind else old
     source, before = "old" if kind == "volume" else folder, listing(folder)
     if "tar" in kind:
@@ -169,7 +169,7 @@ def test_a_source_that_changes_is_not_imported(engine, old, local):
 
 
 @pytest.mark.parametrize("mounted", [".", "..", "empty"])
-def test_only_a_container_that_can_write_to_the_source_blocks(engine, old, mounted):
+def test_only_a_container_that_can_write_to_the_source_blocks_an_import(engine, old, mounted):
     mount = {"Source": str(old / mounted), "RW": True}
     engine.containers = [{"Names": ["/db-1"], "Mounts": [mount]}]
     with pytest.raises(node_program.BackupError, match="db-1"):

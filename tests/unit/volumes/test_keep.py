@@ -279,7 +279,7 @@ def test_a_copy_that_was_changed_is_set_aside(engine):
     assert engine.files("shop_media") == {"a/1.txt": "one"}
 
 
-def test_files_join_a_volumes_other_data_and_never_make_it_replaceable(engine):
+def test_files_copied_into_a_used_volume_keep_its_data_and_mark_it_as_changed(engine):
     data = Path(engine.post("", {"Name": "shop_data"})["Mountpoint"])
     for name in ("other", "db-journal"):
         (data / name).write_text("present")

@@ -45,7 +45,7 @@ def installed(host, wanted, volumes=()):
         (GLUSTERFS, "w2", ["glusterfs-client", "glusterfs-server"], "192.0.2.1:/shared"),
     ],
 )
-def test_what_a_host_gets(wanted, host, packages, what):
+def test_each_host_gets_the_packages_and_mount_for_its_storage_role(wanted, host, packages, what):
     plan = storage.plan(host, {}, wanted)
     assert (plan["work"], plan["packages"]["apt"]) == (True, packages)
     lines = plan["files"].get(storage.MOUNT, "").splitlines()
@@ -54,14 +54,14 @@ def test_what_a_host_gets(wanted, host, packages, what):
 
 
 @pytest.mark.parametrize("wanted", [NFS, GLUSTERFS])
-def test_a_new_node_is_work_for_the_server(wanted):
+def test_a_new_node_updates_the_server_without_an_unmount(wanted):
     more = replace(wanted, nodes={**NODES, "w3": "192.0.2.4"})
     plan = storage.plan("m1", installed("m1", wanted, ["s_data-shared"]), more)
     assert (plan["work"], plan["unmounts"], plan["refusals"]) == (True, False, [])
 
 
 @pytest.mark.parametrize("after", [GLUSTERFS, replace(NFS, path="/srv/b"), storage.Wanted()])
-def test_the_storage_does_not_change_under_its_volumes(after):
+def test_changing_storage_that_has_volumes_is_rejected_unless_forced(after):
     assert storage.plan("m1", installed("m1", NFS, ["s_data-shared"]), after)["refusals"]
     forced = storage.plan("m1", installed("m1", NFS, ["s_data-shared"]), replace(after, force=True))
     unused = storage.plan("m1", installed("m1", NFS, ["s_data"]), after)
@@ -99,7 +99,7 @@ def test_host_info_reports_each_written_file(path):
         (replace(NFS, options="hard\nExecStart=x"), "options"),
     ],
 )
-def test_wrong_inputs_are_named(wanted, variable):
+def test_an_invalid_input_is_rejected_with_its_variable_name(wanted, variable):
     (refusal,) = storage.plan("m1", {}, wanted)["refusals"]
     assert f"shared_storage_{variable}" in refusal
 
@@ -110,7 +110,7 @@ def test_the_servers_ports_are_opened_to_the_nodes():
     assert "192.0.2.1 2049/tcp" in peer_rules.wanted(["192.0.2.1"], 4789, more=[2049])
 
 
-def test_dead_servers_are_waited_for_side_by_side(monkeypatch):
+def test_unresponsive_servers_are_probed_in_parallel(monkeypatch):
     together = threading.Barrier(3, timeout=60)
 
     def dead(*_args):
