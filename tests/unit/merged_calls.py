@@ -39,15 +39,13 @@ def stand_in(name, owner, function, args, result=lambda given: given):
         setattr(owner, function, lambda _engine, *more: result(answer(name, args(*more))))
 """
 ON_THE_CONTROLLER = """
-from ansible_collections.monsterstack.swarm.plugins.module_utils.checks import (
-    cluster_lint,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
+    cluster as cluster_lint,
     comparison,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    codec,
-    outage,
-    pipelines,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import codec
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import outage
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import pipelines
 
 
 def compare_arguments(options, *_more):
@@ -87,13 +85,12 @@ if RELEASE in TABLE:
 """
 ON_THE_MANAGER = """
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import specs, transient
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    cleanup,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import cleanup, staging
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import (
     pipelines,
-    records,
-    staging,
-    standby,
+    store as records,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import standby
 
 transient.PAUSE = 0
 standby.read = lambda _engine, _stack: {}  # these tests have no nodes

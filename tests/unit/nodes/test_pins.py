@@ -455,7 +455,7 @@ def test_confirmed_data_loss_is_remembered_until_a_node_has_the_pin() -> None:
 
 
 def test_a_second_copy_of_a_pinned_volume_is_reported() -> None:
-    """A machine whose data was declared lost can return with its volume. The run reports that copy."""
+    """A machine whose data was declared lost can return with its volume. The run reports it."""
     both = {"w1": VOLUME, "w2": VOLUME}
     found = plan(PIN, HELD, [REDIS], volumes=both, ran_on=("id-w1",))
     assert found.errors == []

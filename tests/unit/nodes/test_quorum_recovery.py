@@ -182,7 +182,7 @@ def test_an_unsafe_or_needless_quorum_recovery_is_rejected_with_the_reason(
 
 
 def test_reinstalled_managers_without_an_engine_are_left_to_site_yml() -> None:
-    """A manager without an engine cannot join, so the recovery skips it and site.yml adds it later."""
+    """A manager without an engine cannot join. The recovery skips it, and site.yml adds it."""
     bare = host("m1", cluster=None, engine="absent")
     plan = plan_recovery([bare, host("m2"), DEAD3], "m2")
     assert (plan.force, plan.answering) == (True, ["m2"])

@@ -34,6 +34,7 @@ PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
 PREFLIGHT = ("command_line", "_survey_steps", "preflight", "cluster_plan", "credentials_plan")
 # The errors of these modules can be skipped, so a default name would be the wrong one.
+CHECK_FILES = ("preflight/*", "lint/*", "*/checks", "images/build_contexts", "registry/proxies")
 SELF_NAMING = ("preflight/hosts", "preflight/node_ports", "preflight/servers")
 SELF_NAMING += ("registry/proxies", "lint/capacity")
 
@@ -63,7 +64,8 @@ def test_the_table_has_the_names_that_the_code_uses():
     used, literal = set(), set()
     for path in PLUGINS.rglob("*.py"):
         source = path.read_text("utf-8")
-        if path.name != "check_names.py" and ("check_names" in source or "named(" in source):
+        is_check = any(path.match(f"module_utils/{pattern}.py") for pattern in CHECK_FILES)
+        if path.name != "check_names.py" and ("check_names" in source or is_check):
             tree = ast.parse(source)
             literal |= texts(tree)
             for call in [*calls(tree, "named"), *calls(tree, "rejections")]:

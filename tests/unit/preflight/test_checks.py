@@ -127,7 +127,7 @@ def test_a_host_named_like_a_group_of_other_hosts_is_rejected() -> None:
 
 
 def test_a_misspelt_node_group_is_rejected_with_a_suggestion() -> None:
-    """A group named `worker` instead of `workers` is reported as a typo, not as a lack of capacity."""
+    """A group named `worker` instead of `workers` is reported as a typo, not as low capacity."""
     nodes = [host("m1")]
     groups = {"all": ["m1", "w1"], "managers": ["m1"], "worker": ["w1"], "web": ["w1"]}
     assert texts(check_group_names(nodes, groups)) == [

@@ -97,7 +97,7 @@ def test_only_the_edges_own_failure_ends_the_wait(tmp_path, monkeypatch, event):
 # The edge gets its verdict once blog waits for it, and shop's job ends after blog's smoke test.
 GATES = """
 from ..module_utils.engine.waiting import wait_until
-from ..plugin_utils import progress
+from ..plugin_utils.output import progress
 
 class ActionModule(ActionModule):
     def run(self, tmp=None, task_vars=None):

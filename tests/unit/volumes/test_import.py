@@ -190,7 +190,7 @@ def played(folder, engine, *options, exists=True, hosts=("m1",)):
     """Run the playbook with the real modules that copy data, all inside the test's folders."""
     stub = (PROJECT / "tests/unit/folder_engine.py").read_text() + (
         f"Engine = lambda *args, **more: FolderEngine({str(engine.root)!r})\n"
-        "from ..module_utils.engine import backups\n"
+        "from ..module_utils.backup import node_program as backups\n"
         "backups.STATE, backups.LOCK = Engine().root / 'state', Engine().root / 'lock'\n"
     )
 
