@@ -470,6 +470,15 @@ def test_each_library_package_is_small_described_and_tested() -> None:
         assert any(path.parent == Path("tests/unit", folder.name) for path in FILES), name
 
 
+def test_only_one_file_imports_ansibles_private_names() -> None:
+    private = re.compile(r"(from|import) ansible(\.\w+)*\._|from ansible\.\S+ import _")
+    sources = [path for path in FILES if path.parts[0] in ("plugins", "cli", "playbooks")]
+    found = {
+        str(path) for path in sources if path.suffix == ".py" and private.search(text_of(path))
+    }
+    assert found <= {"plugins/plugin_utils/_compat.py"}
+
+
 def test_no_plugin_imports_from_a_filter() -> None:
     """Filters are thin wrappers; shared code belongs in module_utils or plugin_utils."""
     importing = []
