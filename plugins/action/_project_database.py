@@ -169,8 +169,8 @@ class ActionModule(ControllerAction):
 
     def _run(self, playbook: str, **arguments: Any) -> bool:
         arguments.setdefault("show", partial(printing.say, self._display, quoted=True))
-        others = [*(self._context.values.get("other_variables") or ()), "from_service"]
-        return further_run.run(playbook, other_variables=others, **arguments)
+        values = self._context.values
+        return further_run.run(playbook, values=values, own=["from_service"], **arguments)
 
     def _loses_backups(self) -> bool:
         values = self._context.values

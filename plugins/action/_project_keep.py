@@ -176,11 +176,11 @@ class ActionModule(ControllerAction):
             # This run cannot ask, so the database of another service must reject it.
             "stack_lint_rules": {**rules, "errors": [*rules.get("errors", ()), DATABASE_RULE]},
         }
-        others = [*(self._context.values.get("other_variables") or ()), *WORDS, *inputs]
         return further_run.run(
             "rolling_update",
             partial(printing.say, self._display, quoted=True),
-            other_variables=others,
+            values=self._context.values,
+            own=[*WORDS, *inputs],
             stack=self._stack,
             # Only a changed path needs the edited sources.
             build=str(bool(plan.moves or self._word("tag"))).lower(),

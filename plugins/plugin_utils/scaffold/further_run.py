@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 from .. import _compat
 from ..output import progress
+from ..runtime.variables import Variables
 
 # The output has only the outer run's clock and recap.
 _CLOCK = re.compile(r"^ ?\d+:\d\d  ")
@@ -35,9 +36,16 @@ def run(
     show: Callable[[str], object],
     more: Sequence[str] = (),
     environment: Mapping[str, str] | None = None,
+    values: Variables | None = None,
+    own: Sequence[str] = (),
     **variables: object,
 ) -> bool:
-    """Pass each line of the playbook's output to `show`, and return whether it succeeded."""
+    """Pass each line of the playbook's output to `show`, and return whether it succeeded.
+
+    `values` are this run's variables, and `own` the names that the playbook would reject.
+    """
+    if values is not None:
+        variables["other_variables"] = [*(values.get("other_variables") or ()), *own]
     options = [word for word in sys.argv[1:] if word not in _compat.cli_option("args")]
     command = [sys.executable, "-P", "-m", "ansible", "playbook", f"monsterstack.swarm.{playbook}"]
     settings = {"ANSIBLE_STDOUT_CALLBACK": "monsterstack.swarm.concise", "PYTHONUNBUFFERED": "1"}

@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from .server_override import _key
+from .server_override import yaml_key
 from .stack_list import inserted
 
 
@@ -50,7 +50,7 @@ def _section(document: dict[str, Any], *keys: str) -> dict[str, Any]:
 
 
 def _block(keys: Sequence[str], value: object, column: int, newline: str) -> str:
-    lines = [f"{' ' * (column + 2 * depth)}{_key(key)}:" for depth, key in enumerate(keys)]
+    lines = [f"{' ' * (column + 2 * depth)}{yaml_key(key)}:" for depth, key in enumerate(keys)]
     return f"{newline.join(lines)} {json.dumps(value, ensure_ascii=False)}"
 
 

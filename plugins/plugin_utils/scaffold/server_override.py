@@ -58,15 +58,16 @@ class Override:
             for depth, parent in enumerate(parents):
                 if change.path[: depth + 1] not in opened:
                     opened.add(change.path[: depth + 1])
-                    lines.append(f"{'  ' * depth}{_key(parent)}:")
+                    lines.append(f"{'  ' * depth}{yaml_key(parent)}:")
             tag = "" if not change.replaces else "!reset " if change.value == [] else "!override "
             indent, value = "  " * len(parents), json.dumps(change.value, ensure_ascii=False)
             lines += [f"{indent}# {' '.join(change.reason.split())}"] if change.reason else []
-            lines.append(f"{indent}{_key(key)}: {tag}{value}")
+            lines.append(f"{indent}{yaml_key(key)}: {tag}{value}")
         return "\n".join([*lines, *([] if self.changes else ["services: {}"]), ""])
 
 
-def _key(name: str) -> str:
+def yaml_key(name: str) -> str:
+    """Return a mapping's key, quoted if YAML would read it as something else."""
     is_plain = re.fullmatch(r"(?!(?i:true|false|null)$)[a-zA-Z_][\w.-]*", name)
     return name if is_plain else json.dumps(name)
 
