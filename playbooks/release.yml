@@ -1,15 +1,19 @@
 ---
-# One release of one stack, through the manager that the survey chose, by one deployer at a time.
+# A release, and the work that follows it. plugin_utils/release/plays.py chooses the hosts: a play without work has none.
 - name: Release the stack
-  # Where site.yml releases several, a host stands for each.
-  hosts: "{{ ['several_stacks', 'swarm_primary'] | select('in', groups) | first | default('all:!all') }}"
-  serial: "{{ [1, '100%'] if 'first_stack_alone' in groups else ['100%'] }}"  # the other stacks depend on it
-  # With `free`, no stack waits for another's jobs. plugin_utils/release/independence.py decides.
-  strategy: "{{ 'ansible.builtin.free' if 'several_stacks' in groups and hostvars[groups['several_stacks'][0]].survey_together.independent | default(false)
-    else lookup('ansible.builtin.config', 'DEFAULT_STRATEGY') }}"
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'stack_hosts') }}"
+  serial: "{{ lookup('monsterstack.swarm._release_plays', 'serial') }}"
+  strategy: "{{ lookup('monsterstack.swarm._release_plays', 'strategy') }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
+  tasks:
+    # roles/release/tasks/do/release.yml has the order. A playbook passes the role's inputs where it imports this file.
+    - name: Release the stack
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.release
+        rolespec_validate: false  # a task of its own, for inputs that only these playbooks give
+  # The rest of this play passes the resolved configuration to the roles.
   module_defaults:
     # A dry run logs nobody in, and this manager may not have been logged in yet.
     monsterstack.swarm.image_info: {logins: "{{ __registries_tried }}"}
@@ -42,7 +46,8 @@
     stack_secret_key: "{{ __secret_key }}"
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
     stack_canary: "{{ lookup('monsterstack.swarm._context', 'endpoint').canary if canary is defined else {} }}"
-    # Aliases of released inputs, which hooks read and set_fact overrides. A new field needs none.
+    # Hooks read these released inputs. As play variables they hide the inventory's, and set_fact and an import
+    # override them. A new field of StackConfig needs no alias.
     stack_before: "{{ stack_resolved_config.before }}"
     stack_cluster: "{{ stack_resolved_config.cluster }}"
     stack_configs: "{{ stack_resolved_config.configs }}"
@@ -68,64 +73,39 @@
     stack_tag_from: "{{ stack_resolved_config.tag_from }}"
     stack_template: "{{ stack_resolved_config.template }}"
     stack_volumes: "{{ stack_resolved_config.volumes }}"
-  tasks:
-    # A playbook passes the role's inputs where it imports this file.
-    - name: Release the stack
-      ansible.builtin.import_role:
-        name: monsterstack.swarm.release
-        rolespec_validate: false  # a task of its own, for inputs that only these playbooks give
 
 # After every release, because any of them can bring the first schedule.
 - name: Set up the scheduled jobs
-  hosts: "{{ hostvars | monsterstack.swarm._job_hosts(groups) or 'all:!all'
-    if hostvars is defined and release_do | default('release') != 'lint' else 'all:!all' }}"
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'timer_hosts') }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   tags: [stack]
   tasks:
-    - name: Install the timer where it is needed
-      ansible.builtin.include_role:
-        name: monsterstack.swarm.scheduled_jobs
-        tasks_from: "{{ 'main' if inventory_hostname in __managers or scheduled_jobs_repair_endpoints else 'remove' }}.yml"
-        rolespec_validate: false
-      vars:
-        scheduled_jobs_host_info: "{{ survey_host }}"
-        scheduled_jobs_logins: "{{ __registries_tried + ([__own_login] if __run.managed_registry else [])
-          if inventory_hostname in __managers else [] }}"
-        scheduled_jobs_repair_endpoints: "{{ hostvars[__managers[0]].swarm_repair_endpoints | default(false) | bool }}"
-        __own_login:
-          address: "{{ __run.registry }}"
-          username: "{{ registry_user | default('swarm') }}"
-          password: "{{ registry_password if registry_password is defined
-            else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder) }}"
+    - name: Install or remove the timer
+      ansible.builtin.import_tasks: tasks/scheduled_jobs.yml
 
 # After a good release. An image that a container still uses goes after a later one.
 - name: Remove images that no release names any more
-  # --syntax-check and --list-tasks have no hostvars.
-  hosts: "{{ lookup('ansible.builtin.vars', '__old_images') | list or 'all:!all' if hostvars is defined else 'all:!all' }}"
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'old_image_hosts') }}"
   become: true
   gather_facts: false
   vars:
     __skip_unreachable: true  # a node may have gone down during the release
-    __old_images: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([]))
-      | map('extract', hostvars, ['release_summary', 'old_images']) | select('defined') | combine(list_merge='append_rp') }}"
   tasks:
     - name: Remove old images
       monsterstack.swarm.images_absent:
-        images: "{{ __old_images[inventory_hostname] }}"
+        images: "{{ lookup('monsterstack.swarm._release_plays', 'old_images')[inventory_hostname] }}"
       tags: [stack]
 
 # Tasks can then move while the registry's node is down.
 - name: Pull the images that nodes may have to run
-  hosts: "{{ lookup('ansible.builtin.vars', '__standby_images') | list or 'all:!all' if hostvars is defined else 'all:!all' }}"
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'standby_hosts') }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
     __skip_unreachable: true
-    __standby_images: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([]))
-      | map('extract', hostvars, ['release_summary', 'standby_images']) | select('defined') | combine(list_merge='append_rp') }}"
   tasks:
     - name: Pull the standby images
       ansible.builtin.include_role:
@@ -135,14 +115,12 @@
           tags: [stack]
       vars:
         registry_credentials_dir: "{{ credentials_folder }}"
-        registry_standby_images: "{{ __standby_images[inventory_hostname] }}"
+        registry_standby_images: "{{ lookup('monsterstack.swarm._release_plays', 'standby_images')[inventory_hostname] }}"
       tags: [stack]
 
 # Last, because the registry restarts after a removal.
 - name: Clean up the registry
-  hosts: "{{ groups['several_stacks'] | default(groups['swarm_primary'] | default([]))
-    | map('extract', hostvars, ['release_summary', 'registry_hosts']) | select('defined') | flatten | unique or 'all:!all'
-    if hostvars is defined else 'all:!all' }}"
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'registry_hosts') }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]

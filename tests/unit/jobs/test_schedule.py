@@ -7,7 +7,6 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.next_run import next_run
 from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import schedules
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
@@ -20,6 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.sched
     LABEL,
     Schedule,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.plays import job_hosts
 from tests.unit.playing import ansible_playbook, needs_client
 
 pytestmark = pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd")

@@ -5,7 +5,6 @@ from functools import partial
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.filter._job_hosts import job_hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.state import EdgeState
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.owners import (
     CLUSTER,
@@ -24,6 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.proje
     check_owners,
     new_records,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.plays import job_hosts
 from tests.unit.nodes.test_plan import M1, M2, M3, W1, host
 from tests.unit.preflight.test_checks import seen, stack
 from tests.unit.release import test_recordings as recordings

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _release_plays
+short_description: "[PRIVATE] The hosts and the work of a play in release.yml"
+description:
+  - Reads the groups that preflight has filled, and the results of the releases.
+options:
+  _terms:
+    description: Names of properties of C(ReleasePlays).
+    type: list
+    elements: str
+    required: true
+"""
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible import constants
+from ansible.plugins.lookup import LookupBase
+
+from ..plugin_utils.release.plays import ReleasePlays
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(
+        self, terms: list[str], variables: Mapping[str, Any] | None = None, **_kwargs: Any
+    ) -> list[Any]:
+        given = variables or {}
+        plays = ReleasePlays(
+            groups=given.get("groups", {}),
+            hostvars=given.get("hostvars", {}),
+            usual_strategy=constants.DEFAULT_STRATEGY,
+            only_lints=given.get("release_do") == "lint",
+        )
+        return [getattr(plays, term) for term in terms]

@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choose the hosts of the plays in playbooks/release.yml, and each host's work."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ...module_utils.jobs.endpoint_state import SWITCH
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.api import Api
+from ...module_utils.stackfile.schedule import LABEL
+
+NO_HOST = "all:!all"  # Ansible rejects an empty list of hosts
+# Where site.yml releases several stacks, a host of the first group stands for each.
+SEVERAL, PRIMARY = "several_stacks", "swarm_primary"
+
+Groups = Mapping[str, Sequence[str]]
+Hosts = list[str] | str
+
+
+@dataclass(frozen=True)
+class ReleasePlays:
+    """The lookup `_release_plays` returns the properties. --syntax-check has no `hostvars`."""
+
+    groups: Groups
+    hostvars: Mapping[str, Api]
+    usual_strategy: str = "linear"
+    only_lints: bool = False
+
+    @property
+    def stack_hosts(self) -> str:
+        """The group whose hosts each release one stack."""
+        return next((name for name in (SEVERAL, PRIMARY) if name in self.groups), NO_HOST)
+
+    @property
+    def serial(self) -> list[int | str]:
+        """The batches of those hosts. A stack that the others depend on is released first."""
+        return [1, "100%"] if "first_stack_alone" in self.groups else ["100%"]
+
+    @property
+    def strategy(self) -> str:
+        """With `free`, no stack waits for another's jobs. independence.py has the rule."""
+        together = self._registered("survey_together") if SEVERAL in self.groups else []
+        is_free = together and together[0].get("independent")
+        return "ansible.builtin.free" if is_free else self.usual_strategy
+
+    @property
+    def timer_hosts(self) -> Hosts:
+        has_work = bool(self.hostvars) and not self.only_lints
+        return (job_hosts(self.hostvars, self.groups) if has_work else []) or NO_HOST
+
+    @property
+    def old_images(self) -> dict[str, list[str]]:
+        """The images that no release names any more, by node."""
+        return self._images_by_node("old_images")
+
+    @property
+    def old_image_hosts(self) -> Hosts:
+        return list(self.old_images) or NO_HOST
+
+    @property
+    def standby_images(self) -> dict[str, list[str]]:
+        """The images that a node lacks and may have to run, by node."""
+        return self._images_by_node("standby_images")
+
+    @property
+    def standby_hosts(self) -> Hosts:
+        return list(self.standby_images) or NO_HOST
+
+    @property
+    def registry_hosts(self) -> Hosts:
+        """The nodes with the registry's volume, if a release has retired one of its images."""
+        summaries = self._registered("release_summary")
+        names = (name for one in summaries for name in one.get("registry_hosts", ()))
+        return list(dict.fromkeys(names)) or NO_HOST
+
+    def _registered(self, variable: str) -> list[Mapping[str, Any]]:
+        """Return each stack's result of that name. A stack whose release has failed has {}."""
+        names = self.groups.get(self.stack_hosts, ()) if self.hostvars else ()
+        return [self.hostvars[name].get(variable) or {} for name in names]
+
+    def _images_by_node(self, key: str) -> dict[str, list[str]]:
+        found: dict[str, list[str]] = {}
+        for summary in self._registered("release_summary"):
+            for node, images in summary.get(key, {}).items():
+                found[node] = list(dict.fromkeys([*found.get(node, ()), *images]))
+        return found
+
+
+def job_hosts(hostvars: Mapping[str, Api], groups: Groups) -> list[str]:
+    """Return the hosts for the role scheduled_jobs: reachable managers, and workers with its timer.
+
+    Without schedules there are none, and with swarm_repair_endpoints all reachable nodes.
+    """
+    primary = groups.get(PRIMARY) or ()
+    nodes = [*groups.get("managers", ()), *groups.get("workers", ())]
+    releasers = groups.get(SEVERAL) or primary
+    if "guest_project" in groups:
+        # The timer has the owner's settings and logins, so a guest only adds a missing one.
+        if not any(_released_schedule(hostvars[name]) for name in releasers):
+            return []
+        seen = {name: _facts(hostvars[name]) for name in groups["managers"]}
+        return [
+            name for name, one in seen.items() if "engine" in one and one.get("job_timer") is None
+        ]
+    if primary and boolean(hostvars[nodes[0]].get("swarm_repair_endpoints"), strict=False):
+        return [name for name in nodes if "engine" in _facts(hostvars[name])]
+    # A stack's host has its facts as a template, which cannot be evaluated through hostvars.
+    had_schedules = any(_facts(hostvars[name]).get("has_schedules") for name in primary)
+    if not had_schedules and not any(_released_schedule(hostvars[name]) for name in releasers):
+        return [name for name in nodes if SWITCH in _facts(hostvars[name]).get("files", ())]
+    managers = [name for name in groups["managers"] if "engine" in _facts(hostvars[name])]
+    workers = groups.get("workers", ())
+    demoted = [name for name in workers if _facts(hostvars[name]).get("job_timer") is not None]
+    return managers + demoted
+
+
+def _facts(host: Api) -> Api:
+    return host.get(HOST_INFO) or {}
+
+
+def _released_schedule(host: Api) -> bool:
+    """Return whether this host's release has a scheduled service."""
+    services = ((host.get("stack_plan") or {}).get("compose") or {}).get("services") or {}
+    labels = ((body.get("deploy") or {}).get("labels") or () for body in services.values())
+    return any(LABEL in own for own in labels)

@@ -1,0 +1,95 @@
+"""The hosts and the work of the plays in playbooks/release.yml."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+
+import pytest
+import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.plays import (
+    NO_HOST,
+    ReleasePlays,
+)
+from tests.unit.stand_ins import PROJECT
+
+NODES = {"managers": ["m1"], "workers": ["w1"]}
+ONE = {**NODES, "swarm_primary": ["m1"]}
+SEVERAL = {**ONE, "several_stacks": ["stack shop", "stack blog", "stack failed"]}
+SCHEDULED = {"m1": {"survey_host": {"engine": {}, "has_schedules": True}}, "w1": {}}
+LATER_PLAYS = ("timer_hosts", "old_image_hosts", "standby_hosts", "registry_hosts")
+
+
+def with_summaries(shop, blog):
+    stacks = {"stack shop": {"release_summary": shop}, "stack blog": {"release_summary": blog}}
+    return ReleasePlays(SEVERAL, {"m1": {}, "w1": {}, "stack failed": {}, **stacks})
+
+
+@pytest.mark.parametrize(
+    ("groups", "hosts"), [(NODES, NO_HOST), (ONE, "swarm_primary"), (SEVERAL, "several_stacks")]
+)
+def test_the_manager_releases_unless_each_stack_has_a_host(groups, hosts):
+    assert ReleasePlays(groups, {}).stack_hosts == hosts
+
+
+@pytest.mark.parametrize(
+    ("more", "serial"), [({}, ["100%"]), ({"first_stack_alone": ["m1"]}, [1, "100%"])]
+)
+def test_a_stack_that_the_others_need_gets_the_first_batch(more, serial):
+    assert ReleasePlays(SEVERAL | more, {}).serial == serial
+
+
+@pytest.mark.parametrize(
+    ("groups", "together", "strategy"),
+    [
+        (SEVERAL, {"independent": True}, "ansible.builtin.free"),
+        (SEVERAL, {"independent": False}, "the user's"),
+        (SEVERAL, None, "the user's"),
+        (ONE, {"independent": True}, "the user's"),
+    ],
+)
+def test_only_independent_stacks_change_the_strategy(groups, together, strategy):
+    hostvars = {name: {"survey_together": together} for name in ("m1", *SEVERAL["several_stacks"])}
+    assert ReleasePlays(groups, hostvars, "the user's").strategy == strategy
+
+
+@pytest.mark.parametrize(("only_lints", "hosts"), [(False, ["m1"]), (True, NO_HOST)])
+def test_a_lint_installs_no_timer(only_lints, hosts):
+    assert ReleasePlays(ONE, SCHEDULED, only_lints=only_lints).timer_hosts == hosts
+
+
+@pytest.mark.parametrize(
+    ("images", "hosts"), [("old_images", "old_image_hosts"), ("standby_images", "standby_hosts")]
+)
+def test_a_node_gets_the_images_of_all_stacks_once(images, hosts):
+    plays = with_summaries({images: {"w1": ["a", "b"]}}, {images: {"w1": ["b", "c"], "m1": ["d"]}})
+    assert getattr(plays, images) == {"w1": ["a", "b", "c"], "m1": ["d"]}
+    assert getattr(plays, hosts) == ["w1", "m1"]
+
+
+def test_two_stacks_clean_up_the_registry_once():
+    summary = {"registry_hosts": ["m1"]}
+    assert with_summaries(summary, summary).registry_hosts == ["m1"]
+
+
+@pytest.mark.parametrize("play", LATER_PLAYS)
+@pytest.mark.parametrize(
+    "plays",
+    [with_summaries({}, {}), ReleasePlays(SEVERAL, {}), ReleasePlays(NODES, {"m1": {}, "w1": {}})],
+    ids=["no work", "a syntax check", "no preflight"],
+)
+def test_a_play_without_work_has_no_host(plays, play):
+    assert getattr(plays, play) == NO_HOST
+
+
+def test_each_alias_of_the_playbook_reads_the_field_of_its_name():
+    """RoleInputs tells an alias from an override by this text."""
+    play = yaml.safe_load((PROJECT / "playbooks/release.yml").read_text())[0]
+    aliases = {name: text for name, text in play["vars"].items() if "config." in text}
+    expected = {
+        f"stack_{field.name}": f"{{{{ stack_resolved_config.{field.name} }}}}"
+        for field in fields(StackConfig)
+    }
+    assert aliases
+    assert aliases.items() <= expected.items()
