@@ -245,7 +245,7 @@ plugin_routing:
     cluster.registry_retention: {redirect: monsterstack.swarm.registry.retention}
     cluster.registry_storage: {redirect: monsterstack.swarm.registry.storage}
     cluster.removals: {redirect: monsterstack.swarm.nodes.removals}
-    cluster.restore_plan: {redirect: monsterstack.swarm.backup.restore_plan}
+    cluster.restore_plan: {redirect: monsterstack.swarm.backup.archive_restore}
     cluster.restores: {redirect: monsterstack.swarm.backup.restores}
     cluster.sealed: {redirect: monsterstack.swarm.backup.sealed}
     cluster.single_archive: {redirect: monsterstack.swarm.backup.single_archive}
@@ -581,7 +581,7 @@ import_redirection:
   ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.removals:
     redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.removals
   ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restore_plan:
-    redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.backup.restore_plan
+    redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive_restore
   ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.restores:
     redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.backup.restores
   ansible_collections.monsterstack.swarm.plugins.module_utils.cluster.sealed:

@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 
 from ..module_utils.backup.archive import KEYS, ArchiveError, Keys
 from ..module_utils.backup.archive_plan import BackupPlan, plan_backup
-from ..module_utils.backup.restore_plan import Archive, RestorePlan, plan_restore
+from ..module_utils.backup.archive_restore import Archive, RestorePlan, plan_restore
 from ..module_utils.nodes.plan_types import Host, inventory_hosts
 from ..plugin_utils.output import printing
 from ..plugin_utils.runtime import deprecated

@@ -8,11 +8,11 @@
 docker rm:
   test: "tests/unit/backup/test_node_archive.py::test_a_stopped_container_blocks_a_restore_unless_it_is_a_swarm_task"
   where:
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
 docker stop:
   test: "tests/unit/backup/test_archive_plan.py::test_no_data_are_overwritten"
   where:
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
 docker image prune:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
@@ -48,13 +48,13 @@ docker swarm leave:
 docker swarm leave --force:
   test: "tests/unit/nodes/test_plan.py::test_a_node_that_may_hold_the_last_raft_log_is_not_told_to_leave"
   where:
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
     - plugins/module_utils/nodes/plan.py
     - plugins/module_utils/nodes/quorum_recovery.py
 cp -a:
   test: "tests/unit/backup/test_archive_plan.py::test_a_restore_never_advises_discarding_the_state_of_a_manager"
   where:
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
 systemctl stop docker:
   test: "molecule/cluster/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
 systemctl restart docker:
@@ -78,7 +78,7 @@ systemctl restart docker:
   test: "tests/unit/backup/test_node_archive.py::test_data_are_moved_aside_and_nothing_is_removed"
   where:
     - plugins/module_utils/volumes/imports.py
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
     - plugins/modules/node_archive.py
 -e data=lost:
   test: "tests/unit/nodes/test_pins.py::test_data_loss_is_accepted_only_if_the_node_is_dead_or_has_no_data"
@@ -91,7 +91,7 @@ systemctl restart docker:
   test: "tests/unit/nodes/test_dead_nodes.py::test_facts_are_gathered_from_a_node_declared_dead_if_it_responds"
   where:
     - plugins/module_utils/preflight/refusals.py
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
     - plugins/module_utils/release/pins.py
     - plugins/module_utils/nodes/removals.py
     - plugins/module_utils/diagnostics/doctor_nodes.py
@@ -114,7 +114,7 @@ systemctl restart docker:
   where:
     - plugins/action/_recovery.py  # this and the next only after finding that PostgreSQL has no backup
     - plugins/module_utils/recovery/plan.py
-    - plugins/module_utils/backup/restore_plan.py
+    - plugins/module_utils/backup/archive_restore.py
 -e new_credentials:
   test: "tests/unit/credential/test_plan.py::test_new_credentials_keep_immutable_secrets"
   where:

@@ -20,8 +20,8 @@ from ..stackfile import env_files
 from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
-from . import value_marks
-from .value_marks import Marks
+from . import secret_marks
+from .secret_marks import Marks
 from .values import UNSET
 
 # A shorter secret, such as "postgres", also occurs in other values by chance.
@@ -103,20 +103,20 @@ class Rendered:
                 yield _variable(name, str(value or ""))
             for key in ("command", "entrypoint"):
                 line = " ".join(map(str, as_list(body.get(key))))
-                yield Value(f"{service}.{key}", line, value_marks.of_value("", line))
+                yield Value(f"{service}.{key}", line, secret_marks.of_value("", line))
             hosts = body.get("extra_hosts")
             listed = [f"{k}={v}" for k, v in as_mapping(hosts).items()] or map(str, as_list(hosts))
             line = " ".join(
                 one.replace(":", "=", "=" not in one).partition("=")[2] for one in listed
             )
-            yield Value(f"{service}.extra_hosts", line, value_marks.of_value("host", line))
+            yield Value(f"{service}.extra_hosts", line, secret_marks.of_value("host", line))
 
     def _secrets(self) -> Iterator[Value]:
         read = self.plain.read
         for name, content in {**read.build_secrets, **read.secrets}.items():
             text = content.strip() if isinstance(content, str) else content["base64"]
             if text != UNSET and not PLACEHOLDER.search(text):
-                yield Value(name, text, Marks({text}, value_marks.of_value("", text).addresses))
+                yield Value(name, text, Marks({text}, secret_marks.of_value("", text).addresses))
 
     def _files(self) -> Iterator[Value]:
         defined = as_mapping(self.plain.read.document.get("configs"))
@@ -135,11 +135,11 @@ class Rendered:
                     yield from (_variable(*pair) for pair in values.items())
             else:
                 key = self.stored.key(path) if file else name
-                yield Value(key, text, value_marks.of_file(key if file else ".conf", text))
+                yield Value(key, text, secret_marks.of_file(key if file else ".conf", text))
 
 
 def _variable(name: str, value: str) -> Value:
-    return Value(name, value, value_marks.of_value(name, value))
+    return Value(name, value, secret_marks.of_value(name, value))
 
 
 def compare(staging: Rendered, production: Rendered) -> dict[Kind, list[str]]:
@@ -148,7 +148,7 @@ def compare(staging: Rendered, production: Rendered) -> dict[Kind, list[str]]:
     for value in production.values:
         theirs.add(value.marks)
     long = [secret for secret in theirs.secrets if len(secret) >= SHORTEST_INSIDE]
-    addresses = value_marks.outside(theirs.addresses, staging.own_names)
+    addresses = secret_marks.outside(theirs.addresses, staging.own_names)
     found: dict[Kind, list[str]] = {kind: [] for kind in Kind}
     found[Kind.FILE] = _private_files(staging, production)
     for value in (one for one in staging.values if one.name not in found[Kind.FILE]):

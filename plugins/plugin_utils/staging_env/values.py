@@ -14,7 +14,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
 
-from . import value_marks
+from . import secret_marks
 
 _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENTIAL|PRIVATE|AUTH$")
 # The application chooses these secrets itself, unless another party has _ISSUED them.
@@ -81,7 +81,7 @@ class Deriver:
         return found
 
     def _is_secret(self, name: str, value: str) -> bool:
-        is_named = _SECRET.search(name.upper()) or value_marks.names_secret(name)
+        is_named = _SECRET.search(name.upper()) or secret_marks.names_secret(name)
         return bool(is_named) and not _PLAIN.fullmatch(value)
 
     def _is_spelt(self, password: str) -> bool:
@@ -98,8 +98,8 @@ class Deriver:
         for host in self.hosts:
             value = re.sub(rf"(?i)(?<![\w.-]){re.escape(host)}(?![\w.-])", self.domain, value)
         own = {*_LOCAL, *self.services, self.domain}
-        marks = value_marks.of_value(name, value)
-        if value_marks.outside(marks.addresses, own):
+        marks = secret_marks.of_value(name, value)
+        if secret_marks.outside(marks.addresses, own):
             return ""
         is_setting = _CLIENTS.search(key) or _IMAGE.search(key) or _PLAIN.fullmatch(value)
         if is_setting and not marks.secrets:

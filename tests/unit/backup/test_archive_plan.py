@@ -12,7 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive_
     plan_backup,
     volumes_to_archive,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.restore_plan import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive_restore import (
     Archive,
     RestorePlan,
     plan_restore,

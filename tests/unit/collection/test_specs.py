@@ -14,7 +14,7 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
     archive_plan,
-    restore_plan,
+    archive_restore,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.credential import (
     plan as credentials,
@@ -99,7 +99,7 @@ def test_the_engine_action_group_lists_every_module_with_docker_host(
 
 
 RESULTS: dict[str, tuple[list[type], set[str]]] = {
-    "backup_plan": ([archive_plan.BackupPlan, restore_plan.RestorePlan], set()),
+    "backup_plan": ([archive_plan.BackupPlan, archive_restore.RestorePlan], set()),
     "cluster_plan": ([plan_types.Plan, quorum_recovery.Recovery], set()),
     "credentials_plan": ([credentials.Plan], {"folder", "hosts", "withheld"}),
 }
