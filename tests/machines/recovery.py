@@ -58,7 +58,7 @@ class OnServer(growth.Repository):
 
     def change_nothing(self, *words, code=0):
         """Run a command that must leave the services and their containers as they are."""
-        listing = "docker ps -q --filter name=_ --no-trunc --format '{{.Names}}' | grep -v -- -job-"
+        listing = "docker ps --filter name=_ --format '{{.Names}}' | grep -v -- -job-"
         specs, tasks = read_specs(self.server.run(SPECS)), self.server.run(f"{listing} || true")
         run = self.run(*words)
         assert run.code == code, run.output
