@@ -110,6 +110,7 @@ from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import folders, import_source
 from ..module_utils.volumes.data_folders import (
     MARK,
+    SIDE_FILES,
     STORAGE_SECONDS,
     bound_folder,
     command,
@@ -284,7 +285,7 @@ def side_files(root: Path, target: Path) -> list[Path]:
     if not root.is_file():
         return []
     with root.open("rb") as file:
-        suffixes = ("-wal", "-shm", "-journal") if file.read(16) == b"SQLite format 3\0" else ()
+        suffixes = SIDE_FILES if file.read(16) == b"SQLite format 3\0" else ()
     return [one for suffix in suffixes if (one := Path(f"{target}{suffix}")).is_file()]
 
 

@@ -29,13 +29,11 @@ from ..engine.client import Engine, EngineError, epoch
 from ..model.api import Api
 from ..stackfile.mounts import is_within
 from . import folders, import_source
-from .data_folders import command, is_plain
+from .data_folders import JOURNALS, SIDE_FILES, command, is_plain
 
 # This file lies beside the volume's data, so that it is removed with the volume.
 MARK = "kept.json"
 SECONDS = 24 * 3600
-# SQLite keeps committed transactions in these files beside the database.
-JOURNALS = ("-wal", "-journal")
 _CODE = re.compile(r".*\.(?:py|[cm]?js|rb|php|pl|jar|class|exs?|beam|dll|so)")
 _PROGRAMS = (b"#!", b"\x7fELF")
 
@@ -214,7 +212,7 @@ def _place(engine: Engine, copy: Copy, root: Path, data: Path, filling: Filling 
     is_own = filling is not None and filling.is_copy_of(copy.task)
     if copy.entries and filling and not is_own:
         names = [posixpath.basename(path) for path in copy.entries]
-        paths = [data / (name + end) for name in names for end in ("", "-shm", *JOURNALS)]
+        paths = [data / (name + end) for name in names for end in ("", *SIDE_FILES)]
         present = [path for path in paths if os.path.lexists(path)]
         aside = _set_aside(engine, copy.volume, present) if present else ""
         for path in list(root.iterdir()):

@@ -22,6 +22,9 @@ from . import folders
 # This file lies beside the volume's data, so that it is removed with the volume.
 MARK = "restored.json"
 STORAGE_SECONDS = "60"
+# The endings of SQLite's files beside a database. The journals have committed transactions.
+JOURNALS = ("-wal", "-journal")
+SIDE_FILES = (*JOURNALS, "-shm")
 
 
 def command(*words: str) -> str:
