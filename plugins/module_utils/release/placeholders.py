@@ -16,6 +16,8 @@ from . import deployable
 KEPT = ("image", "entrypoint", "command", "user", "volumes")
 # The variables that shape a database's files. The program swarm-backup has the same pattern.
 SHAPING = re.compile("PGDATA|POSTGRES_INITDB_ARGS|LANG|LC_[A-Z]+|TZ")
+# A load into MySQL 9 needs these to give the accounts of mysql_native_password a new hash.
+PASSWORDS = ("MYSQL_ROOT_PASSWORD", "MYSQL_PASSWORD")
 
 
 def stack_text(document: Api, jobs: Mapping[str, Api]) -> str:
@@ -35,10 +37,11 @@ def stack_text(document: Api, jobs: Mapping[str, Api]) -> str:
 
 def _placeholder(body: Api) -> dict[str, Any]:
     variables = body.get("environment") or {}
+    needed = [name for name in variables if SHAPING.fullmatch(name) or name in PASSWORDS]
     placement = (body.get("deploy") or {}).get("placement") or {}
     return {
         **{key: body[key] for key in KEPT if key in body},
-        "environment": {name: variables[name] for name in variables if SHAPING.fullmatch(name)},
+        "environment": {name: variables[name] for name in needed},
         "deploy": {
             "replicas": 0,
             "labels": {PLACEHOLDER: "true"},

@@ -280,6 +280,13 @@ def test_docker_reads_the_placeholders_which_have_no_task_port_route_or_secret()
     assert placeholders.stack_text({"services": {"web": {"image": "web"}}}, {}) == ""
 
 
+def test_a_placeholder_has_the_passwords_that_a_load_into_mysql_9_needs():
+    passwords = {"MYSQL_ROOT_PASSWORD": "one", "MYSQL_PASSWORD": "two"}
+    database = {"image": "mysql:9", "environment": {**passwords, "KEY": "x"}, "volumes": ["a:/a"]}
+    text = placeholders.stack_text({"services": {"db": database}}, {})
+    assert yaml.safe_load(text)["services"]["db"]["environment"] == passwords
+
+
 def test_the_placeholders_keep_the_variables_that_the_backup_program_reads():
     source = (PROJECT / "roles/volume_backup/files/swarm_backup/databases.py").read_text()
     assert f'SHAPING = re.compile("{placeholders.SHAPING.pattern}")' in source
