@@ -6,5 +6,5 @@ minor_changes:
     It also moves a cluster to another provider.
   - >-
     ``monsterstack recover --rehearsal`` recovers a copy on a spare server. That swarm only reads the repositories, runs no
-    scheduled jobs and orders no certificates, also after a later ``apply`` or ``deploy``. Version 1.1.0 does not know
-    rehearsals, so do not run it against one.
+    scheduled jobs, sends no alerts and orders no certificates, also after a later ``apply`` or ``deploy``. Version 1.1.0
+    does not know rehearsals, so do not run it against one.

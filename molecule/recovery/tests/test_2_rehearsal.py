@@ -12,6 +12,7 @@ from tests.machines.growth import VARIABLES
 from tests.machines.recovery import (
     HOME,
     ITEMS,
+    S3_CA,
     Shop,
     Wiki,
     assert_started_after_the_restore,
@@ -69,6 +70,10 @@ def test_a_dry_run_leaves_the_spare_server_empty(old, new, bucket):
     server = f"https://{cluster().machines.host_address}:9001/directory"
     acme = f"edge_env:\n  ACME_EMAIL: ops@shop.test\n  ACME_SERVER: {server}\n"
     copy.edit(f"{VARIABLES}/lab/shared/swarm.yml", "edge_env:\n", acme)
+    # This certificate lacks the routes' names, which only ACME would cover.
+    key = (HOME / "s3.key").read_text().partition("-----BEGIN CERTIFICATE")[0]
+    given = {"edge_certificates": [{"certificate": S3_CA.read_text(), "key": key}]}
+    copy.write(f"{VARIABLES}/lab/certificates.yml", json.dumps(given))
     OBJECTS.write_text(json.dumps(objects_in(bucket)))
     assert copy.succeed(*REHEARSE, "--dry-run").result["changed"]
     new.run("test ! -e /var/lib/docker/swarm/state.json")

@@ -19,7 +19,10 @@ SECRETS = (
     "This is a rehearsal, but the application has production's secrets. It can send mail, take "
     "payments, and change external databases and storage."
 )
-LIMITS = "This swarm only reads the backups, runs no scheduled jobs, and orders no certificates."
+LIMITS = (
+    "This swarm only reads the backups, runs no scheduled jobs, sends no alerts, and orders no "
+    "certificates."
+)
 TAKES_OVER = (
     "This swarm takes over the backups. If the old server still runs, whatever it accepts after "
     "its last backup is lost."

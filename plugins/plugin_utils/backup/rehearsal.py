@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Give the edge and PostgreSQL a rehearsal's values in every run, whatever the inventory says."""
+"""Give the bundled stacks a rehearsal's values in every run, whatever the inventory says."""
 
 from __future__ import annotations
 
@@ -12,13 +12,31 @@ from ansible.template import Templar
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.recovery.plan import rehearsed
 
+# A rehearsal must not alert anyone, or hide that production is down. The private CA signs all of
+# its names, because the user's certificates may lack those that production orders.
+EMPTIED: Mapping[str, object] = {
+    "edge_certificates": [],
+    "monitoring_heartbeat": "",
+    "monitoring_receivers": {},
+}
 
-def applied(templar: Templar, stack: str, env: Any) -> Any:
-    """Return a stack's NAME_env, changed once a manager's facts show that it is a rehearsal."""
-    variables = templar.available_variables
+
+def is_on(variables: Mapping[str, Any]) -> bool:
+    """Return whether a manager's facts show that the swarm is a rehearsal."""
     for manager in (variables.get("groups") or {}).get("managers") or ():
         facts = variables["hostvars"][manager].get(HOST_INFO) or {}
         if "ports" in facts:  # this manager has listed the swarm's objects
-            is_rehearsal = (facts.get("recovery") or {}).get("is_rehearsal")
-            return rehearsed(stack, env) if is_rehearsal and isinstance(env, Mapping) else env
-    return env
+            return bool((facts.get("recovery") or {}).get("is_rehearsal"))
+    return False
+
+
+def applied(templar: Templar, stack: str, env: Any) -> Any:
+    """Return a stack's NAME_env, changed in a rehearsal."""
+    is_changed = isinstance(env, Mapping) and is_on(templar.available_variables)
+    return rehearsed(stack, env) if is_changed else env
+
+
+def overrides(variables: Mapping[str, Any]) -> dict[str, object]:
+    """Return the variables that a rehearsal empties, of those that the inventory sets."""
+    found = {name: value for name, value in EMPTIED.items() if variables.get(name)}
+    return found if found and is_on(variables) else {}

@@ -53,6 +53,7 @@ from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import CarriedKeys, Definition
 from ...module_utils.stackfile.relay import Edge
 from ...module_utils.stackfile.routes import EDGE
+from ..backup import rehearsal
 from ..images import auto_tag, controller_secrets
 from ..images.earlier_builds import EarlierBuilds
 from ..release import site_urls, stack_inputs
@@ -87,7 +88,9 @@ class Context:
         folder = folder or (managers and given.of_host(managers[0]).get("inventory_dir"))
         self._folders = folders(given, self._here, str(folder or f"{self._here}/inventory"))
         # Variables and definitions may use credentials_folder; a template for it would recurse.
-        self.values = given.beside(credentials_folder=self._folders.credentials)
+        self.values = given.beside(
+            credentials_folder=self._folders.credentials, **rehearsal.overrides(given.raw)
+        )
 
     def beside(self, **more: Any) -> Context:
         """Return a context with additional variables, such as a task's registered results."""

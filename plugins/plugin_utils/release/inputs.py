@@ -34,8 +34,8 @@ class RoleInputs:
             for name, value in templar.template(variables.get(RESOLVED, {})).items()
             if variables.get(PREFIX + name) in (None, f"{{{{ {RESOLVED}.{name} }}}}")
         }
-        self._variables = {**variables, **self._resolved}
-        self._templar = templar.copy_with_new_env(available_variables=self._variables)
+        self.variables = {**variables, **self._resolved}
+        self._templar = templar.copy_with_new_env(available_variables=self.variables)
 
     @cached_property
     def config(self) -> StackConfig:
@@ -43,7 +43,7 @@ class RoleInputs:
         values = {}
         for field in fields(StackConfig):
             is_required = field.default is MISSING and field.default_factory is MISSING
-            if is_required or PREFIX + field.name in self._variables:
+            if is_required or PREFIX + field.name in self.variables:
                 read = readers.get(str(field.type))
                 values[field.name] = read(field.name) if read else self.value(field.name)
         return decode(StackConfig, values)
@@ -58,9 +58,9 @@ class RoleInputs:
         variable = PREFIX + name
         if variable in self._resolved:
             return self._resolved[variable]
-        if variable not in self._variables:
+        if variable not in self.variables:
             raise AnsibleActionFail(f"The role stack needs the variable {variable}.")
-        return self._templar.template(self._variables[variable])
+        return self._templar.template(self.variables[variable])
 
     def flag(self, name: str) -> bool:
         return bool(boolean(self.value(name)))

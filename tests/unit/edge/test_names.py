@@ -81,7 +81,9 @@ class Cluster:
             ),
         }
         full = objects.full_names("edge", contents, "key")
-        inputs = SimpleNamespace(config=SimpleNamespace(name="edge"), evaluate=lambda _: entries)
+        inputs = SimpleNamespace(
+            config=SimpleNamespace(name="edge"), evaluate=lambda _: entries, variables={}
+        )
         stored = with_host_names(inputs, contents) if labels else contents
         assert objects.full_names("edge", stored, "key") == full
         self.secrets = [one for one in self.secrets if one["Spec"]["Name"] in full.values()]
