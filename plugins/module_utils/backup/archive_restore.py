@@ -9,6 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..model.addresses import own_addresses
 from ..nodes.plan_types import Host, hidden_data_errors
 from ..release import pins
 from .archive_plan import FORMAT, hostname_of, is_archived
@@ -127,6 +128,7 @@ def plan_restore(
             "and becomes a cluster of one, which the others join with the labels that they had."
         )
         _check_stacks(plan, newest, archives, without)
+        plan.notices += _address_notices(newest, by_hostname[newest.manifest["copied_from"]])
     for archive, copies in _newest_volumes(archives):
         placed: dict[str, str] = {}
         for copy in copies:
@@ -154,6 +156,22 @@ def plan_restore(
             f"ansible-playbook playbooks/node_remove.yml -e node={missing[0]} -e dead=true."
         )
     return plan
+
+
+def _address_notices(archive: Archive, manager: Host) -> list[str]:
+    """Report a manager that seems to lack its former address, which Swarm keeps (moby/moby#34306).
+
+    An archive only has the address that the manager's connections came from, so this is a guess.
+    """
+    own, name = own_addresses(manager.info), hostname_of(manager)
+    saved = [one.get("addr") for one in archive.manifest["nodes"] if one["hostname"] == name]
+    if not own or {*own, manager.address, "127.0.0.1", "0.0.0.0", "", None} & set(saved):
+        return []
+    return [
+        f"{manager.name} had the address {former}, and Swarm keeps that. A single server works at "
+        "a new address, but no node can join it. For several servers, give it that address again."
+        for former in saved[:1]
+    ]
 
 
 def _mismatch_errors(archives: Sequence[Archive]) -> list[str]:

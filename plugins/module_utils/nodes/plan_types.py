@@ -37,8 +37,12 @@ class Host:
     @property
     def has_moved(self) -> bool:
         """Whether this is the only manager, and Swarm has another address for it."""
-        differs = self.swarm.get("node_addr") not in (None, self.address)
-        return differs and is_only_manager(self.info) and self.address in own_addresses(self.info)
+        own = own_addresses(self.info)
+        # A restore changes the node's own address, but not the one that the other nodes are told.
+        told = {one.rpartition(":")[0].strip("[]") for one in self.swarm.get("managers") or ()}
+        is_stale = bool(told) and told.isdisjoint([*own, "0.0.0.0"])
+        differs = is_stale or self.swarm.get("node_addr") not in (None, self.address)
+        return differs and is_only_manager(self.info) and self.address in own
 
     @property
     def answers(self) -> bool:

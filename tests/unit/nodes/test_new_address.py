@@ -2,6 +2,10 @@
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive_restore import (
+    Archive,
+    _address_notices,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
     inventory_host,
     node_addresses,
@@ -59,3 +63,17 @@ def test_no_node_joins_at_the_former_address():
     assert not make_plan(hosts(moved()), Wishes(joins=True)).errors
     (error,) = make_plan(hosts(moved(), w1=host("w1")), Wishes(joins=True)).errors
     assert "former address" in error
+
+
+@pytest.mark.parametrize(("told", "errors"), [([OLD], 1), ([NEW], 0), ([OLD, NEW], 0), ([], 0)])
+def test_no_node_joins_a_manager_that_was_restored_at_a_new_address(told, errors):
+    manager = moved()
+    swarm = manager["survey_host"]["swarm"]
+    swarm |= {"node_addr": NEW, "managers": [f"{one}:2377" for one in told]}
+    assert len(make_plan(hosts(manager, w1=host("w1")), Wishes(joins=True)).errors) == errors
+
+
+@pytest.mark.parametrize(("saved", "notices"), [(OLD, 1), (NEW, 0), ("127.0.0.1", 0)])
+def test_a_restore_announces_that_the_manager_has_a_new_address(saved, notices):
+    archive = Archive("a", "0", {"nodes": [{"hostname": "m1", "addr": saved}]}, "a")
+    assert len(_address_notices(archive, hosts(moved())[0])) == notices
