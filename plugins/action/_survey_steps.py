@@ -121,6 +121,8 @@ class ActionModule(ActionBase):
             login_errors += registries.check_lasting(logins, time.time())
         file, prefix = f"{inputs['folder']}/{FILE}", f"{run.stack}_"
         errors = [one for stack in context.stacks.values() for one in stack["errors"]]
+        # The inputs are older than the facts, so a rehearsal's edge still lists the service acme.
+        saved = () if rehearsal.is_on(values.raw) else inputs["backup"]
         self._validate(
             "inventory",
             stack=run.stack,
@@ -129,9 +131,7 @@ class ActionModule(ActionBase):
                 f"{file}: before": inputs["before"],
                 f"{file}: schedule": list(context.stack.definition.schedule),
                 f"{file}: routes": list(inputs["routes"] or ()),
-                f"{file}: backup": [
-                    one["service"].removeprefix(prefix) for one in inputs["backup"]
-                ],
+                f"{file}: backup": [one["service"].removeprefix(prefix) for one in saved],
             },
             published_ports=run.node_ports,
             data_port=context.cluster.data_port,
