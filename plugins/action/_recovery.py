@@ -163,9 +163,8 @@ class ActionModule(ControllerAction):
         return {"recovery": {"rehearsal": record.is_rehearsal, "data": rows, "waiting": [*others]}}
 
     def _run(self, playbook: str, **variables: Any) -> dict[str, Any]:
-        others = [*(self._values.get("other_variables") or ()), *PASSED_ON]
         show = partial(printing.say, self._display, quoted=True)
-        if not further_run.run(playbook, show, other_variables=others, **variables):
+        if not further_run.run(playbook, show, values=self._values, own=PASSED_ON, **variables):
             raise RecoveryError(AGAIN)
         return {"changed": True}
 

@@ -31,6 +31,7 @@ from ..module_utils.release import pins
 from ..module_utils.stackfile.definition import FILE, inventory_variable
 from ..module_utils.stackfile.routes import EDGE
 from ..plugin_utils import _compat
+from ..plugin_utils.backup import rehearsal
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.edge.names import EdgeNames
 from ..plugin_utils.output import printing

@@ -6,8 +6,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge.names import EdgeNames
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.context import Context
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge_names import EdgeNames
 from tests.unit.edge.test_names import ACME, BLOG, SHOP, given
 from tests.unit.stand_ins import PROJECT
 
