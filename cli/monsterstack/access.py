@@ -13,19 +13,26 @@ import click
 from .project import Project
 
 
-def options() -> list[click.Option]:
+def options(contacts_hosts: bool = True) -> list[click.Option]:
+    """Return the options. A command that contacts no host accepts those for SSH, but hides them."""
+
     def with_value(flags: str, metavar: str, text: str) -> click.Option:
         kind = click.Path(readable=False) if metavar in ("PATH", "FILE") else click.STRING
         return click.Option(flags.split(), multiple=True, type=kind, metavar=metavar, help=text)
 
-    return [
-        with_value("-i --inventory", "PATH", "the inventory; by default the project's"),
-        with_value("-e --extra-vars", "TEXT", "other variables: NAME=VALUE, JSON or @FILE"),
+    for_hosts = [
         with_value("-u --user", "NAME", "the SSH user, unless the inventory sets one"),
         with_value("--private-key", "FILE", "the SSH key, unless the inventory sets one"),
         click.Option(["-k", "--ask-pass"], is_flag=True, help="asks for the SSH password"),
         click.Option(["-K", "--ask-become-pass"], is_flag=True, help="asks for the sudo password"),
         with_value("--become-password-file", "FILE", "the file with the sudo password"),
+    ]
+    for option in for_hosts:
+        option.hidden = not contacts_hosts
+    return [
+        with_value("-i --inventory", "PATH", "the inventory; by default the project's"),
+        with_value("-e --extra-vars", "TEXT", "other variables: NAME=VALUE, JSON or @FILE"),
+        *for_hosts,
         click.Option(["-J", "--ask-vault-pass"], is_flag=True, help="asks for the vault password"),
         with_value("--vault-password-file", "FILE", "the file with the vault password"),
         with_value("--vault-id", "ID@FILE", "one of several vault passwords"),

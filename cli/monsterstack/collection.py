@@ -32,6 +32,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcomma
     is_flag,
     option_name,
     subcommands,
+    usages,
 )
 
 __all__ = [
@@ -50,6 +51,7 @@ __all__ = [
     "reworded",
     "subcommands",
     "table_lines",
+    "usages",
 ]
 
 # The collection's folder, relative to an entry of Ansible's collections path.

@@ -15,6 +15,8 @@ from .request import Request, validate
 
 def is_destructive(request: Request) -> bool:
     command = request.command
+    if command.reads:  # the lint takes a release's options, but only checks them
+        return False
     return command.asks or any(
         command.asks_if.get(name) == value or (command.variables[name].asks and value != "false")
         for name, value in request.values.items()

@@ -10,13 +10,13 @@ from typing import Any
 import click
 from click.shell_completion import BashComplete, FishComplete, ZshComplete
 
-from .collection import MANUAL, PROGRAM, closest, subcommands, version
+from .collection import MANUAL, PROGRAM, closest, subcommands, usages, version
 from .env import commands as env
+from .help_page import DocumentedCommand, description_of
 from .live import commands as live
 from .playbook_command import PlaybookCommand
 
 SHELLS = {"bash": BashComplete, "zsh": ZshComplete, "fish": FishComplete}
-COMMON = ("init", "apply", "deploy", "rollback", "scale", "status", "doctor", "ps", "logs", "shell")
 
 
 class Commands(click.Group):
@@ -63,26 +63,29 @@ class Commands(click.Group):
             ctx.fail(f"No such command {name!r}.{hint}")
         return name, command, rest
 
-    def format_commands(self, _ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        helps = {name: build().get_short_help_str() for name, build in self._builders.items()}
-        common = [(name, helps.pop(name)) for name in COMMON if name in helps]
-        for title, rows in (("Common commands", common), ("Commands", list(helps.items()))):
-            if rows:
-                with formatter.section(title):
-                    formatter.write_dl(rows)
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        prefix = f"{self.name} " if ctx.parent else ""
+        width = max(map(len, self._builders))  # the same in all groups
+        groups: dict[str, list[tuple[str, str]]] = {}
+        for full_name, usage in usages().items():
+            name = full_name.removeprefix(prefix)
+            if full_name.startswith(prefix) and name in self._builders:
+                row = (name.ljust(width), self._builders[name]().get_short_help_str())
+                groups.setdefault(usage.group, []).append(row)
+        for title, rows in groups.items():
+            with formatter.section(title):
+                formatter.write_dl(rows)
 
 
-@click.command("help", short_help=subcommands()["help.yml"].help)
-@click.argument("command", nargs=-1)
 def show_help(command: tuple[str, ...]) -> None:
     """Lists the commands, or explains one."""
     application().main([*(word for word in command if not word.startswith("-")), "--help"], PROGRAM)
 
 
-@click.command(short_help="prints the script for a shell's tab completion")
-@click.argument("shell", type=click.Choice(list(SHELLS)))
 def completion(shell: str) -> None:
-    """Prints the script for a shell's tab completion. Load it in the shell's start-up file:
+    """Prints the script for a shell's tab completion.
+
+    Load it in the shell's start-up file:
 
     \b
     bash  eval "$(monsterstack completion bash)"
@@ -90,6 +93,12 @@ def completion(shell: str) -> None:
     fish  monsterstack completion fish | source
     """
     click.echo(SHELLS[shell](application(), {}, PROGRAM, "_MONSTERSTACK_COMPLETE").source())
+
+
+def _plain_command(
+    name: str, function: Callable[..., None], argument: click.Argument
+) -> click.Command:
+    return DocumentedCommand(name, description_of(function), [argument], {}, callback=function)
 
 
 def _print_version(ctx: click.Context, _param: click.Parameter, wanted: bool) -> None:
@@ -100,13 +109,14 @@ def _print_version(ctx: click.Context, _param: click.Parameter, wanted: bool) ->
 
 def application() -> click.Group:
     commands = subcommands().values()
+    shell = click.Argument(["shell"], type=click.Choice(list(SHELLS)))
     builders: dict[str, Callable[[], click.Command]] = {
         **{command.name: partial(PlaybookCommand, command) for command in commands},
         # A command that needs no playbook replaces the one of the same name.
         **live.builders(),
         **env.builders(),
-        "help": lambda: show_help,
-        "completion": lambda: completion,
+        "help": partial(_plain_command, "help", show_help, click.Argument(["command"], nargs=-1)),
+        "completion": partial(_plain_command, "completion", completion, shell),
     }
     version_option = click.Option(
         ["--version"],
@@ -121,7 +131,8 @@ def application() -> click.Group:
         name=PROGRAM,
         params=[version_option],
         help=f"Runs your stack files on a Docker Swarm. Start with '{PROGRAM} init . --host "
-        f"USER@ADDRESS' beside your Compose file, or with '{PROGRAM} init shop' for an example.",
+        f"USER@ADDRESS' beside your Compose file, or with '{PROGRAM} init shop' for an example. "
+        f"'{PROGRAM} help COMMAND' shows a command's examples and options.",
         # Click does not wrap a paragraph that starts with \b, so the path stays in one piece.
         epilog=f"\b\nMessages name pages of the manual, such as docs/nodes.md. It is in\n{MANUAL}",
         context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},

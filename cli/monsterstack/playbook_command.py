@@ -14,6 +14,7 @@ from . import access, playbook
 from .collection import PROGRAM, Invocation, Subcommand, is_flag, option_name, reworded
 from .completion import complete_replicas, complete_value
 from .confirmation import confirmed
+from .help_page import ANSIBLE_OPTIONS, DocumentedCommand
 from .project import CONFIG, Project
 from .request import Request, is_list
 
@@ -21,19 +22,22 @@ SHORT_OPTIONS = {"stack": ["-s"], "lines": ["-n"]}
 METAVARS = {"phrase": "TEXT", "whole": "N", "number": "N", "names": "NAME,..."}
 
 
-class PlaybookCommand(click.Command):
+class PlaybookCommand(DocumentedCommand):
     def __init__(self, command: Subcommand, own_options: Sequence[click.Option] = ()) -> None:
         self._command = command
-        self._sections = _option_sections(command)
-        self._sections["Options"][:0] = own_options
-        options = [option for section in self._sections.values() for option in section]
+        sections = _option_sections(command)
+        sections["Options"][:0] = own_options
+        playbook_name = command.playbook
+        if command.imports:
+            playbook_name = f"{command.imports}, under its other name {command.playbook}"
         super().__init__(
-            command.name.split()[-1],
+            command.name,
+            f"{command.help[0].upper()}{command.help[1:]}.",
+            _arguments(command),
+            sections,
+            [(name.upper(), _help(command, name)) for name in command.arguments],
             callback=self._run,
-            params=[*_arguments(command), *options],
-            help=f"{command.help[0].upper()}{command.help[1:]}.",
-            short_help=command.help,
-            epilog=f"Runs the playbook {command.playbook}.",
+            epilog=f"Runs the playbook {playbook_name}.",
         )
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -59,16 +63,6 @@ class PlaybookCommand(click.Command):
     def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
         arguments = [param for param in self.get_params(ctx) if isinstance(param, click.Argument)]
         return ["[OPTIONS]", *(str(argument.metavar) for argument in arguments)]
-
-    def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        command = self._command
-        tables = {"Arguments": [(name.upper(), _help(command, name)) for name in command.arguments]}
-        for title, options in self._sections.items():
-            tables[title] = [row for option in options if (row := option.get_help_record(ctx))]
-        for title, rows in tables.items():
-            if rows:
-                with formatter.section(title):
-                    formatter.write_dl(rows)
 
     def _run(self, /, **params: Any) -> None:
         request = Request.parse(self._command, params)
@@ -119,14 +113,13 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
     variables = command.variables
     settings = [name for name, word in variables.items() if word.inventory and name != "stack"]
     may_ask = command.asks or command.asks_if or any(word.asks for word in variables.values())
-    may_ask = may_ask or command.asks_later
-    writes = not command.reads or any(word.kind == "file" for word in variables.values())
+    may_ask = (may_ask or command.asks_later) and not command.reads
     own = [
         *(_option(command, name) for name in variables if name not in settings),
         click.Option(
             ["--dry-run", "--check"],
             is_flag=True,
-            hidden=not writes,
+            hidden=command.reads,
             help="prints the plan and changes nothing",
         ),
         click.Option(
@@ -140,7 +133,7 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
     ]
     if command.playbook == "init.yml":
         return {"Options": own}
-    of_ansible = access.options()
+    of_ansible = access.options(contacts_hosts=not command.local)
     if command.playbook == "site.yml":
         of_ansible += [
             click.Option(["--tags"], multiple=True, help="runs only these parts, such as images"),
@@ -148,7 +141,7 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
         ]
     return {
         "Options": own,
-        "Options for Ansible": of_ansible,
+        ANSIBLE_OPTIONS: of_ansible,
         "Options that override the inventory": [_option(command, name) for name in settings],
     }
 
@@ -175,6 +168,8 @@ def _help(command: Subcommand, name: str) -> str:
     if name in command.explains:
         return command.explains[name]
     if name == "stack":  # the table's default applies only to an inventory without `stacks`
+        if command.of_all_stacks:
+            return "works only on this stack; by default on all"
         return "the stack to work on, if the inventory has several"
     notes = [word.value] if word.kind in ("number", "whole") and not word.also else []
     if (default := command.defaults.get(name, word.usual)) not in ("", "false"):

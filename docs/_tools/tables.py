@@ -20,6 +20,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.defin
     SCHEMA,
     Key,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
+    playbook_groups,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
     vocabulary,
 )
@@ -35,8 +38,11 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 
 def playbooks() -> str:
-    """Every playbook, with its purpose. help.yml explains their extra variables."""
-    rows = ((f"[{name}](../playbooks/{name})", text) for name, text in vocabulary()[1].items())
+    """Every playbook with its purpose, by group. help.yml explains their extra variables."""
+    purposes, rows = vocabulary()[1], []
+    for title, names in playbook_groups().items():
+        rows.append((f"**{title}**", ""))
+        rows += [(f"[{name}](../playbooks/{name})", purposes[name]) for name in names]
     return table(("Playbook", "Purpose"), rows)
 
 

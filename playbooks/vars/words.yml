@@ -18,51 +18,173 @@
 #
 # No templates here: this is read before anything is evaluated.
 playbooks:
-  site.yml: sets up the engines, the swarm and the registry, and releases the stacks
-  rolling_update.yml: releases a new version; without a tag, builds changed sources (auto_tag) and pulls newer images (auto_pull)
+  site.yml: sets up the servers, and releases all stacks
+  rolling_update.yml: builds and releases a new version of a stack
   rollback.yml: rolls back to an earlier release
   releases.yml: lists the recorded releases
   scale.yml: sets the number of replicas per service (-e frontend=6)
-  restart.yml: replaces the tasks of services with new ones of the same release
-  stop.yml: stops a stack or some of its services, and keeps their scale
+  restart.yml: restarts services without a new release
+  stop.yml: stops a stack or some of its services
   start.yml: starts stopped services again
   maintenance_page.yml: turns a stack's maintenance page on or off
   adopt.yml: takes over a running stack without a restart
-  rotate_secrets.yml: replaces passwords while the services run
-  lint.yml: checks the stack file for problems on this cluster
-  probe.yml: sends requests through every node and counts the failures
-  volume_move.yml: moves a volume and its services to another node or to the shared storage
-  volume_import.yml: copies a folder, a tar file or a Compose volume into a stack's volume
-  volume_keep.yml: moves the data in a task's container into volumes, and releases them
-  teardown.yml: removes the stack
-  maintenance.yml: drains one node at a time to reboot, patch, upgrade or reconfigure it
-  rebalance.yml: spreads tasks over new or recovered nodes
+  rotate_secrets.yml: replaces renewable passwords while the services run
+  lint.yml: checks a stack's files for problems on this cluster
+  probe.yml: sends requests through every node, and counts failures
+  volume_move.yml: moves a volume to another node or to shared storage
+  volume_import.yml: fills a volume from a folder, tar file or other volume
+  volume_keep.yml: moves data from a container into new volumes
+  teardown.yml: removes a stack
+  maintenance.yml: drains one node at a time to reboot, patch or upgrade it
+  rebalance.yml: spreads a stack's tasks over new or recovered nodes
   node_remove.yml: removes a node
   node_replace.yml: rejoins a reinstalled machine in place of its old node
-  locks.yml: shows the locks of the cluster and its stacks
-  status.yml: shows nodes, services, tasks and releases
-  stats.yml: shows CPU, memory and I/O of every task on all nodes, against its limits
+  locks.yml: lists the locks, or releases one
+  status.yml: shows nodes, services, routes, backups and releases
+  stats.yml: reports each task's CPU, memory and I/O, in all stacks
   logs.yml: shows a stack's logs from all nodes, in time order
-  exec.yml: runs a command in a running task of a service, on any node
-  jobs.yml: lists the scheduled jobs, shows the logs of one, or runs it now
-  doctor.yml: diagnoses the cluster and suggests a remedy for each problem
+  exec.yml: runs a command in a running task of a service
+  jobs.yml: lists the scheduled jobs, shows their logs, or runs one
+  doctor.yml: diagnoses the cluster, and suggests remedies
   audit.yml: checks the nodes against the CIS Docker Benchmark
-  volume_backup.yml: runs the scheduled backup or a restore drill now, or lists the snapshots
-  volume_restore.yml: restores a volume or a stack's volumes into the running cluster
-  postgres.yml: lists, backs up, restores or drops the databases of the stack postgres
-  move_database.yml: stops the writers, and moves a Compose file's PostgreSQL into the stack postgres
-  registry_prune.yml: removes images that no recorded release names from the registry
-  backup.yml: writes the cluster's state, volumes and credentials to encrypted files
-  recover.yml: brings a project back on empty servers from git and the nightly backups
-  restore.yml: restores a cluster from a backup onto empty machines
-  recover_quorum.yml: rebuilds the cluster from one manager after the quorum was lost
+  volume_backup.yml: runs the nightly backup now, or lists or tests it
+  volume_restore.yml: restores lost or damaged data in a running cluster
+  postgres.yml: manages the bundled PostgreSQL's databases and backups
+  move_database.yml: moves a PostgreSQL service into the bundled PostgreSQL
+  registry_prune.yml: removes unused images from the cluster's registry
+  backup.yml: saves a one-off cluster archive on the controller
+  recover.yml: rebuilds lost servers from git and the nightly backups
+  restore.yml: rebuilds lost servers from a cluster archive
+  recover_quorum.yml: rebuilds the quorum from one surviving manager
   rotate_ca.yml: replaces the swarm's own CA
-  export_credentials.yml: writes the cluster's credentials and the ignored env files to ansible-vault files in the inventory
-  init.yml: creates a project around your Compose file, or with an example application
-  add.yml: adds a Compose application to this project, or from its own repository to this cluster
-  add_staging.yml: adds a staging instance of a stack, with its own host name and values
-  add_backups.yml: sets up nightly backups, stores their login in the vault, and tests the first one
+  export_credentials.yml: encrypts the credentials and env files for git
+  init.yml: creates a project for your Compose file, or an example
+  add.yml: adds another Compose application to the cluster
+  add_staging.yml: adds a staging instance of a stack
+  add_backups.yml: sets up nightly backups of the volumes; start here
   help.yml: lists the playbooks and their extra variables
+
+# Every command by task, in the order of `monsterstack --help`, help.yml and docs/playbooks.md.
+#
+# examples   command lines without the program's name; a test parses each
+# details    a paragraph for the command's own help, such as which similar command to take instead
+groups:
+  Set up:
+    init:
+      examples: [init . --host root@203.0.113.7 --domain shop.example.com --email ops@example.com, init shop]
+      details: It contacts no server and overwrites no file. Without --host, it writes an example project.
+    apply:
+      examples: [apply --dry-run, apply]
+      details: It installs Docker, forms the swarm, starts the registry, and applies the rest of the inventory.
+        Running stacks keep their tags, so release changed sources with 'deploy'.
+    add: {examples: [add ../blog blog.example.com]}
+    add-staging: {examples: [add-staging staging.example.com]}
+    adopt: {examples: [adopt shop]}
+    export-credentials:
+      examples: [export-credentials]
+      details: It writes ansible-vault files into the inventory. Commit them, and a colleague or a CI runner needs only
+        the vault password and an SSH key.
+    teardown:
+      examples: [teardown shop]
+      details: The stack's volumes stay, unless you pass --volumes.
+    completion: {examples: [completion bash]}
+    help: {examples: [help deploy, help volume restore]}
+  Release:
+    deploy:
+      examples: [deploy --dry-run, deploy, deploy --tag 2.0, deploy --pull --services db]
+      details: A project around a Compose file builds the sources that have changed. Other projects build only for a
+        new --tag. In a stack from 'init', images such as postgres:17 change only with --pull. A failed release is
+        rolled back.
+    rollback:
+      examples: [rollback, rollback 12]
+      details: It changes neither your files nor your data. 'releases' lists the numbers.
+    releases: {examples: [releases]}
+    lint: {examples: [lint, lint --offline --render artifacts/rendered.yml]}
+    env list: {examples: [env list]}
+    env set: {examples: [env set WORKERS=4, env set STRIPE_KEY]}
+    env unset: {examples: [env unset DEBUG]}
+    env edit: {examples: [env edit --file .env.production]}
+    rotate secrets:
+      examples: [rotate secrets]
+      details: It replaces the secrets that definition.yml lists under `renewable`. A project from 'init' has none at first.
+    scale: {examples: [scale web=3 worker=2]}
+    restart: {examples: [restart web]}
+    stop:
+      examples: [stop, "stop shop --services web,worker"]
+      details: Volumes and secrets stay, but the logs are lost. 'start' brings the same number of replicas back.
+    start: {examples: [start]}
+    maintenance-page: {examples: ["maintenance-page on --message 'Back at 15:00'", maintenance-page off]}
+    locks: {examples: [locks, locks --release-lock shop_lock]}
+  Inspect:
+    status: {examples: [status]}
+    doctor: {examples: [doctor]}
+    ps: {examples: [ps, ps web --all]}
+    logs: {examples: [logs web --since 10m, logs -f --grep error]}
+    top: {examples: [top --watch]}
+    stats:
+      examples: [stats, stats web --stack shop]
+      details: It compares the figures with the tasks' limits, and writes a JSON report. For a live view, use 'top'.
+    shell: {examples: [shell web]}
+    exec:
+      examples: [exec web -- ls -l /app]
+      details: The task may be on any node. For a task of its own, as for a long job, use 'run'.
+    run: {examples: [run web -- ./manage.py clearsessions]}
+    forward: {examples: ["forward db 15432:5432"]}
+    jobs: {examples: [jobs, jobs logs invoices, jobs run invoices]}
+    probe:
+      examples: [probe --duration 60]
+      details: The stack needs `probe` in its definition.yml.
+    audit: {examples: [audit]}
+  Data:
+    add-backups:
+      examples: ["add-backups s3:https://s3.example.com/swarm-backups"]
+      details: Most projects need only this command, once. It stores the repository's login in the vault, makes the
+        first backup, and tests it. Afterwards, 'volume backup' makes an extra one. 'backup' is separate, and writes a
+        cluster archive.
+    volume backup:
+      examples: [volume backup, volume backup list, volume backup drill]
+      details: Set the nightly backups up with 'add-backups' first. Use this command before a risky change. To save the
+        swarm's own state and the registry too, use 'backup'.
+    backup:
+      examples: [backup, backup --only volumes]
+      details: The encrypted archive has the swarm's state, the registry, the credentials and the volumes that
+        definition.yml chooses. One manager's engine stops for the copy, and databases get no automatic dump. For regular
+        backups of your data, use 'add-backups', and 'volume backup' to make one now.
+    volume import: {examples: [volume import db --from-volume oldshop_db, volume import dir-data --from-path ./data]}
+    volume keep:
+      examples: [volume keep --dry-run, volume keep]
+      details: Use it when a task has written data outside its volumes, which the next release would delete. It adds the
+        volumes to compose.server.yml, and releases the stack.
+    volume move: {examples: [volume move uploads w2]}
+    postgres:
+      examples: [postgres list, postgres restore shop_main --before-release 12]
+      details: It works on the stack `postgres`. For a database service in your own Compose file, use 'add-backups' and
+        'volume restore'.
+    move-database: {examples: [move-database db --dry-run, move-database db]}
+    registry prune: {examples: [registry prune]}
+  Nodes:
+    maintenance: {examples: [maintenance patch, maintenance reboot w1 w2]}
+    rebalance: {examples: [rebalance]}
+    node remove:
+      examples: [node remove w2, node remove w2 --dead]
+      details: To add a node, write it into the inventory, and run 'apply'.
+    node replace: {examples: [node replace w2]}
+    rotate ca: {examples: [rotate ca]}
+  Recovery:
+    volume restore:
+      examples: [volume restore uploads, volume restore --stack shop --snapshot 2026-11-24]
+      details: Use it while the cluster works. It restores one volume, or all data of a stack, from the nightly backups
+        or from an archive, and sets the present data aside. If the servers are lost, use 'recover' for the nightly
+        backups, or 'restore' for an archive.
+    recover:
+      examples: [recover, recover --rehearsal]
+      details: Use it on empty servers if you have set up 'add-backups'. For an archive that 'backup' wrote, use
+        'restore'. If the cluster still works, use 'volume restore'.
+    restore:
+      examples: [restore backups/shop-20261124T120000Z.cluster]
+      details: Use it on empty servers, with the host names of the lost ones, if you have an archive that 'backup' wrote.
+        For the nightly backups, use 'recover'. If the cluster still works, use 'volume restore'.
+    recover-quorum: {examples: [recover-quorum m2]}
 
 # Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
 # playbook wants -e stack=NAME.
@@ -102,12 +224,14 @@ of_all_stacks:
 # asks       true if it asks for confirmation in a terminal, or `asks_if` a variable has this value
 # asks_later true if the playbook asks once it knows that services stop
 # stops      the downtime that it announces whenever it would ask
+# imports    the playbook that does the work, if this one is only another name for it
+# local      true if it contacts no host, so that its help leaves out the options for SSH
 # reads      true if it only reads, or `reads_if` a variable has one of these values ("" is unset); it prints no recap
 commands:
-  site.yml: {name: apply}
+  site.yml: {name: apply, explains: {stack: releases only this stack; by default all}}
   rolling_update.yml:
     name: deploy
-    explains: {tag: "the version to release; by default the running one, or with auto_tag a hash of the sources"}
+    imports: deploy.yml
   rollback.yml:
     help: undoes the last release, or returns to a recorded one
     optional: [release]
@@ -129,25 +253,25 @@ commands:
   volume_import.yml:
     name: volume import
     required: [volume]
-    explains:
-      volume: the stack's volume, by its name in the stack file
-      node: the node that has the source
-      to: the node that gets a source from the controller, if several could
     asks: true
     stops: the volume's services stop while its data is replaced
   volume_keep.yml:
     name: volume keep
     asks_later: true
-    explains: {service: the service; by default the only one with such data, tag: the version with the changed path}
+    explains: {tag: the version with the changed path}
   teardown.yml: {optional: [stack], asks: true}
   maintenance.yml:
     required: [do]
     optional: [node]
-    explains: {do: "reboot, restart, patch, upgrade, engine, nothing, or a task file", node: the nodes; by default all}
+    explains:
+      do: reboot, restart, patch, upgrade, engine, nothing, or a task file
+      node: the nodes; by default all
+      stack: the stack to probe and to rebalance; by default the first
     suggests: {do: [reboot, restart, patch, upgrade, engine, nothing]}
     asks: true
-  node_remove.yml: {name: node remove, required: [node], asks: true}
-  node_replace.yml: {name: node replace, required: [node], asks: true}
+  node_remove.yml: {name: node remove, required: [node], asks: true, explains: {stack: the stack to probe; by default the first}}
+  rebalance.yml: {explains: {stack: the stack to spread; by default the first}}
+  node_replace.yml: {name: node replace, required: [node], asks: true, explains: {stack: releases only this stack; by default all}}
   releases.yml: {reads: true}
   lint.yml: {reads: true}
   probe.yml: {reads: true}
@@ -179,11 +303,11 @@ commands:
     stops: the services that use the data stop while it is replaced, and for a database the whole stack
   postgres.yml:
     optional: [do, on_database]
-    explains: {do: "list (the default), backup, drill, restore, restore_all, load, drop, switchover or resync", node: the replica for resync}
+    explains: {do: "list (the default), backup, drill, restore, restore_all, load, drop, switchover or resync"}
     suggests: {do: [list, backup, drill, switchover]}
     asks_if: {do: resync}
     reads_if: {do: ["", list]}
-  move_database.yml: {required: [from_service], asks: true}
+  move_database.yml: {required: [from_service], asks: true, stops: the database's clients stop while its data is copied}
   registry_prune.yml: {name: registry prune, asks: true}
   restore.yml: {required: [archive], asks: true}
   recover.yml:
@@ -199,17 +323,17 @@ commands:
     required: [dir]
     explains:
       stack: the name of the new stack; by default the directory's
-      service: the service that gets the HTTPS requests; by default the one with an HTTP port
       host: "a server for the directory's Compose file, as [USER@]ADDRESS[:PORT]; repeat it for a cluster"
   add.yml:
+    local: true
     required: [dir]
     optional: [new_domain]
     explains:
       dir: the directory with the Compose file; outside this project, it becomes a project of its own
       stack: the name of the new stack; by default the directory's
-      service: the service that gets the HTTPS requests; by default the one with an HTTP port
   add_backups.yml: {required: [repository]}
-  add_staging.yml: {optional: [new_domain]}
+  add_staging.yml: {optional: [new_domain], local: true, explains: {stack: "the stack to copy, if the inventory has several"}}
+  export_credentials.yml: {local: true}
   help.yml: {help: "lists the commands, or explains one", optional: [playbook]}
 
 words:
@@ -220,13 +344,13 @@ words:
     inventory: true
     affects:
       [add.yml, add_staging.yml, adopt.yml, backup.yml, doctor.yml, exec.yml, export_credentials.yml, init.yml, jobs.yml, lint.yml, logs.yml,
-       maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, postgres.yml, probe.yml,
+       maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, probe.yml,
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
        volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
   stacks_dir:
     kind: path
-    help: the folder that contains the stacks; by default the bundled ones
+    help: the folder with your stacks
     inventory: true
     affects:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
@@ -246,6 +370,10 @@ words:
   tag:
     kind: text
     help: the version to release; by default the running one
+    help_in:
+      adopt.yml: the version that runs now
+      lint.yml: the version to check; by default the running one
+      rolling_update.yml: the version to release; by default a hash of the sources with auto_tag, or else the running one
     playbooks: [adopt.yml, lint.yml, node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml, volume_keep.yml]
   build:
     kind: bool
@@ -254,7 +382,10 @@ words:
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, rotate_secrets.yml, scale.yml, site.yml]
   pull:
     kind: bool
-    help: resolves every tag to its current digest; on in rolling_update.yml without a tag, unless auto_pull is false
+    help: takes the newest image behind each tag, such as postgres:17
+    help_in:
+      rolling_update.yml: takes the newest image behind each tag, such as postgres:17; on by default only without a tag
+        and with auto_pull, which init turns off
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
   images_from:
     kind: name
@@ -262,19 +393,33 @@ words:
     playbooks: [rolling_update.yml]
   services:
     kind: names
-    help: the services to work on; by default all
+    help: the services whose images change; by default all
+    help_in:
+      lint.yml: checks a release that changes only the images of these services
+      maintenance.yml: the services to rebalance at the end; by default all
+      rebalance.yml: the services to spread; by default all
+      start.yml: the services to start; by default all
+      stop.yml: the services to stop; by default all
     playbooks:
       [lint.yml, maintenance.yml, node_replace.yml, rebalance.yml, restore.yml, rolling_update.yml, scale.yml,
        site.yml, start.yml, stop.yml]
   service:
     kind: name
-    help: the service to work on; by default all, if the playbook allows that
+    help: the service to work on
+    help_in:
+      add.yml: &web the service that gets the HTTPS requests; by default the one with an HTTP port
+      init.yml: *web
+      logs.yml: the service whose logs to show; by default all
+      restart.yml: the service to restart; by default all, one at a time
+      scale.yml: the service to scale
+      stats.yml: the service to measure; by default all
+      volume_keep.yml: the service; by default the only one with data outside its volumes
     playbooks: [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml, volume_keep.yml]
   replicas:
     kind: whole
     least: 1
     most: 9999
-    help: the number of replicas of the service that is named with -e service=
+    help: the number of replicas for -e service=
     playbooks: [scale.yml]
   cmd:
     kind: phrase
@@ -371,7 +516,7 @@ words:
        registry_prune.yml, volume_restore.yml, postgres.yml, volume_import.yml]
   skip_checks:
     kind: names
-    help: checks of preflight, the lint and the doctor whose errors become warnings; the inventory may give a list
+    help: the checks whose errors become warnings
     inventory: true
     affects:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, lint.yml, maintenance.yml, maintenance_page.yml, node_remove.yml,
@@ -383,17 +528,20 @@ words:
     kind: names
     asks: true
     help: services that may be removed and created again where Swarm cannot update them in place
+    help_in: {lint.yml: checks a release that may remove these services and create them again}
     playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
   old_database:
     kind: names
     asks: true
     help: services that may return to their outdated volumes after move_database.yml; they lack all writes since then
+    help_in: {lint.yml: checks a release in which these services return to their volumes from before move_database.yml}
     playbooks: [lint.yml, rollback.yml, rolling_update.yml, site.yml]
   new_credentials:
     kind: bool
     asks: true
     default: false
     help: generates new passwords if the controller lacks the cluster's
+    help_in: {lint.yml: checks the stack although the controller lacks the cluster's passwords}
     playbooks:
       [adopt.yml, backup.yml, lint.yml, node_replace.yml, restore.yml, rollback.yml, rolling_update.yml,
        rotate_secrets.yml, scale.yml, site.yml]
@@ -407,7 +555,8 @@ words:
     kind: bool
     asks: true
     default: false
-    help: makes this project the owner of another project's stack; with site.yml also of the cluster's settings
+    help: makes this project the owner of another project's stack
+    help_in: {site.yml: makes this project the owner of the cluster's settings and of another project's stacks}
     playbooks: [adopt.yml, rolling_update.yml, site.yml, teardown.yml]
   probe:
     kind: bool
@@ -484,7 +633,8 @@ words:
     playbooks: [teardown.yml]
   volume:
     kind: text
-    help: the volume, by its name in the stack file; for volume_restore.yml also the path of a host folder
+    help: the volume, by its name in the stack file
+    help_in: {volume_restore.yml: "the volume's name in the stack file, or a host folder's path; by default all data of the stack"}
     playbooks: [volume_move.yml, volume_restore.yml, volume_import.yml]
   path:
     kind: phrase
@@ -514,6 +664,7 @@ words:
   to:
     kind: name
     help: where the volume goes, a node or `shared`
+    help_in: {volume_import.yml: "the node that gets a source from the controller, if several could"}
     playbooks: [volume_move.yml, volume_import.yml]
   swarm:
     kind: bool
@@ -524,6 +675,7 @@ words:
   node:
     kind: names
     help: the nodes to work on, by their names in the inventory
+    help_in: {postgres.yml: the replica for resync, volume_import.yml: the node that has the source}
     playbooks: [maintenance.yml, node_remove.yml, node_replace.yml, postgres.yml, volume_import.yml]
   do:
     kind: text
@@ -575,6 +727,8 @@ words:
     asks: true
     one_of: [lost]
     help: accepts the loss of data that only a removed or reinstalled machine had
+    help_in:
+      site.yml: accepts the loss of data that only a reinstalled machine had, and takes over another swarm's backup repository
     playbooks: [node_remove.yml, node_replace.yml, site.yml, recover.yml]
   rehearsal:
     kind: bool
@@ -610,6 +764,7 @@ words:
     kind: path
     several: true
     help: the archives to restore, separated by commas
+    help_in: {volume_restore.yml: cluster archives to take the data from instead of the nightly backups}
     playbooks: [restore.yml, volume_restore.yml]
   snapshot:
     kind: text
@@ -637,12 +792,12 @@ words:
     playbooks: [backup.yml]
   backup_dir:
     kind: path
-    help: the folder for backups; by default backups/ beside the inventory
+    help: the folder for cluster archives; by default backups/ beside the inventory
     inventory: true
     affects: &archiving [backup.yml, restore.yml, volume_restore.yml]
   backup_identity_file:
     kind: path
-    help: the key file that decrypts backups; by default the one in the credentials folder
+    help: the key file that decrypts archives; by default the one among the credentials
     inventory: true
     affects: *archiving
   backup_key_file:
@@ -655,7 +810,7 @@ words:
     least: 0
     most: 10000
     default: 7
-    help: the number of backups to keep; 0 keeps all
+    help: the number of archives to keep; 0 keeps all
     inventory: true
     affects: [backup.yml]
   page:
@@ -670,7 +825,11 @@ words:
     playbooks: [status.yml]
   report:
     kind: file
-    help: where to write the JSON report; by default artifacts/doctor.json, lint.json or stats.json
+    help: where to write the JSON report; by default in artifacts/
+    help_in:
+      doctor.yml: where to write the JSON report; by default artifacts/doctor.json
+      lint.yml: where to write the JSON report; by default artifacts/lint.json
+      stats.yml: where to write the JSON report; by default artifacts/stats.json
     playbooks: [doctor.yml, lint.yml, stats.yml]
   render:
     kind: file

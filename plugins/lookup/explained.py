@@ -7,9 +7,9 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: explained
 version_added: 0.1.0
-short_description: "[INTERNAL] What the playbooks of this collection do, and which words they take"
+short_description: "[INTERNAL] Explain the playbooks and their extra variables"
 description:
-  - Lines for people, as C(help.yml) prints them.
+  - Returns the lines that C(help.yml) prints.
 options:
   _terms:
     description: A playbook, with or without C(.yml), that is shown alone. Empty for all.
@@ -30,6 +30,7 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.preflight.words import explain
+from ..plugin_utils.output.subcommands import playbook_groups
 from ..plugin_utils.runtime.vocabulary import vocabulary
 
 
@@ -39,4 +40,4 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], **_variables: Any) -> list[str]:
         words, playbooks = vocabulary()
         name = str(terms[0]).removesuffix(".yml")
-        return explain(words, playbooks, f"{name}.yml" if name else "")
+        return explain(words, playbooks, f"{name}.yml" if name else "", playbook_groups())

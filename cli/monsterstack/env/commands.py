@@ -22,6 +22,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.request imp
 from .. import access
 from ..collection import all_variables
 from ..completion import complete_name
+from ..help_page import ANSIBLE_OPTIONS, DocumentedCommand, description_of
 from ..playbook_command import project_with_inventory
 from ..request import validate
 
@@ -100,13 +101,15 @@ def _values(words: Sequence[str]) -> dict[str, str]:
 
 
 def list_values(**params: Any) -> None:
-    """Lists a stack's variables and where releases read them. Values are masked."""
+    """Lists a stack's variables, with masked values."""
     request = _request(Operation.LIST, params, shows_values=params["show_values"])
     _report(_exchange(params).send(request))
 
 
 def set_values(**params: Any) -> None:
-    """Sets variables in the copy that releases read, in the vault or on the disk.
+    """Sets variables for a stack's next release.
+
+    It changes the env file that releases read: the vault's copy, or else the file on the disk.
 
     Give a secret's NAME alone: its value then comes from a hidden prompt, or from standard input
     without the last newline. With --file and no NAME, the value replaces that file's content.
@@ -120,14 +123,14 @@ def set_values(**params: Any) -> None:
 
 
 def unset_values(**params: Any) -> None:
-    """Removes variables from the copy that releases read."""
+    """Removes variables from a stack's env files."""
     if not all(map(NAME.fullmatch, params["names"])):
         raise click.UsageError("Give only names, without values.")
     _report(_exchange(params).send(_request(Operation.UNSET, params, names=params["names"])))
 
 
 def edit_values(**params: Any) -> None:
-    """Opens the copy that releases read in $VISUAL or $EDITOR."""
+    """Opens a stack's env file in $VISUAL or $EDITOR."""
     import tempfile
 
     from ..live.terminal import exit_on_signals
@@ -174,13 +177,13 @@ def _command(name: str, function: Callable[..., None], *own: click.Parameter) ->
     file = click.Option(
         ["--file"], type=click.Path(readable=False), help="one of the stack's files, such as .env"
     )
-    summary = str(function.__doc__).partition(".")[0]
-    return click.Command(
-        name,
+    options = [param for param in own if isinstance(param, click.Option)]
+    return DocumentedCommand(
+        f"env {name}",
+        description_of(function),
+        [param for param in own if isinstance(param, click.Argument)],
+        {"Options": [*options, stack, file], ANSIBLE_OPTIONS: access.options(contacts_hosts=False)},
         callback=function,
-        params=[*own, stack, file, *access.options()],
-        help=function.__doc__,
-        short_help=summary[0].lower() + summary[1:],
     )
 
 

@@ -17,6 +17,7 @@ import click
 from .. import access
 from ..collection import all_variables, subcommands
 from ..completion import complete_name
+from ..help_page import ANSIBLE_OPTIONS, DocumentedCommand, description_of
 from ..playbook_command import PlaybookCommand, project_with_inventory
 from ..request import Request, validate
 
@@ -96,7 +97,7 @@ class Logs(PlaybookCommand):
         return follow(_cluster(params), selection)
 
 
-class LiveCommand(click.Command):
+class LiveCommand(DocumentedCommand):
     """A command without a playbook. Its function's docstring is the help."""
 
     def __init__(
@@ -112,13 +113,14 @@ class LiveCommand(click.Command):
             help="the stack to work on, if the inventory has several",
             shell_complete=partial(complete_name, "stack"),
         )
-        summary = str(function.__doc__).partition(".")[0]
+        arguments = [param for param in params if isinstance(param, click.Argument)]
+        options = [param for param in params if isinstance(param, click.Option)]
         super().__init__(
             function.__name__,
+            description_of(function),
+            [service, *arguments],
+            {"Options": [*options, stack], ANSIBLE_OPTIONS: access.options()},
             callback=function,
-            params=[service, *params, stack, *access.options()],
-            help=function.__doc__,
-            short_help=summary[0].lower() + summary[1:],
         )
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -136,16 +138,17 @@ class LiveCommand(click.Command):
 
 
 def shell(**params: Any) -> None:
-    """Opens bash or sh in a running task of a service, on any node."""
+    """Opens bash or sh in a running task of a service."""
     from .execute import SHELL, execute
 
     sys.exit(execute(_cluster(params), params["service"], SHELL, params["node"], no_tty=False))
 
 
 def run(**params: Any) -> None:
-    """Runs a command in a new task with a service's image, secrets and networks.
+    """Runs a command in a new, temporary task of a service.
 
-    Piped input is rejected: use exec for it. The task is removed afterwards, also after Ctrl-C.
+    The task has the service's image, environment, secrets, volumes and networks. It is removed
+    afterwards, also after Ctrl-C. Piped input is rejected: use exec for it.
     """
     from . import one_off
 
@@ -153,9 +156,10 @@ def run(**params: Any) -> None:
 
 
 def forward(**params: Any) -> None:
-    """Forwards a local TCP port to a service, which need not publish one.
+    """Forwards a local TCP port to a service.
 
-    LOCAL is a port on 127.0.0.1: by default the same as PORT, and with 0 any free one.
+    The service need not publish the port. LOCAL is a port on 127.0.0.1: by default the same as
+    PORT, and with 0 any free one.
     """
     from .forward import forward as serve
 

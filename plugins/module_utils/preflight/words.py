@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Words of the command line: what each may be."""
+"""Validate and explain the extra variables that words.yml declares."""
 
 from __future__ import annotations
 
@@ -28,16 +28,9 @@ TRUTHS = ("true", "false", "yes", "no", "on", "off", "1", "0")
 
 @dataclass(frozen=True)
 class Word:
-    """What a word on the command line must be.
+    """An extra variable. The head of playbooks/vars/words.yml explains the fields.
 
-    Kinds are text, phrase (it may have spaces and braces, and is taken as it is typed), name, names
-    (parted by commas), path, file (to be written), bool, number and whole (number). `least` and
-    `most` bound a number, both included; `one_of` are the texts that it may be, and `also` those
-    that may stand for a number. `default` is what counts where it is not typed, None where that
-    differs; `help` says what it does.
-    `inventory` is true for settings that may stand in the inventory as well, `playbooks` are the
-    files that read any other word. `several` allows values separated by commas. With `asks`, the
-    command monsterstack asks for confirmation when the variable is set.
+    `least` and `most` are inclusive. `default` is None if it depends on the run.
     """
 
     kind: str
@@ -64,7 +57,7 @@ class Word:
 
     @property
     def value(self) -> str:
-        """What it may be, for people: `whole number from 1 to 1000`."""
+        """Describe the valid values, such as `whole number from 1 to 1000`."""
         if self.one_of:
             return " or ".join(self.one_of)
         limits = _limits(self) if self.kind in ("number", "whole") else ""
@@ -72,7 +65,7 @@ class Word:
 
     @property
     def usual(self) -> str:
-        """Its default as it would be typed; empty where there is none."""
+        """Return the default as it is passed with -e, or an empty text."""
         if isinstance(self.default, bool):
             return str(self.default).lower()
         return "" if self.default is None else str(self.default)
@@ -83,7 +76,7 @@ NUMBER_PATTERN = re.compile(r"[0-9]{1,18}([.][0-9]{1,18})?", re.ASCII)
 
 
 def check_words(given: Mapping[str, Any], words: Mapping[str, Word]) -> list[Finding]:
-    """Words of the command line that are there and are not what they must be.
+    """Report the given extra variables whose values are invalid.
 
     Without this Ansible takes `canary=ture` for no, fails in the middle of a release for
     `canary_seconds=soon`, and takes `node=` for every node.
@@ -104,7 +97,7 @@ def check_words(given: Mapping[str, Any], words: Mapping[str, Word]) -> list[Fin
 
 
 def _misread(value: Any, word: Word) -> str | None:
-    """What to write instead, or None when the value is right."""
+    """Return the remedy for an invalid value, or None for a valid one."""
     if word.kind == "bool":
         good = isinstance(value, bool) or str(value).lower() in TRUTHS
         return None if good else "Write true or false."
@@ -115,7 +108,7 @@ def _misread(value: Any, word: Word) -> str | None:
     text = str(value)
     if isinstance(value, bool) or not isinstance(value, (str, int, float)):
         return "Write a text."
-    # A tag may come as a number: what that does to it is said where tags are checked.
+    # A tag may come as a number. The check of tags reports that.
     if not isinstance(value, str) and word.kind != "text":
         return "Write a text: in JSON it needs quotes."
     if word.multiline:
@@ -143,23 +136,34 @@ def _misread_number(value: Any, word: Word) -> str | None:
 
 
 def _limits(word: Word) -> str:
-    """The bounds of a number, to stand behind its kind."""
+    """Return a number's bounds as text, such as ` from 1 to 1000`."""
     upper = f" to {word.most:g}" if word.most != float("inf") else " up"
     return f" from {word.least:g}{upper}"
 
 
-def explain(words: Mapping[str, Word], playbooks: Mapping[str, str], only: str = "") -> list[str]:
-    """Lines for people: the playbooks with what each does and takes, then what each word may be.
+def explain(
+    words: Mapping[str, Word],
+    playbooks: Mapping[str, str],
+    only: str = "",
+    groups: Mapping[str, Sequence[str]] | None = None,
+) -> list[str]:
+    """Return the lines of help.yml: the playbooks by group, and then their extra variables.
 
-    `playbooks` is {file: what it does}; `only` is one of these files, which is shown alone.
+    `playbooks` has the descriptions by file name, and `groups` the file names by title. With
+    `only`, that playbook is shown alone.
     """
     shown = [only] if only else list(playbooks)
     width = max(map(len, [*shown, *words]))
-    lines: list[str] = []
-    for playbook in shown:
+
+    def described(playbook: str) -> list[str]:
         taken = [name for name, word in words.items() if playbook in word.playbooks]
-        lines.append(f"{playbook:{width}}  {playbooks[playbook]}")
-        lines += [f"{'':{width}}  -e {', '.join(taken)}"] if taken else []
+        variables = [f"{'':{width}}  -e {', '.join(taken)}"] if taken else []
+        return [f"{playbook:{width}}  {playbooks[playbook]}", *variables]
+
+    lines = described(only) if only else []
+    for title, members in () if only else (groups or {"Playbooks": shown}).items():
+        lines += ["", f"{title}:"] if lines else [f"{title}:"]
+        lines += [line for playbook in members for line in described(playbook)]
     parts = {
         "Extra variables, passed with -e:": [
             name for name, word in words.items() if set(word.playbooks) & set(shown)

@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 import yaml
 
@@ -43,6 +44,8 @@ class Subcommand:
     asks_if: Mapping[str, str] = field(default_factory=dict)
     asks_later: bool = False
     stops: str = ""
+    imports: str = ""
+    local: bool = False
     reads: bool = False
     reads_if: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
@@ -54,6 +57,15 @@ class Subcommand:
     def arguments(self) -> list[str]:
         """The variables that are positional arguments, in order."""
         return [*self.required, *self.optional]
+
+
+@dataclass(frozen=True)
+class Usage:
+    """A command's entry under `groups` in words.yml. Commands without a playbook have one too."""
+
+    group: str
+    examples: Sequence[str]
+    details: str = ""
 
 
 @dataclass(frozen=True)
@@ -85,10 +97,15 @@ class Invocation:
 
 
 @cache
+def _table() -> Any:
+    text = (Path(__file__).parents[3] / TABLE).read_text("utf-8")
+    return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+
+
+@cache
 def subcommands() -> dict[str, Subcommand]:
     """Return all subcommands by their playbooks' file names."""
-    text = (Path(__file__).parents[3] / TABLE).read_text("utf-8")
-    table = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    table = _table()
     words = {name: Word(**word) for name, word in table["words"].items()}
     found = {}
     for playbook, description in table["playbooks"].items():
@@ -104,6 +121,25 @@ def subcommands() -> dict[str, Subcommand]:
             **(entry | table["commands"].get(playbook, {})),
         )
     return found
+
+
+@cache
+def usages() -> dict[str, Usage]:
+    """Return the group and the examples of every command by its name, in the help's order."""
+    return {
+        name: Usage(group, **entry)
+        for group, commands in _table()["groups"].items()
+        for name, entry in commands.items()
+    }
+
+
+def playbook_groups() -> dict[str, list[str]]:
+    """Return the playbooks' file names by the titles of their commands' groups."""
+    playbooks = {command.name: playbook for playbook, command in subcommands().items()}
+    return {
+        group: [playbooks[name] for name in commands if name in playbooks]
+        for group, commands in _table()["groups"].items()
+    }
 
 
 @cache
