@@ -144,6 +144,8 @@ class ActionModule(ControllerAction):
             for key in change.texts
             if not stored.is_file(values.files[key].path)
         ]
+        changed = {key: values.describe(key, text) for key, text in change.texts.items()}
+        on_disk = [changed[key] for key in changed if values.files[key].path in files]
         if vaulted:
             text = stack_vault.with_texts(self._vault, stack, stored, vaulted)
             files, committed = {self._vault: text, **files}, [self._vault, *committed]
@@ -152,8 +154,8 @@ class ActionModule(ControllerAction):
         if not files:
             return Response(lines=[f"Nothing changes for {stack}."], warnings=warnings)
         verb = "Would change" if is_dry else "Changed"
-        lines = [f"{verb} {key} of {stack} in the vault." for key in vaulted]
-        lines += [f"{verb} {stored.key(one)} on the disk." for one in files if one != self._vault]
+        lines = [f"{verb} {changed[key]} of {stack} in the vault." for key in vaulted]
+        lines += [f"{verb} {what} on the disk." for what in on_disk]
         lines += [] if is_dry else self._next_steps(committed)
         return Response(lines=lines, warnings=warnings)
 

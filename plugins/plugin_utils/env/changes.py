@@ -120,6 +120,15 @@ class Values:
             names = env_text.differing_names(self.text(key), text, self.files[key].format)
         return self._checked(Change({key: text}), names)
 
+    def describe(self, key: str, text: str) -> str:
+        """Name the variables that a file's new text changes, as in `A, B in .env`, or the file."""
+        kind, names = self.files[key].format, []
+        with suppress(ValueError):  # the old text may be invalid
+            names = (
+                env_text.differing_names(self.text(key), text, kind) if kind.has_variables else []
+            )
+        return f"{', '.join(names)} in {key}" if names else key
+
     def _exists(self, key: str) -> bool:
         return self.stored.is_file(self.files[key].path)
 

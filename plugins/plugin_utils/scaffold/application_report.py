@@ -41,7 +41,12 @@ def offline_lint(folder: Path, stack: str) -> tuple[bool, list[str]]:
         errors="replace",
         check=False,
     )
-    lines = [line for line in done.stdout.splitlines() if line and "still working" not in line]
+    # The calling run prints its own progress, and its own "Failed after" line.
+    lines = [
+        line
+        for line in done.stdout.splitlines()
+        if line and "still working" not in line and not line.startswith("Failed after ")
+    ]
     return done.returncode == 0, lines
 
 

@@ -62,7 +62,8 @@ def test_env_edits_the_local_file_and_after_an_export_the_vault_copy(tmp_path):
     dotenv = tmp_path / ".env"
     run(tmp_path, "env", "set", "API_KEY=a", "--dry-run")
     assert dotenv.read_text() == DOTENV
-    run(tmp_path, "env", "set", "API_KEY=a")
+    output = run(tmp_path, "env", "set", "API_KEY=a", "TITLE=Blog")
+    assert ("API_KEY in .env" in output, "TITLE" in output, OLD in output) == (True, False, False)
     assert dotenv.read_text() == DOTENV.replace(OLD, "a")
     assert not (tmp_path / VAULT).exists()
     run(tmp_path, "export-credentials")

@@ -249,3 +249,20 @@ def test_the_tag_changes_with_the_sources_and_with_nothing_else(tmp_path):
     first, same, edited, *others = (line[4:] for line in output.split() if line.startswith("tag="))
     assert first == same != edited
     assert others == ["5", "5", "6"]
+
+
+@pytest.mark.extended
+def test_an_init_whose_lint_fails_reports_one_failure(tmp_path):
+    (tmp_path / "compose.yml").write_text(WEB.replace("ports:", "cap_add: [NOPE], ports:"))
+    inherited = {name: text for name, text in os.environ.items() if not name.startswith("ANSIBLE_")}
+    done = subprocess.run(
+        [*COMMAND, "init", ".", "--host", "root@192.0.2.11", "--stack", "blog"],
+        cwd=tmp_path,
+        env=inherited | CLONE,
+        input="",
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert (done.returncode, "[task-rejected]" in done.stdout) == (2, True), done.stdout
+    assert done.stdout.count("Failed after") == 1
