@@ -5,12 +5,18 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible.errors import AnsibleError
+
 from ..module_utils.backup import report as backups
 from ..module_utils.diagnostics import status, status_page
+from ..module_utils.diagnostics.status_names import with_inventory_names
 from ..module_utils.hosts import updates
+from ..module_utils.model.node_names import KnownHost
 from ..module_utils.postgres import report as postgres
 from ..plugin_utils.output import printing, reports
 from ..plugin_utils.runtime import deprecated
@@ -61,7 +67,8 @@ class ActionModule(ControllerAction):
         ages = backups.ages(listed, time.time()) if listed else []
         members = (host.get(postgres.REGISTERED) or {} for host in task_vars["hostvars"].values())
         stacks = listed_names(task_vars, self._templar)
-        view = status_page.make_view(found[1], found[0], time.time(), newest, ages, members, stacks)
+        shown = with_inventory_names(found[1], list(_known_hosts(task_vars, statuses)))
+        view = status_page.make_view(shown, found[0], time.time(), newest, ages, members, stacks)
         view["updates"] = [
             {"node": name, "summary": result["summary"], **result["pending"]}
             for name, variables in task_vars["hostvars"].items()
@@ -77,3 +84,13 @@ class ActionModule(ControllerAction):
         # The page changes no host, so the task is never `changed`.
         printed = printing.say(self._display, lines)
         return {**printed, "view": view, "table": deprecated.value(table, "table of status_report")}
+
+
+def _known_hosts(task_vars: Mapping[str, Any], statuses: Mapping[str, Any]) -> Iterator[KnownHost]:
+    """Yield the inventory's nodes. The status contacts no worker, so those have only addresses."""
+    for name in dict.fromkeys([*statuses, *task_vars.get("groups", {}).get("workers", ())]):
+        addresses = []
+        for variable in ("ansible_host", "swarm_advertise_address"):
+            with suppress(AnsibleError):  # it may refer to facts, which the status does not gather
+                addresses.append(str(task_vars["hostvars"][name].get(variable) or name))
+        yield KnownHost(name, (statuses.get(name) or {}).get("node_id") or "", addresses=addresses)

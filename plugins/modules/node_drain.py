@@ -170,11 +170,11 @@ def overlays(engine: Engine) -> list[dict[str, Any]]:
 
 def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
     """Move the node's tasks to other nodes, and drain it."""
-    force, name = module.params["force"], node_name(node)
+    force, name = module.params["force"], progress.shown_name(node_name(node))
     snapshot = Snapshot.read(engine)
-    nodes = [summarise_node(entry) for entry in snapshot.nodes]
+    nodes = [_for_messages(entry) for entry in snapshot.nodes]
     refuse = quorum.refuse_demotion if module.params["demoted"] else quorum.refuse_away
-    if refusal := refuse(nodes, summarise_node(node)):
+    if refusal := refuse(nodes, _for_messages(node)):
         raise DrainError(refusal)
     label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
     was = label or availability(node)
@@ -187,7 +187,7 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
     problems += room
     stuck = _services(problems)
     problems += drain.without_data(moves, snapshot)
-    # This check before the drain requires no settling time.
+    # Before the drain, a service counts as healthy however recently its tasks started.
     problems += drain.not_whole(moved, snapshot, settle=0)
     if problems and not force:
         more = (
@@ -217,6 +217,11 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
         raise DrainError(f"{name} takes tasks as before ({was}): {problem}") from problem
     progress.event(f"{name}: drained")
     return {**result, "changed": True, "availability": "drain"}
+
+
+def _for_messages(node: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a node's summary for the quorum's checks, whose errors name it."""
+    return {**summarise_node(node), "hostname": progress.shown_name(node_name(node))}
 
 
 def _services(problems: Sequence[str]) -> set[str]:
@@ -263,7 +268,7 @@ def recheck_quorum(
 ) -> None:
     """Check the quorum again after the drain, which may have taken minutes, because the engine is
     stopped next."""
-    nodes = [summarise_node(entry) for entry in engine.get("/nodes")]
+    nodes = [_for_messages(entry) for entry in engine.get("/nodes")]
     own = next(entry for entry in nodes if entry["id"] == node_id)
     if refusal := refuse(nodes, own):
         raise DrainError(refusal)
@@ -287,7 +292,8 @@ def still_here(
 
 def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
     """Restore the node's earlier availability, and wait for its services."""
-    name, timeout = node_name(node), seconds(module, [], snapshot := Snapshot.read(engine))
+    name = progress.shown_name(node_name(node))
+    timeout = seconds(module, [], snapshot := Snapshot.read(engine))
     label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
     was = label or availability(node)
     keep = Renewal(engine, module.params["lock_owner"]).keep

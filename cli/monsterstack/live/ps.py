@@ -7,9 +7,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.node_names import (
+    KnownHost,
+    inventory_names,
+)
+
 from ..collection import table_lines
 from .cluster import SERVICE_LABEL, Api, Cluster
-from .ssh import NodeError, Session, target
+from .ssh import Host, NodeError, Session, target
 from .terminal import note
 from .views import Poll, View
 
@@ -54,12 +59,13 @@ class Tasks:
         else:
             self._manager, services = self._cluster.manager()
         own = self._cluster.select(services, self._service)
-        targets = [target("/tasks", filters=self._cluster.filters()), "/nodes"]
-        tasks, nodes = self._manager.call("get", targets=targets)
-        hostnames = {node["ID"]: node["Description"].get("Hostname", "") for node in nodes}
+        targets = [target("/tasks", filters=self._cluster.filters()), "/nodes", "/info"]
+        tasks, nodes, info = self._manager.call("get", targets=targets)
+        ids = {self._manager.host.name: info["Swarm"]["NodeID"]}
+        shown = _node_names(nodes, self._cluster.hosts(), ids)
         names = {service["ID"]: name for name, service in own.items()}
-        down = [hostnames[node["ID"]] for node in nodes if node["Status"]["State"] != "ready"]
-        return _view(listed_tasks(tasks, names, hostnames, self._with_ended), down, quorum=True)
+        down = [shown[node["ID"]] for node in nodes if node["Status"]["State"] != "ready"]
+        return _view(listed_tasks(tasks, names, shown, self._with_ended), down, quorum=True)
 
     def _containers(self, session: Session) -> list[Task]:
         filters, tasks = self._cluster.filters(self._service), []
@@ -80,6 +86,29 @@ class Tasks:
                 )
             )
         return tasks
+
+
+def _node_names(
+    nodes: Sequence[Api], hosts: Sequence[Host], ids: Mapping[str, str]
+) -> dict[str, str]:
+    """Return each node's inventory name by ID, or else its host name. `ids` has the known IDs."""
+    listed = [
+        {
+            "id": node["ID"],
+            "hostname": node["Description"].get("Hostname", ""),
+            "addr": node["Status"].get("Addr"),
+            "status": node["Status"]["State"],
+        }
+        for node in nodes
+    ]
+    known = [
+        KnownHost(
+            host.name, ids.get(host.name, ""), addresses=[host.ssh.get("host", ""), host.advertised]
+        )
+        for host in hosts
+    ]
+    names = inventory_names(listed, known)
+    return {node["id"]: names.get(node["hostname"], node["hostname"]) for node in listed}
 
 
 def listed_tasks(

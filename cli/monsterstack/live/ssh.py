@@ -51,6 +51,7 @@ class Host:
     ssh: Mapping[str, Any]
     sudo: Mapping[str, Any]
     rejections: list[str] = field(default_factory=list)
+    advertised: str = ""  # the inventory's swarm_advertise_address
 
     @property
     def ssh_password(self) -> str:

@@ -14,9 +14,11 @@ from ..jobs.endpoint_state import SWITCH
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.networks import engine_mtu
+from ..model.node_names import KnownHost
 from ..model.ports import DATA_PORT
 from ..preflight import servers
 from . import status
+from .status_names import with_inventory_names
 
 Pair = tuple[str, str]
 
@@ -69,10 +71,11 @@ class Case:
         engines = [host.info["engine"] for host in self.hosts if host.info]
         return max(engine_mtu(engine.get("daemon_json")) for engine in engines or [{}])
 
-    @property
+    @cached_property
     def status(self) -> Mapping[str, Any]:
+        """Return a manager's view of the swarm, with the inventory's names for the nodes."""
         found = status.first_answer(self.statuses)
-        return found[1] if found else {}
+        return with_inventory_names(found[1], list(map(_known, self.hosts))) if found else {}
 
     @property
     def repairs_endpoints(self) -> bool:
@@ -118,6 +121,12 @@ class Case:
                 return host.name
         nodes = self.status.get("nodes") or []
         return next((n["hostname"] for n in nodes if n["id"] == node_id), node_id or "no node")
+
+
+def _known(host: InventoryHost) -> KnownHost:
+    info = host.info or {}
+    node_id = (info.get("swarm") or {}).get("node_id") or ""
+    return KnownHost(host.name, node_id, info.get("hostname", ""), [host.address or host.name])
 
 
 @dataclass

@@ -133,15 +133,10 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
         service["full_name"] == served_certificates.ACME
         for service in case.status.get("services") or []
     )
-    without_rules = {
-        host.info["hostname"]
-        for host in case.hosts
-        if host.info and host.name in explained.without_rules
-    }
     served = [
         certificate
         for certificate in case.status.get("certificates") or []
-        if certificate["node"] not in without_rules
+        if certificate["node"] not in explained.without_rules
     ]
     for certificate in served_certificates.judge(served, case.now):
         if not certificate["problem"]:

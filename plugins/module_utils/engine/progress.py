@@ -20,6 +20,8 @@ from functools import cache
 from pathlib import Path
 
 VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's path
+# In the module's environment: HOST_NAME=INVENTORY_NAME pairs, separated by commas.
+NAMES_VARIABLE = "MONSTERSTACK_NODE_NAMES"
 EVENT, LOG, STATUS, END = "event", "log", "status", "end"
 # Each batch costs the host an SSH session, so a status alone is sent less often.
 EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
@@ -39,6 +41,12 @@ def status(text: str) -> None:
     """Set what the controller prints while no event comes."""
     if path := os.environ.get(VARIABLE):
         _sender(path).status = text
+
+
+def shown_name(hostname: str) -> str:
+    """Return a node's name for messages: the inventory's, if the controller has passed it."""
+    pairs = (pair.partition("=") for pair in os.environ.get(NAMES_VARIABLE, "").split(","))
+    return next((name for own, _equals, name in pairs if own == hostname), hostname)
 
 
 class Sender:

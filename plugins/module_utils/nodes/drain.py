@@ -18,7 +18,7 @@ from ..model import stopped
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.networks import parse_services, task_ids
-from ..model.nodes import MAINTENANCE, node_name
+from ..model.nodes import MAINTENANCE
 from ..model.placement import (
     Constraint,
     Demand,
@@ -355,9 +355,8 @@ def _spread_value(service: Api, node: Node) -> str:
 
 def places_line(service: Api, snapshot: Snapshot) -> str:
     """Return the nodes of a service's running tasks, as in `w1 x2, w3`."""
-    names = {node["ID"]: node_name(node) for node in snapshot.nodes}
     counts = Counter(
-        names.get(task.get("NodeID", ""), "?")
+        snapshot.shown_names.get(task.get("NodeID", ""), "?")
         for task in snapshot.tasks
         if task["ServiceID"] == service["ID"]
         and task.get("DesiredState") == "running"

@@ -20,7 +20,7 @@ from ..stackfile.routes import EDGE
 
 ADDRESS = "virtual_address"
 TRUSTED, SUBNET = "TRUSTED_PROXIES", "FORWARDER_SUBNET"
-# The seconds left of the proxies' stop_grace_period once they stop accepting clients.
+# The longest DRAIN in seconds. The proxies' stop_grace_period is 10 s longer.
 MOST_DRAIN = 30
 
 

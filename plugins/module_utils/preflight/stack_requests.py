@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Record on a manager the responses from which stack_facts.py computes its facts."""
+"""Record a manager's API responses, from which stack_facts.py computes its facts."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def record(engine: Engine, stacks: Sequence[str], nodes: Sequence[Api]) -> Recor
     needed = [request(path) for path in ("/services", "/tasks", "/secrets")]
     needed.append(request("/configs", filters={"label": [LOCK_LABEL]}))
     needed.append(request("/configs", filters={"label": [PROJECT_LABEL]}))
-    # Without these responses, a stack gets a full comparison later.
+    # If an optional request fails, the release later compares that stack in full.
     optional: list[str] = []
     for stack in stacks:
         own = stack_filter(stack)
@@ -50,7 +50,7 @@ def record(engine: Engine, stacks: Sequence[str], nodes: Sequence[Api]) -> Recor
         if last["status"] != 200:
             raise EngineError(last["status"], last["text"])
     now = time.time()
-    # A snapshot needs its services from after its up-to-date tasks, so they are read again.
+    # Read the services again after the tasks, so that they are not older than the tasks.
     for name in optional:
         if name != request("/nodes"):
             last = respond(engine, name) if last["status"] == 200 else last

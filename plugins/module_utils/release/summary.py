@@ -117,8 +117,9 @@ def release_summary(
         host = hostvars[name]
         info = host.get(HOST_INFO) or {}
         hostnames.append(info.get("hostname") or name)
-        zones[hostnames[-1]] = inventory_labels(host).get("zone", "")
+        zones[name] = inventory_labels(host).get("zone", "")
         addresses.append(reached_at(name, host))
+    names = dict(zip(hostnames, nodes))
     if dry:
         # What runs may be a mix, after a release that was interrupted.
         good = (running.get("current") or {}).get("tag")
@@ -136,17 +137,14 @@ def release_summary(
         replicas = f"{service['running']}/{service['desired']}"
         if name in scheduled and not service["desired"]:
             replicas = "(scheduled job)"
-        lines.append(f"  {name} {replicas}  {digest}  {_places(service['nodes'], zones)}")
+        places = [names.get(node, node) for node in service["nodes"]]
+        lines.append(f"  {name} {replicas}  {digest}  {_places(places, zones)}")
         if service["verdict"] != "converged":
             lines.append(f"    {service['verdict']}: {service['message']}")
         elif service["running"] < service["desired"]:
             lines.append(f"    {service['message']}")
-        elif len(service["nodes"]) > 1 == len(set(service["nodes"])) and movable:
-            lines.append(f"    all on {service['nodes'][0]}: rebalance.yml spreads its tasks")
-    busy = {node for service in result["services"].values() for node in service["nodes"]}
-    aliases = [f"{own} is {n}" for n, own in zip(nodes, hostnames) if own != n and own in busy]
-    if aliases:
-        lines.append(f"  in the inventory, {', '.join(aliases)}")
+        elif len(places) > 1 == len(set(places)) and movable:
+            lines.append(f"    all on {places[0]}: rebalance.yml spreads its tasks")
     if deployed and not dry:
         if restored := (files.get("recorded") or {}).get("number"):
             lines.append(f"  rolled back to number {restored}")

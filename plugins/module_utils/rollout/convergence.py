@@ -266,7 +266,7 @@ class _Evaluation:
         tasks, reason = self.tasks if self.state else self.current, self.evidence.rollback_reason
         since = 0.0 if final else self.evidence.since
         tasks = [task for task in tasks if state_of(task) not in GONE or changed_at(task) >= since]
-        failure = last_failure(self.service, tasks, reason, self.snapshot.node_names)
+        failure = last_failure(self.service, tasks, reason, self.snapshot.shown_names)
         if not failure:
             return result
         host = self.snapshot.ready_nodes.get(failure.node_id)
@@ -303,11 +303,12 @@ class _Evaluation:
         """Return the unreachable nodes with a current task. An update keeps waiting for those."""
         used = {task.get("NodeID", "") for task in self.current if state_of(task) not in GONE}
         lost = used - set(self.snapshot.ready_nodes)
-        return sorted({self.snapshot.node_names.get(node, "") for node in lost} - {""})
+        return sorted({self.snapshot.shown_names.get(node, "") for node in lost} - {""})
 
     def _leftover_note(self) -> str:
         if self.frozen:
-            hosts = ", ".join(dict.fromkeys(self._host_names(self.frozen)))
+            names = self.snapshot.shown_names
+            hosts = ", ".join(sorted({names.get(task["NodeID"], "?") for task in self.frozen}))
             return f"; the task of the release before stays on {hosts} (paused)"
         state, since = self.update.get("State"), self.update.get("StartedAt", "?")
         if self.evidence.unchanged and state not in (None, "completed", "updating"):

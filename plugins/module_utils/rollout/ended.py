@@ -16,18 +16,24 @@ JOURNAL = ("journalctl", "--identifier=dockerd", "--since=-1h", "--output=cat")
 _ERROR = re.compile(r'(?:\berror=|"error":)(?:"((?:[^"\\]|\\.)*)"|(\S+))')
 
 
-def explain(asked: Iterable[Mapping[str, Any]]) -> list[str]:
+def explain(
+    asked: Iterable[Mapping[str, Any]], names: Mapping[str, str] | None = None
+) -> list[str]:
     """Return a line for each cause of failure that a node reported.
 
     `asked` has the results of _task_cause_info for `ended` and `unpulled` of stack_verdict.
-    Unreachable nodes and removed containers give no line.
+    Unreachable nodes and removed containers give no line. `names` has the inventory's names by
+    host name.
     """
     lines: list[str] = []
     for entry in asked:
+        item = entry.get("item") or {}
+        node = (names or {}).get(item.get("node", ""), item.get("node"))
+        where = f"{item.get('service')} on {node}"
         if entry.get("container"):
-            lines += _lines(entry)
-        elif entry.get("stdout") and (error := pull_error(entry["stdout"], entry["item"]["task"])):
-            lines.append("{service} on {node}: the pull failed: ".format(**entry["item"]) + error)
+            lines += _lines(entry, where)
+        elif entry.get("stdout") and (error := pull_error(entry["stdout"], item["task"])):
+            lines.append(f"{where}: the pull failed: {error}")
     return lines
 
 
@@ -49,10 +55,9 @@ def out_of_memory(limit: int) -> tuple[str, str]:
     return f"{text}; its limit is {mebibytes(limit)}", remedy
 
 
-def _lines(result: Mapping[str, Any]) -> Iterator[str]:
+def _lines(result: Mapping[str, Any], where: str) -> Iterator[str]:
     container = result["container"]
     state = container["State"]
-    where = f"{result['item']['service']} on {result['item']['node']}"
     if state.get("OOMKilled"):
         text, remedy = out_of_memory((container.get("HostConfig") or {}).get("Memory") or 0)
         yield f"{where}: {text}. {remedy}"

@@ -68,7 +68,7 @@ class Rollout:
 
     def _pulling_nodes(self, service: str, snapshot: Snapshot) -> set[str]:
         ids = {entry["ID"] for entry in snapshot.services if entry["Spec"]["Name"] == service}
-        names = snapshot.node_names
+        names = snapshot.shown_names
         return {
             names[task["NodeID"]]
             for task in snapshot.tasks

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ..engine.client import Engine, epoch, short_name
+from ..engine.progress import shown_name
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.nodes import node_name
@@ -57,6 +58,11 @@ class Snapshot:
     def node_names(self) -> dict[str, str]:
         """Return the host names by node ID."""
         return {node["ID"]: node_name(node) for node in self.nodes}
+
+    @cached_property
+    def shown_names(self) -> dict[str, str]:
+        """Return the nodes' names for messages, by node ID. Results have `node_names`."""
+        return {node_id: shown_name(name) for node_id, name in self.node_names.items()}
 
     @cached_property
     def ready_nodes(self) -> dict[str, str]:

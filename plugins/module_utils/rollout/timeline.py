@@ -45,7 +45,7 @@ def timeline(services: Mapping[str, Api], snapshot: Snapshot) -> list[str]:
 
 
 def _describe_task(name: str, task: Api, service: Api, snapshot: Snapshot) -> str:
-    node, state = snapshot.node_names.get(task.get("NodeID", "")), state_of(task)
+    node, state = snapshot.shown_names.get(task.get("NodeID", "")), state_of(task)
     label = f"{name}.{task['Slot']}" if task.get("Slot") else name
     where = f" on {node}" if node else ""
     if state == "running" and task.get("DesiredState") != "running":

@@ -23,6 +23,7 @@ from urllib.parse import quote
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.engine import progress as wire
+from ...module_utils.model.addresses import HOST_INFO
 from . import printing
 
 # A callback imports this file when the run begins, and the tasks' processes inherit the value.
@@ -143,6 +144,16 @@ def _thread(work: Callable[[], None]) -> threading.Thread:
     return thread
 
 
+def _node_names(task_vars: Mapping[str, Any]) -> dict[str, str]:
+    """Return the environment for `wire.shown_name`; it is empty if no node has a second name."""
+    groups, pairs = task_vars.get("groups") or {}, []
+    for name in [*groups.get("managers", ()), *groups.get("workers", ())]:
+        hostname = (task_vars["hostvars"][name].get(HOST_INFO) or {}).get("hostname")
+        if hostname and hostname != name:
+            pairs.append(f"{hostname}={name}")
+    return {wire.NAMES_VARIABLE: ",".join(pairs)} if pairs else {}
+
+
 @contextmanager
 def following(
     action: ActionBase,
@@ -177,7 +188,8 @@ def following(
             set_status(host, text)
 
     follower, environment = Follower(run, receive), task.environment
-    task.environment = [*(environment or []), {wire.VARIABLE: follower.pipe}]
+    added = {wire.VARIABLE: follower.pipe, **_node_names(task_vars or {})}
+    task.environment = [*(environment or []), added]
     try:
         yield
     finally:

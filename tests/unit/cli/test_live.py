@@ -113,6 +113,7 @@ def engine(monkeypatch):
         server.routes = {
             "/version": {},
             "/nodes": [],
+            "/info": {"Swarm": {"NodeID": "n"}},
             "/tasks": [task(1, "running")],
             "/services": [{"ID": "s", "Spec": SERVICE}],
             "/services/create": {"ID": "job"},
@@ -218,6 +219,19 @@ def test_an_error_suggests_the_closest_name_or_names_the_unreachable_node(start,
     process, (code, text) = start(line), FAILURES[line]
     assert text in process.communicate()[1]
     assert process.returncode == code
+
+
+def test_ps_calls_the_nodes_by_their_inventory_names(start, engine):
+    engine.routes["/nodes"] = [
+        {"ID": key, "Description": {"Hostname": f"vps-{key}"}, "Status": status}
+        for key, status in {
+            "n": {"State": "ready", "Addr": "10.0.0.1"},
+            "o": {"State": "down", "Addr": "w1"},  # the stand-in's SSH address
+            "p": {"State": "down", "Addr": "10.0.0.3"},
+        }.items()
+    ]
+    view = json.loads(start("ps --json").communicate()[0])
+    assert ([row["node"] for row in view["tasks"]], view["missing"]) == (["m1"], ["w1", "vps-p"])
 
 
 def test_ps_without_a_quorum_lists_containers(start, engine):

@@ -108,7 +108,7 @@ def test_the_summary_shows_the_tag_change_the_placement_and_the_urls(
         RESULT, "shop", "1.0", asked, {"current": current}, HOSTS, HOSTS, 80, cluster
     )
     assert lines[0] == f"stack shop, release 1.0: converged ({text})"
-    assert lines[1] == "  page 3/3  sha256:0123456789ab  zone a: alpha; zone b: w1 x2"
+    assert lines[1] == "  page 3/3  sha256:0123456789ab  zone a: m1; zone b: w1 x2"
     assert lines[-1] == "on every node: http://192.0.2.1:80/  http://w1:80/"
 
 
@@ -298,8 +298,8 @@ def test_a_dry_run_without_changes_names_its_scheduled_jobs():
     assert [line.strip() for line in lines[1:3]] == ["mail (scheduled job)", "off 0/0"]
 
 
-@pytest.mark.parametrize(("node", "count"), [("alpha", 1), ("w1", 0)])
-def test_a_host_name_that_differs_gets_its_inventory_name(node, count):
+@pytest.mark.parametrize(("node", "shown"), [("alpha", "m1"), ("w1", "w1"), ("other", "other")])
+def test_a_host_name_that_differs_gets_its_inventory_name(node, shown):
     result = {**RESULT, "services": {"page": {**RESULT["services"]["page"], "nodes": [node]}}}
     lines = release_summary(result, "shop", "1", False, {}, HOSTS, HOSTS, 80, {})
-    assert [line for line in lines if " is " in line] == ["  in the inventory, alpha is m1"] * count
+    assert lines[1].split()[-1] == shown

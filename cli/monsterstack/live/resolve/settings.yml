@@ -8,4 +8,5 @@
       connection_settings:
         stack: "{{ lookup('monsterstack.swarm.stack_name', 'monsterstack') }}"
         stacks: "{{ stacks | default([]) }}"
+        advertised: "{{ swarm_advertise_address | default('') }}"
         python: "{{ ansible_python_interpreter | default(lookup('ansible.builtin.config', 'INTERPRETER_PYTHON')) }}"

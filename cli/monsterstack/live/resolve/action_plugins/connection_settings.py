@@ -20,7 +20,8 @@ SSH_OPTIONS = (
 SUDO_OPTIONS = ("become_exe", "become_flags", "become_user", "become_pass")
 # The variables from which the settings are evaluated.
 SETTING = re.compile(
-    r"stacks?$|ansible_(ssh_|become|sudo|host|port|user|password|private_key|connection|timeout"
+    r"stacks?$|swarm_advertise_address$"
+    r"|ansible_(ssh_|become|sudo|host|port|user|password|private_key|connection|timeout"
     r"|control_path|python_interpreter)"
 )
 # A lookup other than `env`, or access to variables whose names the template does not show.
@@ -66,6 +67,7 @@ class ActionModule(ActionBase):
                 "python": "python3" if args["python"].startswith("auto") else args["python"],
                 "ssh": {name: connection.get_option(name) for name in ssh_options},
                 "sudo": {name: become.get_option(name) for name in SUDO_OPTIONS if become},
+                "advertised": str(args["advertised"] or ""),
             },
         }
         with open(int(os.environ["MONSTERSTACK_SETTINGS_FD"]), "w", closefd=False) as pipe:
