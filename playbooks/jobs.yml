@@ -23,7 +23,7 @@
     - name: Fail if no manager responds
       monsterstack.swarm.say:
         refuse: true
-        lines: None of {{ groups['managers'] | join(', ') }} reports a swarm. playbooks/doctor.yml says why.
+        lines: None of {{ groups['managers'] | join(', ') }} reports a swarm. playbooks/doctor.yml shows the cause.
       run_once: true
       when: __responding | length == 0
 

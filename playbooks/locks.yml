@@ -31,7 +31,7 @@
     - name: Print the locks
       monsterstack.swarm.say:
         refuse: "{{ __locks.locks is not defined }}"
-        lines: "{{ __locks.lines | default(['No manager responds. playbooks/doctor.yml says why.']) or ['Nobody has a lock.'] }}"
+        lines: "{{ __locks.lines | default(['No manager responds. playbooks/doctor.yml shows the cause.']) or ['Nobody has a lock.'] }}"
 
     - name: Free the lock
       monsterstack.swarm.stack_lock:

@@ -164,7 +164,7 @@ class ActionModule(ControllerAction):
             yield f"Commit and push {', '.join(map(self._values.stored.key, committed))}."
         else:
             yield as_typed(
-                "Only this computer has the change. To share it through the vault, run: "
+                "Only this clone has the change. To share it through the vault, run: "
                 "ansible-playbook playbooks/export_credentials.yml"
             )
         command = f"ansible-playbook playbooks/rolling_update.yml -e stack={self._values.stack}"

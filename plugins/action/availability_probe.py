@@ -173,7 +173,7 @@ class ActionModule(ActionBase):
             f"  report: {folder.report_file}, {folder.picture_file}",
         ]
         if _on_host(head):
-            lines.append(f"  asked from {report['asked_from']}")
+            lines.append(f"  requested from {report['asked_from']}")
         _head, samples = folder.read()
         if advice := _advice(head, samples):
             lines.append(advice.removeprefix(". "))

@@ -39,7 +39,9 @@ class ActionModule(ControllerAction):
         except ValueError as error:
             raise AnsibleActionFail(f"audit_exceptions: {error}") from error
         if not table["nodes"]:
-            return printing.refuse(self, "No node could be audited. playbooks/doctor.yml says why.")
+            return printing.refuse(
+                self, "No node could be audited. playbooks/doctor.yml shows the cause."
+            )
         counts = ", ".join(f"{count} {result}" for result, count in table["counts"].items())
         summary = f"{counts} on {', '.join(table['nodes'])}"
         printed = printing.say(self._display, [table["markdown"], summary])

@@ -50,8 +50,8 @@ class ActionModule(Skipping):
             if result.get("busy", {}).get("cloud_init"):
                 return refuse(
                     self,
-                    f"{name}: cloud-init has not finished after {seconds} s. "
-                    "'cloud-init status --long' there says what it waits for.",
+                    f"{name}: cloud-init has not finished after {seconds} s. 'cloud-init status "
+                    "--long' on that host shows what it waits for.",
                 )
         return told(self, result, task_vars)
 

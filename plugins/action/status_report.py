@@ -48,7 +48,7 @@ class ActionModule(ControllerAction):
                 f"{name}: {(result or {}).get('error') or 'cannot be reached'}"
                 for name, result in statuses.items()
             )
-            msg = f"no manager reports a swarm ({reasons}). playbooks/doctor.yml says why."
+            msg = f"no manager reports a swarm ({reasons}). playbooks/doctor.yml shows the cause."
             if {(one or {}).get("error") for one in statuses.values()} == {status.NO_MANAGER}:
                 msg = f"none of {', '.join(statuses)} is a manager of a swarm. site.yml makes one."
             return printing.refuse(self, msg)

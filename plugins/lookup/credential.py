@@ -88,8 +88,8 @@ class LookupModule(LookupBase):
         withheld = state.get("withheld") or []
         if missing := [name for name in terms if name in (state.get("missing") or [])]:
             raise AnsibleError(
-                f"{', '.join(missing)}: the cluster has it and this controller does not: run "
-                "site.yml, which says what to do."
+                f"{', '.join(missing)}: the cluster has this credential, but this controller does "
+                "not. Run site.yml, which lists the remedies."
             )
         made = self._made([name for name in terms if name not in withheld], variables)
         for name in withheld:

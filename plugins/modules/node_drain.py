@@ -214,7 +214,9 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
         recheck_quorum(engine, node["ID"], refuse)
     except (DrainError, EngineError, LockLostError) as problem:
         set_availability(engine, node["ID"], was, None)
-        raise DrainError(f"{name} takes tasks as before ({was}): {problem}") from problem
+        raise DrainError(
+            f"{name} was not drained, and its availability is {was} again: {problem}"
+        ) from problem
     progress.event(f"{name}: drained")
     return {**result, "changed": True, "availability": "drain"}
 
@@ -302,7 +304,7 @@ def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dic
     complaint = wait(lambda: not_ready(engine, node["ID"]), time.monotonic() + timeout, keep)
     if complaint:
         raise DrainError(
-            f"{name} gets no tasks again: after {timeout} s {complaint}. Check 'journalctl -u "
+            f"{name} was not reactivated: after {timeout} s {complaint}. Check 'journalctl -u "
             f"docker' there. It keeps its availability ({availability(node)})."
         )
     if label:
@@ -311,7 +313,7 @@ def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dic
     timeout = seconds(module, snapshot.services, snapshot)
     complaint = wait(lambda: not_back(engine, node["ID"]), time.monotonic() + timeout, keep)
     if complaint:
-        raise DrainError(f"{name} works again, but after {timeout} s {complaint}")
+        raise DrainError(f"{name} was reactivated, but after {timeout} s {complaint}")
     return {"changed": label is not None, "was": was, "availability": was}
 
 

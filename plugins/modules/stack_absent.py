@@ -267,8 +267,9 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             if not wait_until(partial(delete, engine, path), timeout, PAUSE):
                 name = item.get("Name") or item["Spec"]["Name"]
                 module.fail_json(
-                    msg=f"the {kind} {name} is still in use after {timeout} s. See what uses it "
-                    "(another stack, a container by hand), then run this again."
+                    msg=f"the {kind} {name} is still in use after {timeout} s. Find what uses it, "
+                    "such as another stack or a container that was started by hand, then run "
+                    "this again."
                 )
     if not module.params["keep"]:
         unpin(engine, services)
@@ -360,8 +361,8 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             path = f"/volumes/{name}"
             if not wait_until(partial(delete, engine, path), module.params["timeout"], PAUSE):
                 module.fail_json(
-                    msg=f"the volume {name} on {node} is in use. Remove the stack first, and what "
-                    "else uses it, then run this again."
+                    msg=f"the volume {name} on {node} is in use. First remove the stack and any "
+                    "other container that uses it, then run this again."
                 )
     return {
         "changed": bool(names),

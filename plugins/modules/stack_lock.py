@@ -345,7 +345,7 @@ def main() -> None:
     )
     state, stack = module.params["state"], wanted(module)
     if state == "freed" and not (module.params["name"] or module.params["force"]):
-        module.fail_json(msg="stack_lock needs to know which lock is to be freed: give `name`.")
+        module.fail_json(msg="stack_lock needs `name`, the lock to release.")
     if state in ("taken", "released") and module.params["scope"] == "stack" and not stack:
         module.fail_json(msg="stack_lock needs to know which stack: give `stack`.")
     if state in ("taken", "released", "renewed") and not module.params["owner"]:

@@ -110,8 +110,8 @@ def read(params: Mapping[str, Any], engine: Engine) -> dict[str, Any]:
             yield from logs.read_lines(pieces, task)
         except TimeoutError:
             notes.append(
-                f"not all was read in {params['timeout']} s, and newer lines may be missing. Ask "
-                "for less with -e since=10m."
+                f"the logs were not fully read in {params['timeout']} s, and newer lines may be "
+                "missing. Shorten the period with -e since=10m."
             )
         except EngineError as error:
             notes.append(f"the log of {task} cannot be read: {error}")

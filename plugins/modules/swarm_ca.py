@@ -95,8 +95,8 @@ def run(module: AnsibleModule, engine: Engine) -> None:
             left = trust.absent(nodes) or trust.distrusting(swarm, nodes)
             module.fail_json(
                 msg=f"after {module.params['timeout']} s the new CA has not reached "
-                f"{', '.join(left) or 'all nodes'}. The rotation goes on by itself; run this again "
-                "to wait for it, and look at the engine's log there."
+                f"{', '.join(left) or 'all nodes'}. The rotation continues by itself. Run "
+                "this again to wait for it, and read the engine's log there."
             )
     took = round(time.monotonic() - began, 1)
     text = f"{len(nodes)} nodes have certificates of the new CA, after {took} s{so_far}."

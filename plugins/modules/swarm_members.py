@@ -117,7 +117,7 @@ class Members:
         why = wait(complaint, time.monotonic() + self.timeout, self.renewal.keep)
         if why:
             raise MemberError(
-                f"{node_id} was told to be a {role}, but after {self.timeout:.0f} s {why}. Check "
+                f"{node_id} was set to be a {role}, but after {self.timeout:.0f} s {why}. Check "
                 "'journalctl -u docker' there, then run this again."
             )
 

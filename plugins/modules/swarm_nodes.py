@@ -134,8 +134,9 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     if problems and not module.check_mode:
         module.fail_json(
             msg=f"after {module.params['timeout']} s: {' '.join(problems)} The machine itself "
-            "responds, so the managers may not reach it: doctor.yml says which connections "
-            "fail. Where that lasts, switch the machine off, and the others go on without it."
+            "responds, so the managers may not reach it: doctor.yml shows which connections "
+            "fail. If that persists, switch the machine off, so that the other nodes "
+            "continue without it."
         )
     nodes = engine.get("/nodes")
     there = [node for node, _problem in found]

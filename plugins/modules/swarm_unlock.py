@@ -106,11 +106,11 @@ def unlock(module: AnsibleModule, engine: Engine) -> str:
         break
     else:
         module.fail_json(
-            msg="the manager accepts none of the keys that are here: they are another swarm's, or "
-            "the key changed on another controller. That one has it in its credentials "
-            "(swarm_unlock_key or, if this manager was off meanwhile, swarm_unlock_key.earlier); "
-            "backups from before have it too, in .credentials. If nobody has it any more: "
-            "docs/troubleshooting.md."
+            msg="the manager accepts none of this controller's unlock keys. They belong to "
+            "another swarm, or another controller has changed the key. Copy swarm_unlock_key "
+            "from that controller's credentials, or swarm_unlock_key.earlier if this manager "
+            "was off meanwhile. An archive's .credentials file has the key of its time too. "
+            "If the key is lost, see docs/troubleshooting.md."
         )
     state = "locked"
     for _last in attempts(end - time.monotonic(), 0.5):

@@ -76,7 +76,7 @@ def test_an_unresponsive_engine_loses_nothing(who, how, tmp_path, undo):
     seconds["doctor"] = run.seconds
     assert run.code == 2, run.output
     assert problem in errors_of(victim, findings), run.output
-    assert not [one for one in findings if "it joins then" in one["remedy"]]
+    assert not [one for one in findings if "to join it" in one["remedy"]]
 
     run = shop.play("site.yml")
     seconds["site"] = run.seconds

@@ -118,7 +118,7 @@ def test_a_partitioned_node(undo):
     cluster().lab("cut", "w1")
     errors = Doctor().errors
     assert errors[0].startswith("w1: nothing passes between it and m1")
-    assert not [one for one in errors if "do not pass" in one or "calls it" in one]
+    assert not [one for one in errors if "do not pass" in one or "lists it as" in one]
 
 
 @rare

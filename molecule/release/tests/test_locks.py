@@ -181,7 +181,7 @@ def test_a_lock_is_freed_by_name(hold):
     time.sleep(NOTICED)
     done = ann.finish()
     assert done.code != 0, done.output
-    assert "no lock any more" in done.text
+    assert "lost its lock" in done.text
 
 
 @sampled
@@ -234,6 +234,6 @@ def test_a_partitioned_controller_loses_its_lock_and_goes_no_further(away, hold)
     time.sleep(NOTICED)
     back = cut.finish()
     assert back.code != 0, back.output
-    assert "no lock any more" in back.text
+    assert "lost its lock" in back.text
     assert names() == {"blog_lock"}, "the new holder's lock stays"
     assert other.finish().code == 0, other.log.read_text()

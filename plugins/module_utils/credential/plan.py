@@ -355,8 +355,8 @@ def refuse_ending(last: Sequence[str], here: Here, stack: str) -> str:
     names, variables = ", ".join(last), ", ".join(variable_of(name, stack) for name in last)
     return (
         f"credentials: {names} of the stack {stack} must never change, and its value is in the "
-        f"swarm alone: {here.folder} and the inventory do not have it. It would go with the stack, "
-        "and could not be recreated. Nothing was changed. You have three options.\n"
+        f"swarm alone: {here.folder} and the inventory do not have it. It would be deleted with "
+        "the stack, and could not be recreated. Nothing was changed. You have three options.\n"
         "1. Run this on the controller that has it.\n"
         f"2. Bring the folder from there, or from a backup, to {here.folder}; or set "
         "credentials_dir to its path.\n"

@@ -11,7 +11,7 @@ from typing import Any
 from .cis import CHECKS
 
 MESH = (
-    "the routing mesh answers on all addresses of a node; docker_engine_firewall closes the "
+    "the routing mesh listens on all addresses of a node; docker_engine_firewall closes the "
     "registry's port to all but nodes and the others to all but docker_engine_published_from "
     "(default: everywhere)"
 )
@@ -55,7 +55,7 @@ EXCEPTIONS = {
             "without other capabilities",
         ),
     ],
-    "4.5": [(".*", "images are pinned to digests, which say more than a signature of a tag")],
+    "4.5": [(".*", "images are pinned to digests, which are stricter than a signed tag")],
     "4.6, 5.27": [
         (
             "registry(:.*)?",
@@ -82,7 +82,7 @@ EXCEPTIONS = {
         ("edge_.*", "limits of memory bound the edge's processes"),
     ],
     "5.32": [
-        ("edge_socket: .*", "it answers the edge's proxies alone, and only what they ask for")
+        ("edge_socket: .*", "it serves only the edge's proxies, and only the paths they need")
     ],
     "7.1": [("1", "one manager is a small cluster's choice; three survive the loss of one")],
     "7.2": [(".*", MESH)],

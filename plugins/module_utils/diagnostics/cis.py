@@ -186,7 +186,7 @@ def _insecure(facts: Facts) -> Verdict:
     names = (facts["info"].get("RegistryConfig") or {}).get("IndexConfigs") or {}
     insecure = [name for name, entry in names.items() if not entry.get("Secure", True)]
     insecure += [entry for entry in found if not entry.startswith(("127.", "::1"))]
-    return [f"{name} is asked without TLS" for name in insecure]
+    return [f"{name} is reached without TLS" for name in insecure]
 
 
 def _plain_networks(facts: Facts) -> Verdict:

@@ -35,7 +35,9 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
             findings.append(error(host.name, text, expired_nodes.REMEDY))
         elif left < 0.15 * lifetime:  # swarmkit renews between half and four fifths of the time
             text = f"its certificate in the Swarm expires in {_duration(left)} and was not renewed"
-            remedy = "On it: systemctl restart docker; it must reach 2377/tcp of a manager."
+            remedy = (
+                "Run 'systemctl restart docker' on that node. It must reach 2377/tcp of a manager."
+            )
             findings.append(warning(host.name, text, remedy, CHECK))
         root = case.checkups[host.name]["root_certificate_not_after"]
         if root:
@@ -78,8 +80,8 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         if problem:
             text = f"{', '.join(nodes)} cannot talk to it: {problem}"
             remedy = (
-                "If it is the cluster's own: docker service ps registry on a manager; site.yml "
-                "hands out its CA again."
+                "If it is the cluster's own registry, run 'docker service ps registry' on a "
+                "manager. site.yml installs its CA again."
             )
             findings.append(error(where, text, remedy))
         else:
@@ -103,8 +105,8 @@ def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:
     if registry["not_after"] and served_certificates.is_late({"not_before": None, **registry}, now):
         text = f"its certificate expires in {_duration(epoch(registry['not_after']) - now)}"
         remedy = (
-            "Run site.yml: it makes a new one. If the inventory has the certificate, as it does "
-            "after export_credentials.yml, follow docs/credentials.md."
+            "Run site.yml to renew it. If the inventory has the certificate, as it does after "
+            "export_credentials.yml, follow docs/credentials.md."
         )
         yield warning(where, text, remedy, CHECK)
     if (end := registry.get("ca_not_after")) and (
@@ -147,7 +149,7 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
         text = f"its certificate on {', '.join(certificate['nodes'])}: "
         text += served_certificates.in_words(certificate, ending)
         remedy = (
-            "playbooks/logs.yml -e stack=edge -e service=acme has all that the authority said."
+            "playbooks/logs.yml -e stack=edge -e service=acme shows the CA's full response."
             if by_acme
             else "Run site.yml: it renews what the private CA signed. Your own certificates are in "
             "edge_certificates."

@@ -144,7 +144,7 @@ def _channel_label(channel: str, data_port: int) -> str:
 
 def _send_errors(case: Case, pairs: Iterable[Pair], where: str) -> str:
     refused = {
-        f"{sender} itself refuses to send ({reason})"
+        f"{sender} itself cannot send ({reason})"
         for sender, receiver in pairs
         if where in (sender, receiver)
         for reason in case.checkups[sender]["peers"][receiver]["refused"].values()
@@ -164,8 +164,8 @@ def _closed_ports(case: Case) -> list[Finding]:
             name,
             f"it refuses connections to {port}/tcp ({', '.join(clients)} tried), so its engine "
             "does not listen there",
-            "On it: docker info says whether it is in the Swarm; systemctl restart docker, and if "
-            "that does not help, a firewall there rejects instead of dropping.",
+            "On that node, check with 'docker info' that it is in the swarm, and run 'systemctl "
+            "restart docker'. If that does not help, a firewall there rejects the connections.",
         )
         for (name, port), clients in sorted(closed.items())
     ]

@@ -19,9 +19,7 @@ from ..preflight.nodes import Wanted, check_nodes
 from . import from_preflight
 from .doctor_case import Case, Explained
 
-JOIN_REMEDY = (
-    "Run site.yml: it joins then. If it was taken out on purpose, take it out of the inventory."
-)
+JOIN_REMEDY = "Run site.yml to join it. If it was removed on purpose, delete it from the inventory."
 
 
 def check_responsive(case: Case, explained: Explained) -> list[Finding]:
@@ -39,7 +37,7 @@ def check_responsive(case: Case, explained: Explained) -> list[Finding]:
                 remedy = str(host.info["engine"]["remedy"])
             findings.append(error(host.name, text, remedy))
         elif host.name not in case.checkups:
-            remedy = "Its message is above; what follows says nothing of this node."
+            remedy = "Its error is above. The other findings do not cover this node."
             findings.append(error(host.name, "it could not be checked", remedy))
             continue
         else:
@@ -136,8 +134,11 @@ def check_cluster(case: Case, explained: Explained) -> list[Finding]:
             continue
         name = hosts_by_id[node["id"]].name
         if node["status"] != "ready" and name not in explained.nodes:
-            text = f"the Swarm calls it {node['status']}, though its engine responds"
-            remedy = "On it: journalctl -u docker -n 50; often systemctl restart docker helps."
+            text = f"the swarm lists it as {node['status']}, although its engine responds"
+            remedy = (
+                "On that node, read 'journalctl -u docker -n 50'. 'systemctl restart docker' "
+                "often helps."
+            )
             findings.append(error(name, text, remedy))
         if node["availability"] != "active":
             text = f"it takes no new tasks: its availability is {node['availability']}"
@@ -161,9 +162,9 @@ def _check_raft(case: Case, nodes: Sequence[Mapping[str, Any]]) -> list[Finding]
         spare = len(managers) - len(lost) - quorum
         text = f"{len(managers) - len(lost)} of {len(managers)} managers take part ({names} not), "
         text += f"the quorum is {quorum}: "
-        text += "one more loss, and nothing can be changed" if spare < 1 else f"{spare} to spare"
+        text += "if one more fails, nothing can be changed" if spare < 1 else f"{spare} to spare"
         remedy = (
-            "Bring it back. A machine that will not respond again: ansible-playbook "
+            "Start or reconnect it. If the machine is permanently lost, run ansible-playbook "
             "playbooks/node_remove.yml -e node=NAME -e dead=true, which checks quorum and data "
             "first."
         )
@@ -172,7 +173,7 @@ def _check_raft(case: Case, nodes: Sequence[Mapping[str, Any]]) -> list[Finding]
         text = f"{len(managers)} managers keep no better quorum than {len(managers) - 1}"
         findings.append(warning("raft", text, "Use 1, 3, 5 or 7."))
     if len(managers) == 1 and len(nodes) > 1:
-        text = "one manager: without it tasks run on, but nothing is replaced or changed"
+        text = "one manager: if it fails, tasks keep running, but nothing is replaced or changed"
         findings.append(notice("raft", text))
     return findings
 

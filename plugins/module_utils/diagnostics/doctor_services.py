@@ -150,7 +150,9 @@ def check_published(case: Case, explained: Explained) -> list[Finding]:
         for name, answer in closed.items():
             text = f"its published port {port} ({service}) does not respond on the node itself "
             text += f"({answer or 'the node does not know of it'})"
-            remedy = "The routing mesh there is broken: systemctl restart docker on it."
+            remedy = (
+                "The routing mesh on that node is broken. Run 'systemctl restart docker' there."
+            )
             findings.append((error if answer else case.error_unless_untested)(name, text, remedy))
     return findings
 

@@ -17,7 +17,7 @@ from ..stackfile.dialect import Notes
 
 UNSUPPORTED, DROPPED, DIFFERS = "compose-unsupported", "compose-dropped", "compose-differs"
 REMEDIES = {
-    UNSUPPORTED: "Take it out if the service works without, or run the service outside of Swarm.",
+    UNSUPPORTED: "Remove it if the service does not need it, or run the service outside of Swarm.",
     DROPPED: "Check that the application works without, then take it out.",
 }
 

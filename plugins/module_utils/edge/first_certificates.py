@@ -64,7 +64,11 @@ def lines(pending: Mapping[str, str], seconds: int) -> list[str]:
     """Return the warnings for the result of `wait`."""
     found = [
         f"Warning: {name} has no trusted certificate yet. "
-        + (f"The CA said: {reason}" if reason else f"The order has not ended after {seconds} s.")
+        + (
+            f"The CA responded: {reason}"
+            if reason
+            else f"The order has not ended after {seconds} s."
+        )
         for name, reason in pending.items()
     ]
     advice = (

@@ -51,7 +51,7 @@ def _cause(service: Service, is_chosen: bool) -> tuple[str, str]:
     if any(port.mode == "host" for port in service.ports):
         return "only one task can publish a port in mode host", ""
     if pauses.is_alone_on_node(service):
-        return "max_replicas_per_node may leave no room for a second task", ""
+        return "max_replicas_per_node may leave no capacity for a second task", ""
     setting = "set deploy.update_config.order to start-first"
     if not (volumes := pauses.exclusive_mounts(service)):
         return "its old task stops first", f"If two tasks may run at once, {setting}."

@@ -142,7 +142,7 @@ def judge(certificates: Iterable[Mapping[str, Any]], now: float) -> list[dict[st
 
 def in_words(certificate: Mapping[str, Any], ending: str = "") -> str:
     """Return an entry's problem with the CA's error, or "" for a healthy certificate."""
-    reason = f". The authority said: {certificate['refused']}" if certificate["refused"] else ""
+    reason = f". The CA responded: {certificate['refused']}" if certificate["refused"] else ""
     return f"{certificate['problem']}{ending}{reason}"
 
 

@@ -443,7 +443,7 @@ class Renewal:
 
 
 LOST = (
-    "this run has no lock any more: somebody freed it (playbook locks.yml), or it expired while "
-    "no manager could be reached. Another run may be changing the cluster, so this run stops. Run "
+    "this run has lost its lock: it was released (playbook locks.yml), or it expired while no "
+    "manager could be reached. Another run may be changing the cluster, so this run stops. Run "
     "it again to resume."
 )

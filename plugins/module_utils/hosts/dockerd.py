@@ -79,7 +79,8 @@ _PROBLEMS = {
     "starting": ("its Docker Engine is still starting", "Wait a minute, then run this again."),
     "failed": (
         "its Docker Engine cannot start",
-        "Fix the error in its journal (on it: journalctl -u docker -n 50), then run site.yml.",
+        "Fix the error in its journal ('journalctl -u docker -n 50' on that node), then run "
+        "site.yml.",
     ),
     "hung": (
         "its Docker Engine runs and does not respond",

@@ -112,7 +112,7 @@ def engine_refusals(settings: Mapping[str, Any], info: Mapping[str, Any], host: 
     if version and version < (24, 0, 0) and "default-network-opts" in settings:
         found.append(
             f"the cluster's MTU is {engine_mtu(settings)}, and Docker {engine['version']} cannot "
-            "be told that. Install Docker 24 or newer there."
+            "set it. Install Docker 24 or newer there."
         )
     holds = info["swarm"]["state"] != "inactive" or info["volumes"] or engine["containers"]
     written, current = engine["daemon_json"] or {}, engine["data_root"]

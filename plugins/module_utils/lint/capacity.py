@@ -247,7 +247,7 @@ def check_room(
         if down and shortage.reasons and shortage.service not in lasting:
             text = f"without {' and '.join(down)}, "
             text += f"only {shortage.placed} of {shortage.wanted} tasks fit"
-            remedy = "The others stay pending during the outage; doctor.yml says what is wrong."
+            remedy = "The others stay pending during the outage; doctor.yml shows the cause."
             findings.append(warning(f"service {shortage.service}", text, remedy, "place-away"))
         else:
             findings.append(_shortage_finding(by_name[shortage.service], shortage, nodes, silent))
@@ -341,7 +341,7 @@ def _shortage_finding(
     unheard = (
         f"; {', '.join(silent)} did not respond, so its capacity is not counted" if silent else ""
     )
-    bring = "Restore the unresponsive nodes (doctor.yml says what is wrong)"
+    bring = "Restore the unresponsive nodes (doctor.yml shows the cause)"
     rules = " and ".join(str(constraint) for constraint in demand.constraints)
     if not shortage.reasons:
         text = f"no node that takes tasks meets {rules}" if rules else "no node takes tasks"

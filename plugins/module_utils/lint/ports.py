@@ -31,8 +31,8 @@ BEHIND_EDGE = (
     "Give the service a route with `edge_only: true` in definition.yml, or use another port."
 )
 PORT_ADDRESS_REMEDY = (
-    "Take the port out where only other services need it: they reach it without. "
-    "With docker_engine_firewall: true, docker_engine_published_from sets who may reach published "
+    "If only other services need the port, remove it from `ports`: they reach it anyway. With "
+    "docker_engine_firewall: true, docker_engine_published_from sets who may reach published "
     "ports."
 )
 

@@ -38,7 +38,9 @@ INSTEAD = {
         "it has 64 MB."
     ),
     "tmpfs": "Write `{type: tmpfs, target: /tmp}` under `volumes`.",
-    "restart": "deploy.restart_policy says it; without one every task that ends is replaced.",
+    "restart": (
+        "Use deploy.restart_policy instead. Without one, Swarm replaces every task that ends."
+    ),
 }
 TRANSLATED = ("container_name", "links", "network_mode", "shm_size", "tmpfs")
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
@@ -49,7 +51,10 @@ ALSO_RUNS = {"linux/amd64": "linux/386", "linux/arm64": "linux/arm"}
 def check_image(service: Service, swarm: Swarm) -> Iterator[Finding]:
     problem = swarm.images.get(service.image)
     if not service.image:
-        remedy = "Name one. If another stack file does, name both under `files` in definition.yml."
+        remedy = (
+            "Name one. If another stack file has it, list both files under `files` in "
+            "definition.yml."
+        )
         yield service_finding("image-name", service, "has no image", remedy)
     elif not REFERENCE.fullmatch(service.image):
         text = f"{service.image!r} is not a name of an image"
@@ -152,14 +157,15 @@ def check_restart(service: Service) -> Iterator[Finding]:
     elif restart.condition == "none":
         text = "a task that ends, for whatever reason, is never replaced under 'none'"
         remedy = (
-            "A server needs condition: any, and work that ends goes under stack_definition.before."
+            "A server needs condition: any, and a one-off job belongs under "
+            "stack_definition.before."
         )
         yield service_finding("restart-none", service, text, remedy)
     elif restart.condition != "any":
         text = f"a task that ends with exit code 0 is never replaced under {restart.condition!r}"
         remedy = (
-            "A server needs condition: any (most exit with 0 on SIGTERM, also when unhealthy), and "
-            "work that ends goes under stack_definition.before."
+            "A server needs condition: any (most exit with 0 on SIGTERM, also when unhealthy), "
+            "and a one-off job belongs under stack_definition.before."
         )
         yield service_finding("restart-on-failure", service, text, remedy)
     if restart.condition != "none" and restart.max_attempts and not restart.window:

@@ -182,5 +182,5 @@ def check_binds(service: Service, swarm: Swarm) -> Iterator[Finding]:
     on_workers |= any(node.role == "worker" for node in eligible_nodes(service, swarm))
     if service.mode == "replicated" and on_workers and any(map(SOCKET.fullmatch, paths)):
         text = "mounts the engine's socket, and a worker's engine knows nothing of the swarm"
-        remedy = "If it asks for services or nodes, constrain it to node.role == manager."
+        remedy = "If it lists services or nodes, constrain it to node.role == manager."
         yield service_finding("socket-worker", service, text, remedy)

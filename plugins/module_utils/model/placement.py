@@ -103,13 +103,13 @@ def parse_constraint(text: str) -> Constraint:
         key = lowered
     else:
         raise ConstraintError(
-            f"{text!r} asks for {key!r}, which Swarm does not know, so it fits no node. Use one of "
+            f"{text!r} names {key!r}, which Swarm does not know, so it fits no node. Use one of "
             f"{', '.join(PLAIN_KEYS)}, node.labels.NAME or engine.labels.NAME."
         )
     if key == "node.ip" and network_of(value) is None:
         raise ConstraintError(
-            f"{text!r} asks for {value!r}, which is neither an address nor a network, so it fits "
-            "no node. Write one such as 192.0.2.7, 192.0.2.0/24 or 2001:db8::/32."
+            f"{text!r} names {value!r}, which is neither an address nor a network, so it fits no "
+            "node. Write one such as 192.0.2.7, 192.0.2.0/24 or 2001:db8::/32."
         )
     return Constraint(key, operator == "!=", value)
 

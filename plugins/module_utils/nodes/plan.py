@@ -72,7 +72,7 @@ def _missing_node_errors(plan: Plan, hosts: Sequence[Host], wishes: Wishes) -> l
     absent = [name for name in wishes.works_on or present if name not in plan.already]
     return absent and [
         f"{', '.join(absent)}: does not respond, or is not in the swarm in the role that the "
-        "inventory says. Run site.yml first, or name the others with -e node=."
+        "inventory gives it. Run site.yml first, or name the others with -e node=."
     ]
 
 
@@ -99,7 +99,7 @@ def _plan_new(plan: Plan, hosts: Sequence[Host], managers: Sequence[Host]) -> No
     unknown = [host.name for host in silent if not host.asleep]
     if unknown and not asleep:
         plan.errors.append(
-            "nothing shows whether a swarm exists already: there is no response from "
+            "it is unknown whether a swarm exists already, because there is no response from "
             f"{', '.join(unknown)}. Start it and its Docker Engine, or take it out of the group "
             "managers."
         )
@@ -149,8 +149,8 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
     if not wishes.joins:
         plan.outside = plan.join_managers + plan.join_workers
         plan.notices += [
-            f"{name} is in no swarm and is left out. Run site.yml: it joins then. If it was taken "
-            "out on purpose, take it out of the inventory."
+            f"{name} is in no swarm and is left out. Run site.yml to join it. If it was removed "
+            "on purpose, delete it from the inventory."
             for name in plan.outside
         ]
     if not nodes:
@@ -201,7 +201,7 @@ def _machine(host: Host, lost: bool) -> pins.Machine:
     """Return the facts about a host's disk, which are known even if its engine is down."""
     info = host.info or {}
     volumes, (hidden, _remedy) = info.get("volumes"), hidden_data(host)
-    why = "it cannot be reached" if host.info is None else "this user may not look for its volumes"
+    why = "it cannot be reached" if host.info is None else "this user may not list its volumes"
     if hidden:
         volumes, why = None, hidden
     return pins.Machine(
@@ -271,7 +271,8 @@ def _find_primary(
             )
         else:
             again = (
-                "Run this again in a minute; if it stays so, 'journalctl -u docker' there says why."
+                "Run this again in a minute; if that persists, read 'journalctl -u docker' on "
+                "that node."
             )
             plan.errors.append(
                 f"whether the swarm {cluster_id} has a quorum is not known: {names} belong to it, "
@@ -308,8 +309,8 @@ def _plan_host(
     if host.cluster_id != cluster_id:
         plan.errors.append(
             f"{name} is in another swarm ({host.cluster_id}) than the managers ({cluster_id}). "
-            "Take it out of the inventory. If it is to move, it first leaves its swarm "
-            f"gracefully, with that swarm's inventory: playbooks/node_remove.yml -e node={name}."
+            "Delete it from the inventory. To move it here, first remove it from its swarm, with "
+            f"that swarm's inventory: playbooks/node_remove.yml -e node={name}."
         )
         return
     # A running node keeps its connections when its certificate expires.
@@ -328,7 +329,7 @@ def _plan_host(
         else:
             plan.errors.append(
                 f"{name} is a locked manager of the swarm {cluster_id}. Run site.yml, which "
-                "unlocks it with the key that it kept, or says where it looks for one."
+                "unlocks it with the stored key, or names the missing key file."
             )
         return
     node_id: str = swarm.get("node_id") or ""

@@ -185,9 +185,9 @@ def hidden_data(host: Host) -> tuple[str, str]:
         return (
             f"the engine keeps its data in {info['engine']['data_root']} now, and {left} has those "
             "of a node",
-            "Take what moved it (data-root or userns-remap) out of /etc/docker/daemon.json and "
-            "docker_engine_config, restart docker and run this again. If the folder is only an old "
-            "copy, rename it.",
+            "Remove the setting that moved it (data-root or userns-remap) from "
+            "/etc/docker/daemon.json and docker_engine_config, restart docker and run this "
+            "again. If the folder is only an old copy, rename it.",
         )
     return "", ""
 

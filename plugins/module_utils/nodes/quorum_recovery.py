@@ -88,9 +88,9 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         if unheard:
             name, said = unheard[0].name, unheard[0].swarm.get("error") or "it lists no nodes"
             plan.errors.append(
-                f"{name} does not say whether the swarm {plan.cluster_id} has a leader ({said}), "
-                "so the quorum may be intact. Run this again in a minute; if it stays so, "
-                f"'journalctl -u docker' on {name} says why."
+                f"{name} does not report whether the swarm {plan.cluster_id} has a leader "
+                f"({said}), so the quorum may be intact. Run this again in a minute; if that "
+                f"persists, read 'journalctl -u docker' on {name}."
             )
             return plan
         if chosen.swarm.get("autolock"):
@@ -104,9 +104,9 @@ def plan_recovery(hosts: Sequence[Host], survivor: str) -> Recovery:
         if not chosen.leaderless:
             said = chosen.swarm.get("error") or "it lists no nodes"
             plan.errors.append(
-                f"{survivor} does not say that its swarm has no leader ({said}), so the quorum "
-                "may be intact. Run this again in a minute; if it stays so, 'journalctl -u "
-                "docker' there says why."
+                f"{survivor} does not report that its swarm has no leader ({said}), so the quorum "
+                "may be intact. Run this again in a minute; if that persists, read 'journalctl "
+                "-u docker' on that node."
             )
             return plan
     else:

@@ -153,8 +153,8 @@ def _removal_error(
         return f"{name} is not dead: {why}. Remove it without -e dead=true, or switch it off first."
     if host is None:
         return (
-            f"{name} is not in the inventory, so nothing can be done on the machine itself. Put "
-            "it back into the inventory for the removal or, if it is permanently gone, pass -e "
+            f"{name} is not in the inventory, so nothing can be done on the machine itself. Add "
+            "it to the inventory again for the removal or, if it is permanently gone, pass -e "
             "dead=true."
         )
     if host.asleep:
@@ -164,9 +164,9 @@ def _removal_error(
         )
     if not host.usable and node["role"] == "manager" and not quorum.votes(node):
         return (
-            f"{name} does not respond, and a recovered quorum goes on without it. Pass -e "
-            "dead=true. A manager that comes back would believe in the old quorum: "
-            "recover_quorum.yml lets it join again."
+            f"{name} does not respond, and the recovered quorum will not include it. Pass -e "
+            "dead=true. If that manager returns, it still has the old quorum's state: run "
+            "recover_quorum.yml to join it again."
         )
     if not host.usable:
         return (
@@ -192,8 +192,8 @@ def _data_loss_error(
     if not held:
         return None
     text = (
-        f"{name} (node {node['id']}) holds {', '.join(held)}: what is stored under that label lies "
-        "on its disk alone"
+        f"{name} (node {node['id']}) holds {', '.join(held)}: only its disk has the data of that "
+        "label"
     )
     if host is None or host.info is None:
         if wishes.lose_data and wishes.dead:
@@ -242,7 +242,7 @@ def _check_replaced_data(
         return f"{earlier}, and on {host.name} {where}: the data may be there. {remedy}", None
     if on_disk is None:
         return (
-            f"{earlier}, and this user may not look for its volumes on {host.name}. Run it with "
+            f"{earlier}, and this user may not list its volumes on {host.name}. Run it with "
             "become: true."
         ), None
     wanted = _volumes_of(held, wishes)
@@ -263,10 +263,10 @@ def _check_replaced_data(
         ), None
     gone = f"volume {', '.join(lost)}" if lost else "named volume"
     return (
-        f"{earlier}: what was stored under that label lay on its disk alone, and on {host.name} "
-        f"there is no {gone} any more. For this node alone: ansible-playbook "
-        f"playbooks/node_replace.yml -e node={host.name} -e data=lost. The label moves on, and "
-        "its data starts empty."
+        f"{earlier}: only its disk had the data of that label, and on {host.name} there is no "
+        f"{gone} any more. To accept the loss on this node: ansible-playbook "
+        f"playbooks/node_replace.yml -e node={host.name} -e data=lost. The label then moves, and "
+        "its services start empty."
     ), None
 
 

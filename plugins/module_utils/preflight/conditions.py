@@ -157,7 +157,7 @@ def check_probing(values: Values, inputs: Mapping[str, Any], stacks: int) -> Ite
             remedy = "Add {path: /, contains: …} there, or leave canary=true out."
             yield error("canary", f"{none} can watch the canary", remedy)
         if whole(values.get("serial", 1)) > 1:
-            text = "a canary updates one task, watches it, and goes on task by task, not by several"
+            text = "a canary release updates one task at a time, not several"
             yield error("serial", text, "Leave out one of canary=true and serial.")
     if not flag(values, "fail_on_loss"):
         return

@@ -45,7 +45,7 @@ def check_definition(file: str, content: Any) -> list[Finding]:
             text, remedy = "it is a stack file", f"Write what the stack is made of to {FILE}."
         else:
             text = f"it has no dictionary {VARIABLE}"
-            remedy = "Put all that it says under that key."
+            remedy = "Put the file's whole content under that key."
         return [error(file, text, remedy)]
     findings = [_stray_key(file, str(key)) for key in content if key != VARIABLE]
     return findings + _check(f"{file}: {VARIABLE}", SCHEMA, content[VARIABLE])

@@ -63,7 +63,9 @@ def check_edge_values(given: Mapping[str, Any], own: Mapping[str, str]) -> list[
 def _check_proxies(trusted: Any, subnet: Any) -> list[Finding]:
     """Return errors for TRUSTED_PROXIES and FORWARDER_SUBNET; Traefik would not start with them."""
     where = f"edge_env.{TRUSTED}"
-    remedy = "Write addresses or networks in one text, with commas: 192.0.2.7,198.51.100.0/24."
+    remedy = (
+        "Write addresses or networks in one string, separated by commas: 192.0.2.7,198.51.100.0/24."
+    )
     if trusted in (None, ""):
         return []
     if not isinstance(trusted, str):
@@ -88,8 +90,8 @@ def check_shared_address(
     """Validate the edge's virtual IPs, which are written as 192.0.2.10/24."""
     findings: list[Finding] = []
     if addresses and not has_edge:
-        text = "without the stack edge nothing listens there, so no node would take it"
-        findings.append(error(ADDRESS, text, "Add edge to `stacks`, or take the address out."))
+        text = "without the stack edge, no node takes the virtual IP"
+        findings.append(error(ADDRESS, text, "Add edge to `stacks`, or remove the address."))
     owners = {
         ipaddress.ip_address(host.address): host.name
         for host in hosts
@@ -104,8 +106,11 @@ def check_shared_address(
     own = {address.version for address in owners}
     if kinds and len(own) == 1 and not own & kinds and len(hosts) > 1:
         (version,) = own
-        text = f"the nodes reach each other by IPv{version}, and no address is of that kind"
-        findings.append(error(ADDRESS, text, "Give one, and the other beside it."))
+        text = (
+            f"the nodes reach each other by IPv{version}, but no virtual IP is an IPv{version} "
+            "address"
+        )
+        findings.append(error(ADDRESS, text, f"Add an IPv{version} address to virtual_address."))
     return findings
 
 
@@ -119,10 +124,10 @@ def _ip_error(text: str, owners: Mapping[Any, str]) -> str:
     if not length.isdecimal():
         return f"{text} has no prefix length"
     if known.ip.is_loopback or known.ip.is_multicast or known.ip.is_unspecified:
-        return f"{address} is not an address that others reach"
+        return f"{address} is not an address that clients can reach"
     ends = (known.network.network_address, known.network.broadcast_address)
     if known.version == 4 and known.ip in ends and known.network.num_addresses > 2:
-        return f"{address} belongs to the network {known.network} itself"
+        return f"{address} is the network or broadcast address of {known.network}"
     return f"{address} is the address of {owners[known.ip]}" if known.ip in owners else ""
 
 
@@ -134,10 +139,10 @@ def check_led(
     if EDGE in {*listed, stack} or not runs:
         return []
     text = (
-        f"the edge runs, and no longer routes to {', '.join(names)} there: `stacks` does not list "
-        "it"
+        f"the running edge no longer routes to {', '.join(names)}, because `stacks` does not list "
+        "the edge"
     )
-    remedy = f"Add {EDGE} to `stacks` in the inventory, or take the routes out of definition.yml."
+    remedy = f"Add {EDGE} to `stacks` in the inventory, or remove the routes from definition.yml."
     return [warning(f"stack {stack}", text, remedy)]
 
 
@@ -155,7 +160,9 @@ def check_edge_nodes(
         members = [host.name for host in hosts if host.group == "managers"] if constraint else []
         level = warning
     elif not constraint:
-        text = "the group names the nodes of the edge, and edge_env has no NODES that fits them"
+        text = (
+            "the group `edge` lists the edge's nodes, but edge_env has no NODES that selects them"
+        )
         remedy = "Write edge_env: {NODES: node.labels.edge == true}, and give them that label."
         return [error("edge", text, remedy)]
     read, _problems = read_constraints([constraint])
@@ -163,10 +170,13 @@ def check_edge_nodes(
         return []  # the lint reports invalid constraints, and other keys need host facts
     nodes = eligible(inventory_nodes(hosts, {}), read)
     if left := [name for name in members if name not in {node.name for node in nodes}]:
-        text = f"{', '.join(left)}: clients go there, and NODES ({constraint}) lets no proxy run"
+        text = (
+            f"{', '.join(left)}: clients connect there, but NODES ({constraint}) allows no proxy "
+            "there"
+        )
         remedy = (
-            "Name the nodes with a proxy in a group edge. A host's own node_labels replace those "
-            "of a group: write all of them there."
+            "List the nodes that run a proxy in the group `edge`. A host's own node_labels "
+            "replace its group's, so repeat the group's labels for such a host."
         )
         return [level("edge", text, remedy)]
     return []

@@ -107,7 +107,10 @@ def _add_backups(asked: Asked) -> list[str]:
     """The messages do not quote the repository, because it may have a password in it."""
     text = str(asked.typed.get("repository", ""))
     if re.search(r"^s3:.*@|//[^/]*:[^/]*@", text):
-        return ["repository: take the login out. S3 asks for it, and SFTP needs -e sftp_key=FILE."]
+        return [
+            "repository: remove the login. The command prompts for an S3 login, and SFTP needs "
+            "-e sftp_key=FILE."
+        ]
     is_s3 = re.fullmatch(r"s3:(https?://|//)?[^/]+/[^/].*", text)
     if not (is_s3 or SFTP.fullmatch(text) or re.fullmatch("/+[^/].*", text)):
         return [

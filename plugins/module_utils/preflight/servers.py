@@ -14,8 +14,8 @@ from ..model.networks import is_encrypted
 from ..stackfile.compose import Compose
 
 _KERNEL = (
-    "Containers (LXC, OpenVZ) share their host's kernel: have {0} loaded there, or take a virtual "
-    "machine. Elsewhere 'modprobe --dry-run --verbose {0}' says why it is missing."
+    "Containers (LXC, OpenVZ) share their host's kernel: have {0} loaded there, or take a "
+    "virtual machine. Elsewhere 'modprobe --dry-run --verbose {0}' shows why it is missing."
 )
 
 

@@ -192,7 +192,7 @@ def check_variables(
             text = "nothing here has such a variable"
             findings.append(error(where, text, f"{hint} {others}"))
         elif ours:
-            text = "it begins like a variable of this collection, and nothing here reads it"
+            text = "it has a prefix of this collection's variables, but nothing reads it"
             findings.append(warning(where, text, f"{hint} {others}".strip()))
         else:
             findings.append(warning(where, f"this looks like {close}, but is not read", hint))

@@ -140,7 +140,7 @@ def lines(report: Mapping[str, Any]) -> list[str]:
     times = (
         "  ".join(f"{name} {took[name] * 1000:.0f} ms" for name in ("p50", "p95", "p99", "max"))
         if took["p50"] is not None
-        else "no right answer"
+        else "no correct response"
     )
     text = [
         f"probe: {report['requests']} requests in {report['duration']:.0f} s, "
@@ -177,8 +177,8 @@ def verdict(
         by_canary = sum(sample.version == version for sample in bad)
         first = min(bad, key=lambda sample: sample.at)
         return "bad", (
-            f"{len(bad)} of {len(samples)} requests failed, {by_canary} of them answered by "
-            f"{version}; the first: {first.problem}"
+            f"{len(bad)} of {len(samples)} requests failed, {by_canary} of them with a response "
+            f"from {version}; the first: {first.problem}"
         )
     seen = [sample.at for sample in samples if sample.version == version]
     latest = max((sample.at for sample in samples), default=0.0)

@@ -32,8 +32,8 @@ def outdated(engine: Engine, stack: str, number: int) -> str:
         return ""
     return (
         f"pipeline {number} is older than pipeline {newest}, which has already released the stack "
-        f"{stack}. Nothing was deployed. Start a new pipeline. If your CI system has restarted its "
-        "numbering, docs/ci.md says how to reset it."
+        f"{stack}. Nothing was deployed. Start a new pipeline. If your CI system has restarted "
+        "its numbering, docs/ci.md explains how to reset it."
     )
 
 

@@ -46,7 +46,7 @@ def store(engine: Engine, record: Record) -> None:
     except EngineError as error:
         if error.status != 409:
             raise
-        text = f"somebody else recorded the release {number} at the same time. See who deploys "
+        text = f"another run recorded the release {number} at the same time. See who deploys "
         raise EngineError(409, f"{text}the stack too, then run this again.") from error
 
 

@@ -162,11 +162,11 @@ def nothing_runs(stack: str, services: Iterable[Api]) -> list[str]:
 def refusal(stack: str, found: Mapping[str, list[str]]) -> list[str]:
     """Return the error for a stack that differs from its file."""
     return [
-        f"The stack {stack} does not run as its file says:",
+        f"The stack {stack} differs from its file:",
         *_listed(found),
-        "Nothing was changed. Write what runs into the stack file, .env or the inventory, and run "
-        "this again. With -e force=true the stack is taken over as it runs, and the next site.yml "
-        f"changes {', '.join(found)} to what the file says.",
+        "Nothing was changed. Write the running values into the stack file, .env or the "
+        "inventory, and run this again. With -e force=true the stack is taken over as it runs, "
+        f"and the next site.yml changes {', '.join(found)} to match the file.",
     ]
 
 

@@ -189,7 +189,7 @@ def plan(
     if stuck := cluster.blocked(holds):
         text = (
             f"service {stuck.service.name}: without {down}, no node can start a task of this "
-            "release. Restore the nodes that are down (doctor.yml says what is wrong), free "
+            "release. Restore the nodes that are down (doctor.yml shows the cause), free "
             "capacity, or leave this service unchanged."
         )
         return OutagePlan(errors=[text])

@@ -81,7 +81,7 @@ def older_copies(
                 found.append(
                     f"{', '.join(names)} has another copy of {volume}, which nothing uses: the "
                     f"label {label} is on {having[0]['hostname']}, and the data there is in use. "
-                    "If nobody needs the other copy, remove that volume."
+                    "If you do not need the other copy, remove that volume."
                 )
     return found
 
@@ -112,8 +112,8 @@ def doubled_pins(
                 f"'{take} NODE' on a manager."
             )
         found.append(
-            f"the label {label} is on {', '.join(sorted(names.values()))}, and stands for data on "
-            f"one disk: {', '.join(entry['services'])} may move and begin empty. {remedy}"
+            f"the label {label} is on {', '.join(sorted(names.values()))}, but marks data on one "
+            f"disk: {', '.join(entry['services'])} may move and start empty. {remedy}"
         )
     return found
 
@@ -279,8 +279,8 @@ def _why_lost(
     if not last:
         return (
             f"{looked} were inspected and do not have {stored}, and Swarm does not remember where "
-            "it was. Put the machine that has it into the inventory, or choose the node where the "
-            f"service begins, empty if its disk has no such volume: {back}."
+            "it was. Put the machine that has it into the inventory, or choose a node for the "
+            f"service, which starts empty unless that node has the volume: {back}."
         ), False
     # dead=true applies to this command only, so any other command would ask for it again.
     say = (
@@ -289,7 +289,7 @@ def _why_lost(
         else "Confirm it to site.yml or node_remove.yml with -e data=lost"
     )
     return (
-        f"{ran}No machine has {stored} any more (inspected: {looked}). {say}: the service begins "
+        f"{ran}No machine has {stored} any more (inspected: {looked}). {say}: the service starts "
         "empty on another node."
     ), True
 

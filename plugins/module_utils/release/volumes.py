@@ -151,8 +151,8 @@ def shared(stack: str, key: str, body: Api) -> dict[str, Any]:
         return dict(body)
     if body.get("external") or body.get("driver_opts") or body.get("driver", "local") != "local":
         raise ComposeError(
-            f"definition.yml makes the volume {key} shared, and the stack file says itself where "
-            "it is. Take out `shared`, or its `external`, `driver` and `driver_opts`."
+            f"definition.yml makes the volume {key} shared, but the stack file sets its location "
+            "too. Remove `shared`, or its `external`, `driver` and `driver_opts`."
         )
     folder = f"{stack}/{key}" if name == f"{stack}_{key}" else f"{NAMED}/{name}"
     options = {"type": "none", "o": "bind", "device": f"{mounts.SHARED_ROOT}/{folder}"}

@@ -67,4 +67,4 @@ def _lines(result: Mapping[str, Any], where: str) -> Iterator[str]:
     failed = [check for check in health.get("Log") or [] if check["ExitCode"] != 0]
     if health.get("Status") == "unhealthy" and failed:
         output = " ".join(failed[-1]["Output"].split()) or "nothing"
-        yield f"{where}: its health check ended with {failed[-1]['ExitCode']} and said: {output}"
+        yield f"{where}: its health check ended with {failed[-1]['ExitCode']} and printed: {output}"

@@ -175,7 +175,8 @@ def no_restart_reason(service: Api, current: Sequence[Api]) -> str | None:
         if state == "complete" and not is_job(service) and not _is_completed_one_off(task, service):
             return (
                 f"a task exited with 0, and the restart condition {condition!r} never starts it "
-                "again; a server needs 'any', and work that ends goes under stack_definition.before"
+                "again; a server needs 'any', and a one-off job belongs under "
+                "stack_definition.before"
             )
         if state in FAILED and condition == "none":
             return "a task failed, and the restart condition 'none' never starts it again"

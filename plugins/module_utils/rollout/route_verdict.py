@@ -34,7 +34,8 @@ REMEDIES = {
         "If it starts slowly, give it a health check that passes once it responds."
     ),
     State.NO_ROUTE: (
-        "Traefik's log says why: ansible-playbook playbooks/logs.yml -e stack=edge -e service=proxy"
+        "Traefik's log has the cause: ansible-playbook playbooks/logs.yml -e stack=edge -e "
+        "service=proxy"
     ),
     State.EDGE_DOWN: "To find the cause, run: ansible-playbook playbooks/doctor.yml",
 }

@@ -227,7 +227,7 @@ class _Contents:
                 data = self._object(where, body)
                 if data == b"":
                     remedy = "Write something into it, or take it out."
-                    self._error(where, "it is empty, which Swarm refuses", remedy)
+                    self._error(where, "it is empty, which Swarm rejects", remedy)
                 elif data and len(data) >= limit:
                     problem = f"it has {len(data)} bytes, and Swarm takes less than {limit}"
                     self._error(where, problem, "Shorten it, or put it into an image or a volume.")

@@ -420,7 +420,7 @@ def misread(labels: Mapping[str, str]) -> list[tuple[str, str]]:
         found.append(("no label switches them on", f'Add {ENABLE}: "true".'))
     if not any(map(_PORT.fullmatch, labels)):
         remedy = "Add traefik.http.services.NAME.loadbalancer.server.port."
-        found.append(("no label says at which port the service listens", remedy))
+        found.append(("no label sets the port on which the service listens", remedy))
     return found
 
 

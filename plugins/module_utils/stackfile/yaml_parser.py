@@ -133,7 +133,7 @@ def _worded(problem: str) -> str:
     if "\\t" in problem or " tab " in problem:
         return "there is a tab where YAML needs spaces"
     if "cannot start any token" in problem:  # libyaml does not say which character
-        return "a tab, @, ` or % stands where something begins: write spaces, or quotes around it"
+        return "a tab, @, ` or % cannot begin a key or value: indent with spaces, or quote the text"
     return problem
 
 

@@ -25,7 +25,7 @@ from .. import _compat
 from ..runtime.left_out import Skipping
 from .advice import as_typed
 
-ONE_LINE = "The line above says why."
+ONE_LINE = "The cause is in the line above."
 UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback
 
 
@@ -67,7 +67,7 @@ def refuse(
     if Output.concise and not action._task.no_log:  # a callback gets no result under no_log
         return {**result, UNPRINTED: True}
     print_lines(action._display, lines)
-    result["msg"] = f"The {len(lines)} lines above say why." if len(lines) > 1 else ONE_LINE
+    result["msg"] = f"The {len(lines)} lines above give the cause." if len(lines) > 1 else ONE_LINE
     del result["findings"]
     return result
 

@@ -50,7 +50,7 @@ def of_instance(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
         return []
     return [
         f"Warning: {stack} has no copy of {', '.join(keys)} in the vault, so a clone lacks that. "
-        "Keep a copy. For a text, add_staging.yml gives the instance its own."
+        "Keep a copy. add_staging.yml gives the instance its own copy of a text file."
     ]
 
 

@@ -155,7 +155,7 @@ def _import(volume: str, folder: Path, source: str) -> list[str]:
         return []
     path = source if re.fullmatch(r"[\w~./-]+", source) else shlex.quote(str(folder))
     command = f"monsterstack volume import {volume} --from-path {path}"
-    return [f"To copy this computer's files, run '{command}'."] if has_files else []
+    return [f"To copy your local files, run '{command}'."] if has_files else []
 
 
 def _is_small(path: Path) -> bool:

@@ -125,8 +125,8 @@ def differing(files: Sequence[EnvFile], stored: Stored) -> list[str]:
 def check_copies(stack: str, files: Sequence[EnvFile], stored: Stored) -> list[Finding]:
     """Warn of each file whose values on the disk would not be released."""
     remedy = (
-        f"To release a new value, run `monsterstack env set --stack {stack}` with its name. If the "
-        f"file is outdated or only for this computer, add {DIFFERS} to lint.ignore."
+        f"To release a new value, run `monsterstack env set --stack {stack}` with its name. If "
+        f"the file is outdated or only for local use, add {DIFFERS} to lint.ignore."
     )
     found = []
     for file in (one for one in files if differing([one], stored)):

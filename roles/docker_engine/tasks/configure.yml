@@ -61,7 +61,7 @@
   monsterstack.swarm.say:
     refuse: true
     lines: >-
-      {{ inventory_hostname }}: the engine does not start with its new settings. 'journalctl -u docker -n 50' there says why.
+      {{ inventory_hostname }}: the engine does not start with its new settings. 'journalctl -u docker -n 50' there shows why.
       {{ 'It runs with the earlier ones again' if __docker_engine_again.running else 'It does not run' }}.
       Correct docker_engine_config, then run this again.
   when: __docker_engine_again is defined

@@ -11,5 +11,5 @@
     refuse: true
     lines: >-
       The engine of {{ inventory_hostname }} is unlocked and active, and does not open the swarm's network
-      (7946/tcp), also after it was started again several times. 'journalctl -u docker' on {{ inventory_hostname }} says why.
+      (7946/tcp), also after it was started again several times. 'journalctl -u docker' on {{ inventory_hostname }} shows why.
   when: not __swarm_unlocked.gossip | default(true)

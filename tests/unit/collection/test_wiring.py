@@ -464,7 +464,7 @@ def test_the_findings_of_a_module_that_takes_lock_owner_are_printed(tmp_path: Pa
     done = stage.play([{"hosts": "managers", "gather_facts": False, "tasks": [task]}])
     assert done.code == 2, done.output
     assert "\nthe stack s is paused.\npage: 1/2\n" in done.output
-    assert "The 2 lines above say why." in done.output
+    assert "The 2 lines above give the cause." in done.output
 
 
 @pytest.mark.extended

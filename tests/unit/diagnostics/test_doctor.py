@@ -355,7 +355,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
             silent("esp", "w2 w1"),
             set_in("checkups/w2/peers/w1/refused/esp", "Operation not permitted"),
         ),
-        [("error", ["w2 itself refuses to send (Operation not permitted)"])],
+        [("error", ["w2 itself cannot send (Operation not permitted)"])],
     ),
     "no ESP, and nothing is encrypted": (
         all_of(silent("esp", "w2 w1"), set_in("status/networks/0/encrypted", False)),
@@ -395,7 +395,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "a node is down for no reason": (
         set_in("status/nodes/1/status", "down"),
-        [("error", ["w1: the Swarm calls it down, though its engine responds"])],
+        [("error", ["w1: the swarm lists it as down, although its engine responds"])],
     ),
     "too few tasks": (
         few_tasks,
@@ -599,7 +599,7 @@ def test_each_failure_is_reported_once_with_its_cause_and_remedy(
     findings = [
         finding
         for finding in doctor.diagnose(cluster.case())
-        if "one manager: without it" not in str(finding)
+        if "one manager: if it fails" not in str(finding)
     ]
     said = [f"{finding.level}: {finding}" for finding in findings]
     assert len(said) == len(expected), said
@@ -632,7 +632,7 @@ def test_an_unreachable_manager_is_reported_with_the_quorum_margin() -> None:
     third_manager(cluster)
     said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     assert any(
-        "2 of 3 managers take part (w2 not), the quorum is 2: one more loss" in one for one in said
+        "2 of 3 managers take part (w2 not), the quorum is 2: if one more" in one for one in said
     )
 
 
@@ -729,7 +729,7 @@ def test_a_node_outside_the_swarm_is_one_finding() -> None:
     said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     about = [one for one in said if "w2" in one and one.startswith(("error", "w2", "registry"))]
     assert any("it is not in the Swarm" in one for one in about), said
-    assert any("take it out of the inventory" in one for one in about), said
+    assert any("delete it from the inventory" in one for one in about), said
     assert not any("cannot talk to it" in one for one in said), said
 
 

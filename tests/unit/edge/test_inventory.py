@@ -32,12 +32,12 @@ ADDRESSES = {
     "none": ([], False, []),
     "one": (["192.0.2.10/24"], True, []),
     "both kinds": (["192.0.2.10/24", "2001:db8::10/64"], True, []),
-    "nobody there": (["192.0.2.10/24"], False, ["nothing listens there"]),
+    "nobody there": (["192.0.2.10/24"], False, ["no node takes the virtual IP"]),
     "a node's own": (["192.0.2.11/24"], True, ["192.0.2.11 is the address of m1"]),
     "no length": (["192.0.2.10"], True, ["192.0.2.10 has no prefix length"]),
-    "the network": (["192.0.2.0/24"], True, ["192.0.2.0 belongs to the network"]),
-    "IPv6 alone": (["2001:db8::10/64"], True, ["by IPv4, and no address"]),
-    "the loopback": (["127.0.0.1/8"], True, ["not an address that others reach"]),
+    "the network": (["192.0.2.0/24"], True, ["192.0.2.0 is the network"]),
+    "IPv6 alone": (["2001:db8::10/64"], True, ["by IPv4, but no virtual IP"]),
+    "the loopback": (["127.0.0.1/8"], True, ["not an address that clients can reach"]),
     "a netmask": (["192.0.2.10/255.255.255.0"], True, ["has no prefix length"]),
     "twice": (["192.0.2.10/24"] * 2, True, ["192.0.2.10/24 twice"]),
     "no address": (["shop.example.com"], True, ["shop.example.com is not an address"]),
@@ -54,9 +54,9 @@ NODES = {
     "no group": ([], "", []),
     "the stack's own constraint": (["w1"], "", ["edge_env has no NODES"]),
     "labelled": (["w1"], "node.labels.edge == true", []),
-    "not labelled": (["w1", "m1"], "node.labels.edge == true", ["m1: clients go there"]),
+    "not labelled": (["w1", "m1"], "node.labels.edge == true", ["m1: clients connect there"]),
     # keepalived ran on the managers, which had no proxy, and no node ever took the address.
-    "labelled, and no group": ([], "node.labels.edge == true", ["m1: clients go there"]),
+    "labelled, and no group": ([], "node.labels.edge == true", ["m1: clients connect there"]),
     "what only the hosts know": (["m1"], "engine.labels.a == b", []),
 }
 

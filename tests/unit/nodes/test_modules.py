@@ -237,9 +237,7 @@ def test_a_global_service_that_may_not_run_here_is_not_waited_for(
 def test_a_drain_that_times_out_reactivates_the_node(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w2")
     swarm.stuck = True
-    with pytest.raises(
-        node_drain.DrainError, match=r"takes tasks as before \(active\): after 0 s 1"
-    ):
+    with pytest.raises(node_drain.DrainError, match=r"availability is active again: after 0 s 1"):
         call(node_drain.drained, swarm)
     assert spec(swarm) == ("active", {})
 
@@ -295,7 +293,7 @@ def test_quorum_is_checked_again_after_the_tasks_have_moved(
         no_quorum(swarm)
 
     monkeypatch.setattr(node_drain, "move_all", moved)
-    with pytest.raises(node_drain.DrainError, match=r"m2 takes tasks as before.*m2 must stay"):
+    with pytest.raises(node_drain.DrainError, match=r"m2 was not drained.*m2 must stay"):
         call(node_drain.drained, swarm, "m2")
     assert spec(swarm, "m2") == ("active", {})
 
@@ -343,7 +341,7 @@ def test_a_global_service_failing_on_another_node_does_not_block_reactivation(
         if task["NodeID"] == "w2":
             task["DesiredState"], task["Status"]["State"] = "shutdown", "failed"
     call(node_drain.restored, swarm)
-    with pytest.raises(node_drain.DrainError, match="w2 works again, but after 0 s agent: 0/1"):
+    with pytest.raises(node_drain.DrainError, match="w2 was reactivated, but after 0 s agent: 0/1"):
         call(node_drain.restored, swarm, "w2")
 
 

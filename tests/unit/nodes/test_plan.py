@@ -152,7 +152,7 @@ LATE = "rpc error: code = DeadlineExceeded desc = context deadline exceeded"
 BAD: dict[str, tuple[list[Host], list[str]]] = {
     "a worker is in another swarm": (
         [host("m1", "A", [M1]), host("w1", "B")],
-        ["w1 is in another swarm (B)", "(A)", "Take it out of the inventory", "node_remove.yml"],
+        ["w1 is in another swarm (B)", "(A)", "Delete it from the inventory", "node_remove.yml"],
     ),
     "two clusters among the managers": (
         [host("m1", "A", [M1]), host("m2", "B", [M2])],
@@ -329,7 +329,7 @@ def test_a_run_without_joins_skips_hosts_outside_the_swarm() -> None:
     assert (plan.outside, plan.errors) == (["w2", "w3"], [])
     (said,) = [text for text in plan.notices if text.startswith("w3 ")]
     assert "is in no swarm and is left out. Run site.yml" in said
-    assert "take it out of the inventory" in said
+    assert "delete it from the inventory" in said
 
 
 # Nodes that change their role, are installed anew or go: hosts, wishes, and what is planned.
@@ -479,12 +479,15 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
     "a node to be worked on is silent": (
         [host("m1", "A", [M1]), host("w1", reached=False)],
         Wishes(works_on=["m1", "w1"], joins=False),
-        ["w1: does not respond, or is not in the swarm in the role that the inventory says."],
+        ["w1: does not respond, or is not in the swarm in the role that the inventory gives it."],
     ),
     "all nodes are to be worked on, and there is no cluster": (
         [host("m1"), host("w1")],
         Wishes(works_on=[], joins=False),
-        ["m1, w1: does not respond, or is not in the swarm in the role that the inventory says."],
+        [
+            "m1, w1: does not respond, or is not in the swarm in the role that the inventory "
+            "gives it."
+        ],
     ),
     "no manager would be left to work through": (
         [host("m1", "A", ALL, group="workers", role="manager"), host("w1", "A", group="managers")],
@@ -762,7 +765,7 @@ DISKS: dict[str, tuple[dict[str, Any], list[str]]] = {
     # Somebody gave the engine another data-root, and it began there without its swarm.
     "another folder than the earlier one": (
         {"left_root": "/var/lib/docker"},
-        ["on w1 the engine keeps its data in", "Take what moved it (data-root"],
+        ["on w1 the engine keeps its data in", "Remove the setting that moved it (data-root"],
     ),
 }
 
@@ -842,7 +845,7 @@ def test_the_removal_of_a_node_with_unknown_status_is_rejected() -> None:
     (early,) = make_plan(hosts, Wishes(remove=["m2"], dead=True)).errors
     assert "do not know yet whether it is dead (they list it as unknown). Run this again" in early
     (refusal,) = make_plan(hosts, Wishes(remove=["m2"])).errors
-    assert "a recovered quorum goes on without it. Pass -e dead=true" in refusal
+    assert "the recovered quorum will not include it. Pass -e dead=true" in refusal
     assert "Start it" not in refusal
 
 

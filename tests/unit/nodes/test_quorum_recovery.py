@@ -155,7 +155,7 @@ BAD: dict[str, tuple[list[Host], str, list[str]]] = {
     "one of the quorum is slow": (
         [DEAD1, host("m2"), host("m3", error="context deadline exceeded")],
         "m2",
-        ["m3 does not say whether", "the quorum may be intact"],
+        ["m3 does not report whether", "the quorum may be intact"],
     ),
     "the old quorum is to stay": (
         [host("m1", PARTED), host("m2", FORCED), host("m3", PARTED)],
@@ -205,5 +205,5 @@ def test_a_manager_with_a_stopped_or_hung_engine_does_not_count_as_lost(
 def test_a_failed_status_request_does_not_count_as_a_lost_quorum(error: str) -> None:
     plan = plan_recovery([DEAD1, host("m2", error=error), DEAD3], "m2")
     (refusal,) = plan.errors
-    assert "m2 does not say that its swarm has no leader" in refusal
+    assert "m2 does not report that its swarm has no leader" in refusal
     assert error in refusal

@@ -447,16 +447,16 @@ VARIABLES: dict[str, tuple[set[str], list[str]]] = {
     "nothing like it": (
         {"swarm_zzzz"},
         [
-            "warning swarm_zzzz: it begins like a variable of this collection, and nothing here "
+            "warning swarm_zzzz: it has a prefix of this collection's variables, but nothing "
             "reads it. If it belongs to another playbook, name it in other_variables."
         ],
     ),
     "only a little like it": (
         {"swarm_autoscaler"},
         [
-            "warning swarm_autoscaler: it begins like a variable of this collection, and nothing "
-            "here reads it. Did you mean swarm_autolock? If it belongs to another playbook, name "
-            "it in other_variables."
+            "warning swarm_autoscaler: it has a prefix of this collection's variables, but "
+            "nothing reads it. Did you mean swarm_autolock? If it belongs to another playbook, "
+            "name it in other_variables."
         ],
     ),
     "a near miss without our prefix": (
@@ -981,7 +981,7 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
         THREE,
         service(1, "0", "0", constraints=["node.zone == a"]),
         {},
-        ["error service web: 'node.zone == a' asks for 'node.zone'"],
+        ["error service web: 'node.zone == a' names 'node.zone'"],
     ),
 }
 
@@ -1042,7 +1042,7 @@ def test_a_capacity_finding_names_the_unresponsive_nodes(rules: dict[str, Any], 
     web = stack(web=service(1, cpus, "1M", **rules))
     (finding,) = texts(check_capacity(web, [seen("m1"), host("w1")], ["shop"], {}))
     assert "w1 did not respond, so its capacity is not counted" in finding
-    assert "Restore the unresponsive nodes (doctor.yml says what is wrong)" in finding
+    assert "Restore the unresponsive nodes (doctor.yml shows the cause)" in finding
     assert "give a node that" not in finding
 
 

@@ -181,7 +181,7 @@ def test_an_empty_summary_reports_that_no_request_was_sent() -> None:
 
 def test_the_summary_reports_when_no_request_succeeded() -> None:
     assert (
-        "no right answer"
+        "no correct response"
         in probe_samples.lines(probe_samples.summarise(samples((0, "refused", ""))))[0]
     )
 
@@ -206,7 +206,7 @@ def test_the_canary_verdict_depends_on_its_duration_and_failures(
 def test_a_bad_canary_verdict_reports_the_canarys_share_of_the_failures() -> None:
     given = samples((0, "status 500", "2"), (1, "timeout", ""), (2, "ok", "1"))
     _word, why = probe_samples.verdict(given, "2", 10)
-    assert "2 of 3 requests failed, 1 of them answered by 2" in why
+    assert "2 of 3 requests failed, 1 of them with a response from 2" in why
     assert "was status 500" in why
 
 

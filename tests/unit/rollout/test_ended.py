@@ -31,7 +31,7 @@ STATES: dict[str, tuple[dict[str, Any], list[str]]] = {
                 "Log": [{"ExitCode": -1, "Output": NO_CURL}, {"ExitCode": -1, "Output": NO_CURL}],
             }
         },
-        [f"web on w1: its health check ended with -1 and said: {NO_CURL}"],
+        [f"web on w1: its health check ended with -1 and printed: {NO_CURL}"],
     ),
     "no-curl-in-a-shell": (
         KILLED
@@ -42,7 +42,7 @@ STATES: dict[str, tuple[dict[str, Any], list[str]]] = {
                 "Log": [{"ExitCode": 127, "Output": "/bin/sh: 1: curl: not found\n"}],
             }
         },
-        ["web on w1: its health check ended with 127 and said: /bin/sh: 1: curl: not found"],
+        ["web on w1: its health check ended with 127 and printed: /bin/sh: 1: curl: not found"],
     ),
     "killed-by-somebody": (KILLED, []),
 }

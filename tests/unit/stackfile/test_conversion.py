@@ -210,7 +210,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "an empty config": (
         {**service({}), "configs": {"a": {"content": ""}}},
-        "0.yml: configs.a: it is empty, which Swarm refuses. Write something into it",
+        "0.yml: configs.a: it is empty, which Swarm rejects. Write something into it",
     ),
     "a config that is too long": (
         {**service({}), "configs": {"a": {"content": "a" * 1024000}}},

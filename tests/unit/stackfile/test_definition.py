@@ -167,7 +167,7 @@ WHOLE: dict[str, tuple[Any, list[str]]] = {
     ),
     "empty": (
         None,
-        ["it has no dictionary stack_definition. Put all that it says under that key."],
+        ["it has no dictionary stack_definition. Put the file's whole content under that key."],
     ),
     "everything is wrong": (
         {"force": True, "stack_definition": {"smokes": []}},

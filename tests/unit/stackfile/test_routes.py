@@ -354,7 +354,7 @@ MISREAD: dict[str, tuple[dict[str, str], list[str]]] = {
         [],
     ),
     "switched on with 1": ({**PORT, **RULE, "traefik.enable": "1"}, []),
-    "neither switched on nor a port": (RULE, ["switches them on", "at which port"]),
+    "neither switched on nor a port": (RULE, ["switches them on", "sets the port"]),
 }
 
 
