@@ -44,7 +44,7 @@ docker swarm leave:
   test: "molecule/cluster/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
   where:
     - plugins/module_utils/preflight/hosts.py
-# In restore_plan.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
+# In archive_restore.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
 docker swarm leave --force:
   test: "tests/unit/nodes/test_plan.py::test_a_node_that_may_hold_the_last_raft_log_is_not_told_to_leave"
   where:
