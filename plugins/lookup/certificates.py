@@ -95,7 +95,7 @@ from ..module_utils.backup.archive import lacking
 from ..module_utils.edge import certificates
 from ..module_utils.edge.certificates import CertificateError, Pair
 from ..module_utils.engine.private_files import private, write
-from ..module_utils.stackfile.routes import typed
+from ..module_utils.stackfile.route_values import typed
 
 CA = "edge_ca"
 SERVER = "edge"

@@ -19,7 +19,7 @@ from ..records import history
 from ..records.stored import RELEASE_LABEL, read_records
 from ..release import deferred, restarts
 from ..rollout.replicas import WORK_SECONDS
-from ..stackfile import routes
+from ..stackfile import route_labels
 
 # The variable in which the playbooks register each manager's swarm_info.
 REGISTERED = "__swarm_status"
@@ -140,7 +140,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
     running, desired = _tasks(mode, status)
     if RUNS_ONCE in labels and not stack:
         desired = running  # `monsterstack run` reports its job's result itself
-    rules = routes.rules_of(labels).values()
+    rules = route_labels.rules_of(labels).values()
     return {
         "id": service["ID"],
         "stack": stack,
@@ -150,7 +150,7 @@ def summarise_service(service: Api) -> dict[str, Any]:
         "tag": reference.tag,
         "digest": reference.digest,
         "release": labels.get(RELEASE_LABEL, ""),
-        "hosts": routes.hosts_of(rules) + routes.wildcards_of(rules),
+        "hosts": route_labels.hosts_of(rules) + route_labels.wildcards_of(rules),
         "mode": next(iter(mode)).lower(),
         "stopped": is_stopped(spec),
         "running": running,

@@ -16,7 +16,7 @@ from typing import Any
 
 from ..model.addresses import is_ip
 from ..model.text import listed_in
-from ..stackfile.routes import typed
+from ..stackfile.route_values import typed
 
 try:
     from cryptography import x509

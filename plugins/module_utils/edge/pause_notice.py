@@ -10,7 +10,7 @@ from ..dialect.lifecycle import STOP_FIRST
 from ..model.api import Api
 from ..release import deferred
 from ..release.changes import ServiceChange
-from ..stackfile import compose, pauses, relay, routes
+from ..stackfile import compose, pauses, relay, route_labels
 from ..stackfile.compose import Service
 from ..stackfile.dialect import notes_of
 
@@ -26,7 +26,7 @@ def lines(
     found = []
     for name, service in compose.parse(document).services.items():
         entry = entries.get(name, {})
-        if entry.get("action") != "changed" or not routes.rules_of(service.labels):
+        if entry.get("action") != "changed" or not route_labels.rules_of(service.labels):
             continue
         is_known = name in recorded.get("services", ())
         keeps_tasks = is_known and deferred.keeps_tasks(recorded, document, name)

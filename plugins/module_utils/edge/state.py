@@ -13,8 +13,9 @@ from dataclasses import dataclass, field
 
 from ..engine.host import STACK_LABEL
 from ..model.api import Api
-from ..stackfile import objects, routes
-from ..stackfile.routes import ANY, EDGE
+from ..stackfile import objects, route_labels
+from ..stackfile.route_values import ANY, is_route
+from ..stackfile.routes import EDGE
 from ..stackfile.schema import pairs
 
 # The edge's secrets with its own certificates, and with the names that it orders by ACME.
@@ -129,5 +130,5 @@ def _stack(service: Api) -> str:
 
 
 def _hosts(spec: Mapping[str, Api]) -> list[str]:
-    rules = list(routes.rules_of(spec.get("Labels") or {}).values())
-    return list(filter(routes.is_route, routes.hosts_of(rules) + routes.wildcards_of(rules)))
+    rules = list(route_labels.rules_of(spec.get("Labels") or {}).values())
+    return list(filter(is_route, route_labels.hosts_of(rules) + route_labels.wildcards_of(rules)))

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ..model.findings import Finding, warning
 from ..model.run import names_in
-from ..stackfile import routes
+from ..stackfile import route_labels
 from ..stackfile.compose import Compose, Service
 
 UNUSED, ACCESS = "label-unused", "route-access"
@@ -42,7 +42,7 @@ def _served(labels: Mapping[str, str]) -> dict[str, str]:
     """Return the labels without those of the routers that the edge does not serve."""
     unserved = tuple(
         f"{router}."
-        for router in (f"traefik.http.routers.{name}" for name in routes.rules_of(labels))
+        for router in (f"traefik.http.routers.{name}" for name in route_labels.rules_of(labels))
         if "websecure" not in labels.get(f"{router}.entrypoints", "websecure")
         or "@docker" in labels.get(f"{router}.middlewares", "")
     )
@@ -61,7 +61,7 @@ def _used(labels: Mapping[str, str]) -> set[str]:
 
 def _reads_containers(services: Iterable[Service]) -> bool:
     """Whether the stack's own Traefik may read the labels of containers."""
-    proxies = [one for one in services if routes.are_read([one.image])]
+    proxies = [one for one in services if route_labels.are_read([one.image])]
     return any(
         "--providers.docker" in one.command or "--providers." not in one.command for one in proxies
     )
@@ -73,9 +73,9 @@ def check(compose: Compose, service: Service, is_reported: bool) -> Iterator[Fin
     inside, own = traefik_labels(service.labels_inside), traefik_labels(service.labels)
     everything = [traefik_labels({**one.labels_inside, **one.labels}) for one in services]
     kinds = {name: kind for labels in everything for name, kind in _kinds(labels).items()}
-    is_open = not routes.guarded_ports(_served(own))
-    is_routed, where = bool(routes.rules_of(own)), f"service {service.name}"
-    if inside and inside.get(routes.ENABLE, "").lower() != "false":
+    is_open = not route_labels.guarded_ports(_served(own))
+    is_routed, where = bool(route_labels.rules_of(own)), f"service {service.name}"
+    if inside and inside.get(route_labels.ENABLE, "").lower() != "false":
         is_read = _reads_containers(services)
         guards = _guards(inside, kinds)
         if guards and is_open and (is_routed or not is_read):
@@ -88,7 +88,7 @@ def check(compose: Compose, service: Service, is_reported: bool) -> Iterator[Fin
             text = f"Traefik does not read the labels of its containers: {names}"
             remedy = REPLACED if is_routed else "Use a route in definition.yml, or `deploy.labels`."
             yield warning(where, text, remedy, UNUSED)
-    if is_routed and not routes.are_read(one.image for one in services):
+    if is_routed and not route_labels.are_read(one.image for one in services):
         used = {name for one in services for name in _used(_served(traefik_labels(one.labels)))}
         yield from _unused(where, _kinds(own), used, is_open)
 

@@ -15,7 +15,8 @@ from ..model.findings import Finding
 from ..model.run_labels import labels_of
 from ..release import volumes
 from ..stackfile import compose, relay
-from ..stackfile.routes import are_read, claims
+from ..stackfile.route_claims import claims
+from ..stackfile.route_labels import are_read
 from . import data, lost_variables, neighbours, runner, swarmkit
 from .capacity import room_lines
 from .facts import Image, Swarm

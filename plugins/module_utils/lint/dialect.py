@@ -19,7 +19,7 @@ from ..stackfile import compose
 from ..stackfile.compose import Compose, Service
 from ..stackfile.compose_values import ComposeError
 from ..stackfile.dialect import ADVICE, Notes
-from ..stackfile.routes import are_read
+from ..stackfile.route_labels import are_read
 from ..stackfile.schema import as_mapping, pairs
 from .facts import Swarm, service_finding
 

@@ -15,8 +15,9 @@ from ..model.findings import Finding, warning
 from ..model.route_targets import RELAYED
 from ..model.run import names_in
 from ..model.text import did_you_mean
-from ..stackfile import mounts, routes
+from ..stackfile import mounts, route_labels, route_values, routes
 from ..stackfile.compose import Compose, Service
+from ..stackfile.route_labels import rules_of
 from ..stackfile.routes import EDGE
 from . import access_labels
 from .access_labels import traefik_labels
@@ -33,7 +34,7 @@ IN_FILE = {
         *("edge-unanswered-page", "edge-unanswered-retry", "edge-reconnect", "edge-passthrough"),
     ),
     "service": ("acme", "pages", "error-page"),
-    "serverstransport": tuple(f"answer-{wait}" for wait in routes.WAITS),
+    "serverstransport": tuple(f"answer-{wait}" for wait in route_values.WAITS),
     "tls.options": (),
 }
 # The keys of Traefik 3's labels, by the keys before them. `*` stands for the user's own name.
@@ -67,7 +68,7 @@ def check_labels(
     other stacks define, or None if those are unknown.
     """
     services = compose.services.values()
-    has_proxy = routes.are_read(one.image for one in services)
+    has_proxy = route_labels.are_read(one.image for one in services)
     own = middlewares_of(one.labels for one in services)
     defined = None if middlewares is None else {*middlewares, *own}
     for service in services:
@@ -80,8 +81,8 @@ def check_labels(
         elif EDGE in bundled and not has_proxy:
             problems += _outside_edge(service)
         if EDGE in {*joined, *bundled} and not _is_for_another_proxy(service, compose):
-            is_misplaced = routes.rules_of(service.labels_inside) and EDGE in joined
-            is_reported = bool(problems or is_misplaced) and not routes.rules_of(service.labels)
+            is_misplaced = rules_of(service.labels_inside) and EDGE in joined
+            is_reported = bool(problems or is_misplaced) and not rules_of(service.labels)
             yield from access_labels.check(compose, service, is_reported)
         if MONITORING in {*joined, *bundled}:
             problems += _metrics(service, MONITORING in joined)
@@ -101,7 +102,7 @@ def _is_for_another_proxy(service: Service, compose: Compose) -> bool:
     """Whether a service without a route shares a network with a Traefik outside its stack."""
     names = {routes.full_name(key, compose.networks.get(key)) for key in service.networks}
     labels = traefik_labels({**service.labels_inside, **service.labels})
-    is_routed = routes.rules_of(service.labels) and (EDGE in names or RELAYED in service.labels)
+    is_routed = rules_of(service.labels) and (EDGE in names or RELAYED in service.labels)
     return bool(labels and names - {"", EDGE, MONITORING}) and not is_routed
 
 
@@ -109,21 +110,21 @@ def _outside_edge(service: Service) -> Problems:
     labels = traefik_labels({**service.labels_inside, **service.labels})
     # A service that names another network is meant for another Traefik.
     networks = {value for name, value in labels.items() if _NETWORK.fullmatch(name)}
-    if routes.is_enabled(labels) and networks <= {EDGE}:
+    if route_labels.is_enabled(labels) and networks <= {EDGE}:
         text = "has labels for Traefik, but is not in the network edge, so the edge cannot reach it"
         yield text, "Add it to that network (external: true), or give it a route in definition.yml."
 
 
 def _in_edge(service: Service, defined: Collection[str] | None) -> Problems:
     labels = traefik_labels(service.labels)
-    if labels.get(routes.ENABLE, "").lower() == "false":
+    if labels.get(route_labels.ENABLE, "").lower() == "false":
         return
     # The rule route-unread covers HTTP routers that are misplaced or not enabled.
-    if not routes.rules_of({**service.labels_inside, **service.labels}):
-        if routes.is_enabled(traefik_labels(service.labels_inside)) and not labels:
+    if not rules_of({**service.labels_inside, **service.labels}):
+        if route_labels.is_enabled(traefik_labels(service.labels_inside)) and not labels:
             yield "its labels for Traefik are those of its containers, which are not read", MOVE
-        elif any(map(_ROUTER.fullmatch, labels)) and not routes.is_enabled(labels):
-            yield "no label switches its routers on", f'Add {routes.ENABLE}: "true".'
+        elif any(map(_ROUTER.fullmatch, labels)) and not route_labels.is_enabled(labels):
+            yield "no label switches its routers on", f'Add {route_labels.ENABLE}: "true".'
     for name, value in labels.items():
         yield from _unknown_key(name)
         if _NETWORK.fullmatch(name) and value != EDGE:

@@ -18,7 +18,8 @@ from ..engine.host import STACK_LABEL
 from ..model.api import Api
 from ..model.findings import Finding, warning
 from ..stackfile import mounts, relay
-from ..stackfile.routes import EDGE, ENABLE
+from ..stackfile.route_labels import ENABLE
+from ..stackfile.routes import EDGE
 
 RULE = "route-neighbour"
 

@@ -11,16 +11,9 @@ from itertools import combinations
 from ..model.findings import Finding, Level, error
 from ..stackfile.compose import Compose, Service
 from ..stackfile.loopback import LoopbackPort
-from ..stackfile.routes import (
-    DOES,
-    EDGE,
-    claims,
-    guarded_ports,
-    in_edge,
-    misread,
-    owner_of,
-    rules_of,
-)
+from ..stackfile.route_claims import DOES, claims, owner_of
+from ..stackfile.route_labels import guarded_ports, misread, rules_of
+from ..stackfile.routes import EDGE, in_edge
 from .facts import Swarm, eligible_nodes, service_finding
 
 ROUTE_TWICE = (

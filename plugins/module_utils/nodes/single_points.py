@@ -12,7 +12,7 @@ from ..credential.plan import REGISTRY
 from ..engine.host import STACK_LABEL
 from ..model import bundled
 from ..model.api import Api
-from ..stackfile import mounts, routes
+from ..stackfile import mounts, route_labels
 from . import drain
 
 
@@ -57,7 +57,7 @@ def find(services: Iterable[Api], tasks: Iterable[Api], nodes: Sequence[Api]) ->
         at_once = (spec.get("UpdateConfig") or {}).get("Parallelism", 1) or len(places)
         pauses = not drain.starts_first(service) and len(places) <= at_once
         is_needed = bool(
-            routes.rules_of(labels)
+            route_labels.rules_of(labels)
             or (spec.get("EndpointSpec") or {}).get("Ports")
             or any(mount.is_data and not mount.read_only for mount in mounts.of_spec(spec))
         )

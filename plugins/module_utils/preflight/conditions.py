@@ -17,7 +17,7 @@ from ..model.findings import Finding, error
 from ..model.run import Values, flag, whole
 from ..model.text import listed_in
 from ..stackfile.definition import FILE, inventory_variable
-from ..stackfile.routes import typed
+from ..stackfile.route_values import typed
 
 HOST_NAME = re.compile(r"([*][.])?[A-Za-z0-9.:_-]+$")
 NEW_CERTIFICATE = "a new one, or give neither it nor registry_key, so that one is made."

@@ -12,7 +12,7 @@ from typing import Any
 from ..model.findings import Finding, error
 from ..model.text import did_you_mean
 from ..stackfile.definition import FILE, SCHEMA, VARIABLE, Key, is_stack_file
-from ..stackfile.routes import typed
+from ..stackfile.route_values import typed
 
 # Each kind has a name for messages, and the YAML types that it accepts.
 _KINDS = {

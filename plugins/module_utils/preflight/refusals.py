@@ -19,7 +19,7 @@ from ..stackfile.compose_values import ComposeError, seconds
 from ..stackfile.conversion import TEMPLATE
 from ..stackfile.definition import FILE
 from ..stackfile.definition_data import Definition
-from ..stackfile.routes import is_network
+from ..stackfile.route_values import is_network
 
 WORKS = ("reboot", "patch", "restart", "upgrade", "engine", "nothing")
 REPLICAS = re.compile("[1-9][0-9]{0,3}")

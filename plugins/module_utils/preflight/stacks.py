@@ -17,7 +17,10 @@ from ..model.hosts import InventoryHost
 from ..model.lint_rules import RULES
 from ..model.text import did_you_mean
 from ..stackfile.compose import Compose
-from ..stackfile.routes import DOES, EDGE, are_read, claims, is_host, owner_of
+from ..stackfile.route_claims import DOES, claims, owner_of
+from ..stackfile.route_labels import are_read
+from ..stackfile.route_values import is_host
+from ..stackfile.routes import EDGE
 from .words import NAME_PATTERN
 
 LIST = "stacks"

@@ -21,7 +21,8 @@ from ..records.history import kept_scale, same_image
 from ..records.rollback import target
 from ..stackfile import compose
 from ..stackfile.definition_data import Definition
-from ..stackfile.routes import ANY, labels_of, open_host, typed
+from ..stackfile.route_values import ANY, typed
+from ..stackfile.routes import labels_of, open_host
 
 # A first release gets this tag if none is given.
 FIRST_TAG = "1.0"

@@ -11,7 +11,7 @@ from ansible.module_utils.common.dict_transformations import dict_merge
 
 from ..model import passwords
 from ..model.held import Hold
-from ..stackfile import compose, relay, routes
+from ..stackfile import compose, relay, route_labels, routes
 from . import database_move, halt
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
@@ -344,7 +344,7 @@ def _releases(request: ReleaseRequest) -> bool:
 def _has_routes(comparison: Comparison) -> bool:
     services = comparison.compose.get("services") or {}
     members = relay.memberships(comparison.compose) if services else {}
-    return any(routes.rules_of(relay.labels_of(services[name])) for name in members)
+    return any(route_labels.rules_of(relay.labels_of(services[name])) for name in members)
 
 
 def _smoke(request: ReleaseRequest, comparison: Comparison) -> dict[str, Any]:

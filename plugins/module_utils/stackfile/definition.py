@@ -11,7 +11,16 @@ from typing import Any
 
 from ..model.lint_rules import RULES
 from .dialect import COMPOSE, SWARM
-from .routes import WAITS, are_headers, is_host, is_login, is_network, is_path, is_port, is_route
+from .route_values import (
+    WAITS,
+    are_headers,
+    is_host,
+    is_login,
+    is_network,
+    is_path,
+    is_port,
+    is_route,
+)
 
 FILE = "definition.yml"
 # The definition's former name. A stack file may have this name too, but contains `services`.

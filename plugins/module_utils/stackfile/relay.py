@@ -19,7 +19,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from ..model import discovery
-from . import compose, compose_values, pauses, routes
+from . import compose, compose_values, pauses, route_labels, route_values, routes
 
 Document = Mapping[str, Any]
 Labels = Mapping[str, str]
@@ -144,7 +144,7 @@ def needs_edge(stack: str, name: str, document: Document) -> bool:
 
 def asks_for_edge(labels: Mapping[str, str]) -> bool:
     """Return whether a service's own labels keep it in `edge`."""
-    return routes.is_true(labels.get(SHARED)) or any(map(_DIRECT.match, labels))
+    return route_labels.is_true(labels.get(SHARED)) or any(map(_DIRECT.match, labels))
 
 
 def listeners(stack: str, document: Document) -> dict[str, dict[str, Listener]]:
@@ -153,13 +153,13 @@ def listeners(stack: str, document: Document) -> dict[str, dict[str, Listener]]:
     for name in memberships(document):
         body = document["services"][name]
         labels = labels_of(body)
-        if not routes.is_enabled(labels) or needs_edge(stack, name, document):
+        if not route_labels.is_enabled(labels) or needs_edge(stack, name, document):
             continue
         balanced = any(
-            routes.is_true(v) for k, v in labels.items() if k.lower().endswith(".lbswarm")
+            route_labels.is_true(v) for k, v in labels.items() if k.lower().endswith(".lbswarm")
         )
         for prefix, options in _balancers(labels).items():
-            if routes.is_port(port := options.get("server.port", "")):
+            if route_values.is_port(port := options.get("server.port", "")):
                 cookie = _cookie(prefix.split(".")[3], _sticky(options))
                 entry = Listener(f"{stack}_{name}", int(port), bool(cookie) or not balanced, cookie)
                 found.setdefault(name, {})[prefix] = entry
@@ -380,7 +380,7 @@ def _cookie(balancer: str, sticky: Labels) -> str:
         return ""
     values = {"path": "/", **sticky}
     words = [sticky.get("name") or re.sub(r"[^\w-]", "-", f"{balancer}-task", flags=re.ASCII)]
-    words += [word for key, word in _COOKIE_FLAGS.items() if routes.is_true(sticky.get(key))]
+    words += [word for key, word in _COOKIE_FLAGS.items() if route_labels.is_true(sticky.get(key))]
     for key, word in _COOKIE_VALUES.items():
         # For Traefik an age of 0 means a session cookie.
         if values.get(key, "0") not in ("", "0"):

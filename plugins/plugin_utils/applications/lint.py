@@ -14,7 +14,8 @@ from ...module_utils.dialect.networks import DATABASE_PORTS
 from ...module_utils.dialect.site_variable import DOMAIN, site_variables
 from ...module_utils.model.findings import Finding, Level, warning
 from ...module_utils.stackfile.definition_data import Definition
-from ...module_utils.stackfile.routes import EDGE, full_name, rules_of
+from ...module_utils.stackfile.route_labels import rules_of
+from ...module_utils.stackfile.routes import EDGE, full_name
 from ...module_utils.stackfile.schema import as_mapping, networks_of
 from . import data, development, django, example_env, mounts, secrets, trust
 from .addresses import SITE, addresses_in, url_parts

@@ -12,7 +12,7 @@ from itertools import islice
 from pathlib import Path
 
 from ...module_utils.dialect.files import Interpolation
-from ...module_utils.stackfile.routes import rules_of
+from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, source_of
 from .kinds import is_console
 from .model import Application, Service, Target, place_in

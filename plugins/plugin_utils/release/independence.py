@@ -16,7 +16,8 @@ from typing import Any
 from ...module_utils.model import bundled
 from ...module_utils.stackfile import compose, relay, start_order
 from ...module_utils.stackfile.compose_values import ComposeError
-from ...module_utils.stackfile.routes import EDGE, full_name, hosts_of, in_edge, rules_of
+from ...module_utils.stackfile.route_labels import hosts_of, rules_of
+from ...module_utils.stackfile.routes import EDGE, full_name, in_edge
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 
 from ...module_utils.model.addresses import is_ip, own_addresses, reached_at
 from ...module_utils.preflight.context import Hosts
-from ...module_utils.stackfile.routes import ANY, typed
+from ...module_utils.stackfile.route_values import ANY, typed
 
 
 def resolve(name: str) -> set[str]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import yaml
 
 from ...module_utils.model.addresses import is_ip
-from ...module_utils.stackfile.routes import is_host
+from ...module_utils.stackfile.route_values import is_host
 
 SERVER = re.compile(r"(?:(\w[\w.-]*)@)?(?:\[(.+)\]|([^:]+|.*:.*:.*))(?::(\d{1,5}))?", re.ASCII)
 

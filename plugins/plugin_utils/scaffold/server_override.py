@@ -14,7 +14,8 @@ from typing import Any
 from ...module_utils.dialect.site_variable import DOMAIN
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.stackfile.compose import Port
-from ...module_utils.stackfile.routes import full_name, rules_of
+from ...module_utils.stackfile.route_labels import rules_of
+from ...module_utils.stackfile.routes import full_name
 from ...module_utils.stackfile.schema import as_list, networks_of, pairs
 from ..applications import development as application_development
 from ..applications import mounts as application_mounts

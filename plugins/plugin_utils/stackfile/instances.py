@@ -12,7 +12,7 @@ from ...module_utils.model.findings import Finding, error, warning
 from ...module_utils.preflight.stacks import Listed
 from ...module_utils.stackfile import compose, mounts
 from ...module_utils.stackfile.definition_data import Definition
-from ...module_utils.stackfile.routes import ANY
+from ...module_utils.stackfile.route_values import ANY
 from ...module_utils.stackfile.schema import as_mapping
 from .env_files import Stored
 from .plain_stacks import PlainStack

@@ -37,7 +37,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_r
     State,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.snapshot import Snapshot
-from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import relay, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    relay,
+    route_labels,
+    routes,
+)
 from ansible_collections.monsterstack.swarm.tests.unit.release.test_outcome import (
     COMPARISON,
     planned,
@@ -111,7 +115,10 @@ def test_a_relayed_route_keeps_its_container_port():
 def test_a_users_own_router_is_requested_if_a_get_matches_it(more, wanted):
     router = {"rule": f"Host(`{HOST}`)", **more}
     labels = {f"traefik.http.routers.Own.{key}": value for key, value in router.items()}
-    labels |= {routes.ENABLE: "true", "traefik.http.services.own.loadBalancer.server.port": "8000"}
+    labels |= {
+        route_labels.ENABLE: "true",
+        "traefik.http.services.own.loadBalancer.server.port": "8000",
+    }
     assert routes_of("shop", "web", labels) == wanted
 
 

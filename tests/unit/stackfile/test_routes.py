@@ -10,17 +10,21 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.defin
     check_evaluated,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.route_claims import (
+    claims,
+    owner_of,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.route_labels import (
+    hosts_of,
+    misread,
+    rules_of,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import (
     balanced,
     beside,
-    claims,
     closed,
-    hosts_of,
     labels_of,
-    misread,
     open_host,
-    owner_of,
-    rules_of,
 )
 
 WEB = {"service": "web", "host": "shop.example.com", "port": 8080}
