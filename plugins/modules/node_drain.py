@@ -114,7 +114,8 @@ from ..module_utils.engine.host import summarise_node
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import same_node, update
 from ..module_utils.model import quorum
-from ..module_utils.model.nodes import MAINTENANCE, node_name
+from ..module_utils.model.node_names import node_name
+from ..module_utils.model.nodes import MAINTENANCE
 from ..module_utils.nodes import drain
 from ..module_utils.release.services import roll, wait
 from ..module_utils.rollout import time_limits

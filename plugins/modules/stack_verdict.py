@@ -292,7 +292,7 @@ from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.edge.route_requests import Client
+from ..module_utils.edge.page_client import PageClient
 from ..module_utils.edge.route_watch import Release, RouteWatch
 from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
@@ -343,7 +343,8 @@ def start_route_watch(module: AnsibleModule, engine: Engine, exits: ExitStack) -
     release = Release(
         params["stack"], given["changed"], before, params["ill_before"], params["patience"]
     )
-    return RouteWatch(engine, exits.enter_context(closing(Client(engine, given["ca"]))), release)
+    client = exits.enter_context(closing(PageClient(engine, given["ca"])))
+    return RouteWatch(engine, client, release)
 
 
 def wait_for_verdicts(

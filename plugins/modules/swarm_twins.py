@@ -58,7 +58,8 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import attempts
 from ..module_utils.model.deprecation import DEPRECATED
-from ..module_utils.model.nodes import Heir, heirs, node_name, undecided
+from ..module_utils.model.node_names import node_name
+from ..module_utils.model.nodes import Heir, heirs, undecided
 
 
 def with_labels(heir: Heir, spec: dict[str, Any]) -> dict[str, Any]:

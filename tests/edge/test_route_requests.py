@@ -11,6 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.page_client import PageClient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_requests import Client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_site import Site
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import inside
@@ -105,8 +106,8 @@ class Edge:
     site: Site
     ca: str
 
-    def request(self, path, host=HOST, ca=None, seconds=30, **site):
-        client = Client(None, self.ca if ca is None else ca, seconds)
+    def request(self, path, host=HOST, ca=None, seconds=30, client=None, **site):
+        client = client or PageClient(None, self.ca if ca is None else ca, seconds)
         client.entrance.pid = lambda: 1
         known = (one for one in self.site.routes if (one.host, one.path) == (host, path))
         route = next(known, Route("shop", "web", host, path, APP, f"http://shop_web:{APP}"))
@@ -173,6 +174,8 @@ def test_a_route_gets_its_state(edge, path, state, status, guarded):
     found = edge.request(path)
     assert (found.state, found.status, found.guarded) == (state, status, guarded), found
     assert found.certificate == "verified"
+    before = edge.request(path, client=Client(None, ca=None))
+    assert (before.state, before.status, before.certificate) == (state, status, "unseen")
 
 
 @pytest.mark.parametrize(
@@ -190,6 +193,11 @@ def test_a_route_gets_its_state(edge, path, state, status, guarded):
 def test_an_address_that_clients_cannot_use_is_found(edge, path, origin):
     found = edge.request(path)
     assert (found.state, found.wrong_origin) == ("ok", origin)
+
+
+def test_the_request_before_a_release_reads_no_page(edge):
+    found = edge.request("/form", client=Client(None, ca=None))
+    assert (found.state, found.wrong_origin) == ("ok", "")
 
 
 def test_a_local_redirect_is_named_without_its_query(edge):

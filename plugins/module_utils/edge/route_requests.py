@@ -20,7 +20,7 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import partial
 from urllib.parse import quote, urljoin, urlsplit
@@ -28,8 +28,7 @@ from urllib.parse import quote, urljoin, urlsplit
 from ..engine import inside
 from ..engine.client import Engine, EngineError
 from ..engine.secure import client_context
-from ..model.route_targets import Route, in_url, route_at
-from ..rollout import route_page
+from ..model.route_targets import Route, in_url, is_local, route_at
 from ..rollout.route_result import NOT_REACHED, Certificate, RouteResult, State
 from . import served_certificates
 from .route_site import Entrance, Site
@@ -37,7 +36,6 @@ from .route_site import Entrance, Site
 CONNECT_SECONDS = 5.0
 RESPONSE_SECONDS = 40.0  # longer than the edge holds a request for a service without a task
 BEFORE_SECONDS = 10.0  # for the release that is about to be replaced
-PAGE_BYTES, PAGE_SECONDS = 256 * 2**10, 2.0  # a page may be large, or never end
 MOST_REDIRECTS = 20  # as in browsers
 MOST_PROXIES = 2  # one node's broken path is not the service's fault
 HEADERS = {"User-Agent": "monsterstack.swarm route check", "Accept": "text/html,*/*"}
@@ -53,7 +51,7 @@ class NoPathError(Exception):
 
 @dataclass(frozen=True)
 class Response:
-    """Header names are in lower case. `body` is the start of an HTML page or of an error."""
+    """Header names are in lower case. `body` is the start of an error, or of a page if read."""
 
     status: int
     headers: Mapping[str, str] = field(default_factory=dict)
@@ -85,17 +83,23 @@ class Response:
 
 
 Send = Callable[[str, Mapping[str, str]], Response]  # takes a URL and further headers
+Inspect = Callable[[RouteResult, Route, str, Response], RouteResult]
 
 
 class Client:
-    """Sends the requests. `ca` has certificates to trust besides the manager's own."""
+    """Sends the requests, and reads no page.
 
-    def __init__(self, engine: Engine, ca: str = "", seconds: float = RESPONSE_SECONDS) -> None:
+    `ca` has certificates to trust besides the manager's own. With None, nothing is verified.
+    """
+
+    def __init__(
+        self, engine: Engine, ca: str | None = "", seconds: float = RESPONSE_SECONDS
+    ) -> None:
         self.entrance = Entrance(engine)
         self._seconds, self._has_ca = seconds, bool(ca)
         self._blind = client_context("", verify=False)
         try:
-            self._strict = client_context(ca, public=True)
+            self._strict = None if ca is None else client_context(ca, public=True)
         except (ssl.SSLError, TypeError):  # ACME_ROOT may be any text
             self._strict = client_context("", public=True)
 
@@ -142,8 +146,9 @@ class Client:
     ) -> RouteResult:
         """Request a route through one proxy. Raises NoPathError."""
         try:
-            ready = [self._connect(proxy, route.host, self._strict)]
-            result = replace(result, certificate=Certificate.VERIFIED, detail="")
+            ready = [self._connect(proxy, route.host, self._strict or self._blind)]
+            seen = Certificate.VERIFIED if self._strict else Certificate.UNSEEN
+            result = replace(result, certificate=seen, detail="")
         except ssl.SSLCertVerificationError as error:
             ready, result = [], self._unverified(site, proxy, route, result, error)
         responses: list[Response] = []
@@ -154,12 +159,14 @@ class Client:
             responses.append(self._exchange(sock, url, headers, route.is_grpc))
             return responses[-1]
 
-        result = _followed(send, route, site.routes, result)
+        result = _followed(send, self._inspected, route, site.routes, result)
         if len(responses) != 1 or not _is_turned_away(responses[0], route):
             return result
         try:
             send_behind = self._behind(route, proxy[0])
-            behind = _followed(send_behind, route, site.routes, result, only_own=True)
+            behind = _followed(
+                send_behind, self._inspected, route, site.routes, result, only_own=True
+            )
         except (NoPathError, EngineError, OSError) as error:
             detail = f"the edge responds with {result.status}, and behind it {error}"
             return replace(result, state=State.UNCHECKED, detail=detail)
@@ -256,42 +263,21 @@ class Client:
                 connection.request("GET", target, headers=headers)
             with connection.getresponse() as response:
                 is_error = response.status in (404, 502, 503, 504)
-                is_page = "html" in response.headers.get("Content-Type", "").lower()
-                is_page = is_page and response.status == 200
                 return Response(
                     response.status,
                     {name.lower(): value for name, value in response.getheaders()},
-                    response.read1(64) if is_error else _page(response, sock) if is_page else b"",
+                    response.read1(64) if is_error else self._read_page(response, sock),
                     response.headers.get_all("Set-Cookie") or (),
                 )
 
+    def _read_page(self, _response: http.client.HTTPResponse, _sock: socket.socket, /) -> bytes:
+        return b""
 
-def _page(response: http.client.HTTPResponse, sock: socket.socket) -> bytes:
-    """Read the start of a page. One that breaks off has still responded."""
-    page, end = b"", time.monotonic() + PAGE_SECONDS
-    with suppress(*BROKEN):
-        while len(page) < PAGE_BYTES and (left := end - time.monotonic()) > 0:
-            sock.settimeout(left)
-            if not (piece := response.read1(PAGE_BYTES - len(page))):
-                break
-            page += piece
-    return page
-
-
-def _with_wrong_origin(
-    result: RouteResult, route: Route, url: str, response: Response
-) -> RouteResult:
-    """Return the result with the first address in its responses that clients cannot use."""
-    names = (route.service, f"{route.stack}_{route.service}")
-    if response.location:
-        origin = route_page.wrong_origin(response.location, url, route.port, names)
-        kind = "a redirect"
-    else:
-        origin, kind = route_page.wrong_in_page(response.body, url, route.port, names)
-    if result.wrong_origin or not origin:
+    def _inspected(
+        self, result: RouteResult, _route: Route, _url: str, _of: Response, /
+    ) -> RouteResult:
+        """Return the result with what a subclass finds in a response."""
         return result
-    setting = route_page.trust_setting(response.headers, response.cookies)
-    return replace(result, wrong_origin=origin, wrong_in=kind, trust_setting=setting)
 
 
 def _is_turned_away(response: Response, route: Route) -> bool:
@@ -305,7 +291,12 @@ def _is_turned_away(response: Response, route: Route) -> bool:
 
 
 def _followed(
-    send: Send, route: Route, routes: Sequence[Route], result: RouteResult, only_own: bool = False
+    send: Send,
+    inspect: Inspect,
+    route: Route,
+    routes: Sequence[Route],
+    result: RouteResult,
+    only_own: bool = False,
 ) -> RouteResult:
     """Follow redirects with their cookies, while they lead to checked routes of the same stack."""
     url, seen = route.url, set()
@@ -328,7 +319,7 @@ def _followed(
         result = replace(result, state=_state(response), status=response.status)
         if response.is_unanswered:
             return replace(result, detail=f"clients get {response.status}")
-        result = _with_wrong_origin(result, route, url, response)
+        result = inspect(result, route, url, response)
         if not response.location:
             return result
         pairs = (text.partition(";")[0] for text in response.cookies)
@@ -338,11 +329,7 @@ def _followed(
             owner = route_at(target.geturl(), routes)
         except ValueError:
             return result
-        if (
-            route_page.is_local(target.hostname or "")
-            and target.hostname != route.host
-            and not owner
-        ):
+        if is_local(target.hostname or "") and target.hostname != route.host and not owner:
             origin = f"{target.scheme}://{target.netloc.rpartition('@')[2]}"
             return replace(result, state=State.LOCAL_REDIRECT, detail=origin)
         is_ours = owner and owner.stack == route.stack and owner.is_checked
@@ -369,9 +356,9 @@ def _address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
 
 
 def request_before(engine: Engine, stack: str) -> list[RouteResult]:
-    """Return how a stack's routes respond before a release. Raises EngineError."""
+    """Return the states of a stack's routes before a release. Raises EngineError."""
     site = Site.read(engine)
     if not (routes := [route for route in site.routes if route.stack == stack]):
         return []
-    with closing(Client(engine, seconds=BEFORE_SECONDS)) as client:
+    with closing(Client(engine, None, BEFORE_SECONDS)) as client:
         return client.request_all(site, routes)

@@ -13,7 +13,7 @@ from ..model.codec import decode
 from ..model.findings import Finding, error, notice, warning
 from ..rollout import route_verdict
 from ..rollout.route_result import NOT_REACHED, Certificate, RouteResult, State
-from .route_requests import Client
+from .page_client import PageClient
 from .route_site import Site
 from .route_sockets import explained
 
@@ -32,7 +32,7 @@ def request_all(engine: Engine, ca: str) -> list[RouteResult]:
             tasks[route] = found
     if not tasks:
         return []
-    with closing(Client(engine, ca)) as client:
+    with closing(PageClient(engine, ca)) as client:
         results = client.request_all(site, list(tasks))
     return [
         route_verdict.judged(explained(engine, result, route, tasks[route]), False, False)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the inventory's names of the swarm's nodes, so that output calls a server by one name."""
+"""Name the swarm's nodes, so that output calls a server by one name."""
 
 from __future__ import annotations
 
@@ -18,6 +18,13 @@ class KnownHost:
     node_id: str = ""
     hostname: str = ""
     addresses: Collection[str] = ()
+
+
+def node_name(node: Api) -> str:
+    """Return a node's name for messages: its host name, or else its id.
+
+    A node that has not finished joining has no host name (moby#39411)."""
+    return str((node.get("Description") or {}).get("Hostname") or node["ID"])
 
 
 def inventory_names(nodes: Sequence[Api], hosts: Sequence[KnownHost]) -> dict[str, str]:

@@ -8,6 +8,10 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from .node_names import node_name
+
+__all__ = ["node_name"]  # version 1.1 had it in this file
+
 # During maintenance, this node label holds the availability to restore, so that a later run can
 # finish an interrupted one.
 MAINTENANCE = "monsterstack.swarm.maintenance"
@@ -31,13 +35,6 @@ class Desired:
     @property
     def name(self) -> str:
         return self.hostname or self.node_id or "?"
-
-
-def node_name(node: Mapping[str, Any]) -> str:
-    """Return a node's name for messages: its host name, or else its id.
-
-    A node that has not finished joining has no host name (moby#39411)."""
-    return str((node.get("Description") or {}).get("Hostname") or node["ID"])
 
 
 def label_text(value: Any) -> str:

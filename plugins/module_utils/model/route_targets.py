@@ -8,9 +8,11 @@ project's stack, and routers that the user wrote.
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import re
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
@@ -51,6 +53,13 @@ class Route:
 
 def in_url(host: str) -> str:
     return f"[{host}]" if ":" in host else host
+
+
+def is_local(host: str) -> bool:
+    with suppress(ValueError):
+        address = ipaddress.ip_address(host)
+        return address.is_loopback or address.is_unspecified
+    return host == "localhost" or host.endswith(".localhost")
 
 
 def routes_of(stack: str, service: str, given: Mapping[str, str]) -> list[Route]:

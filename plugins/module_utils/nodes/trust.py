@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..engine.swarm_spec import value_of, with_value
-from ..model.nodes import node_name
+from ..model.node_names import node_name
 
 
 def absent(nodes: Sequence[Mapping[str, Any]]) -> list[str]:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..model.api import Api
-from ..model.nodes import node_name
+from ..model.node_names import node_name
 
 
 def ports_of(service: Api) -> list[tuple[int, str, str]]:

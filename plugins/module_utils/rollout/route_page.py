@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import ipaddress
 import re
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from html.parser import HTMLParser
 from urllib.parse import urljoin, urlsplit
 
-from ..model.route_targets import in_url
+from ..model.route_targets import in_url, is_local
 
 # The attribute with the address, and the element's name in messages.
 ELEMENTS = {
@@ -33,13 +32,6 @@ SETTINGS = (
     (r"laravel.session=", "trustProxies in Laravel's bootstrap/app.php"),
     (r"server: nginx", "proxy_set_header X-Forwarded-Proto $http_x_forwarded_proto in nginx"),
 )
-
-
-def is_local(host: str) -> bool:
-    with suppress(ValueError):
-        address = ipaddress.ip_address(host)
-        return address.is_loopback or address.is_unspecified
-    return host == "localhost" or host.endswith(".localhost")
 
 
 class _Addresses(HTMLParser):

@@ -13,7 +13,7 @@ from ..engine.client import Engine, epoch, short_name
 from ..engine.progress import shown_name
 from ..model.api import Api
 from ..model.modes import mode_name
-from ..model.nodes import node_name
+from ..model.node_names import node_name
 
 # Task states. "shutdown", "remove" and "orphaned" are the orchestrator's doing, so not failures.
 FAILED = ("failed", "rejected")

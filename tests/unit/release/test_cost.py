@@ -58,8 +58,8 @@ KILOBYTES = {
     "host_info": 180,  # 37 are the scan of containers, which must run on the node
     "stack_lock": 48,
     "image_info": 34,
-    "_release_plan": 153,  # this and the next read the routed page, which only a manager reaches
-    "stack_verdict": 243,
+    "_release_plan": 147,  # this and the next request the routes, which only a manager reaches
+    "stack_verdict": 236,
     "_release_finish": 183,
     "_registry_expire": 65,
     "stack_absent": 100,

@@ -1,0 +1,50 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Request a route, and look into its page for addresses that clients cannot use."""
+
+from __future__ import annotations
+
+import http.client
+import socket
+import time
+from contextlib import suppress
+from dataclasses import replace
+
+from ..model.route_targets import Route
+from ..rollout import route_page
+from ..rollout.route_result import RouteResult
+from .route_requests import BROKEN, Client, Response
+
+PAGE_BYTES, PAGE_SECONDS = 256 * 2**10, 2.0  # a page may be large, or never end
+
+
+class PageClient(Client):
+    """A Client whose results have `wrong_origin`."""
+
+    def _read_page(self, response: http.client.HTTPResponse, sock: socket.socket) -> bytes:
+        """Read the start of an HTML page. One that breaks off has still responded."""
+        if response.status != 200 or "html" not in response.headers.get("Content-Type", "").lower():
+            return b""
+        page, end = b"", time.monotonic() + PAGE_SECONDS
+        with suppress(*BROKEN):
+            while len(page) < PAGE_BYTES and (left := end - time.monotonic()) > 0:
+                sock.settimeout(left)
+                if not (piece := response.read1(PAGE_BYTES - len(page))):
+                    break
+                page += piece
+        return page
+
+    def _inspected(
+        self, result: RouteResult, route: Route, url: str, response: Response
+    ) -> RouteResult:
+        """Return the result with the first address in its responses that clients cannot use."""
+        names = (route.service, f"{route.stack}_{route.service}")
+        if response.location:
+            origin = route_page.wrong_origin(response.location, url, route.port, names)
+            kind = "a redirect"
+        else:
+            origin, kind = route_page.wrong_in_page(response.body, url, route.port, names)
+        if result.wrong_origin or not origin:
+            return result
+        setting = route_page.trust_setting(response.headers, response.cookies)
+        return replace(result, wrong_origin=origin, wrong_in=kind, trust_setting=setting)
