@@ -171,7 +171,7 @@ class ActionModule(ControllerAction):
         rules = self._context.stack.lint
         paths = [path for copy in plan.copies for path in copy.entries or [copy.folder]]
         inputs: dict[str, Any] = {
-            "stack_kept": asdict(plan),
+            "stack_kept": asdict(plan.for_release()),
             "stack_copied_paths": dict.fromkeys(plan.services, paths),
             # This run cannot ask, so the database of another service must reject it.
             "stack_lint_rules": {**rules, "errors": [*rules.get("errors", ()), DATABASE_RULE]},

@@ -13,6 +13,16 @@ from ..stackfile.routes import EDGE
 
 
 @dataclass(frozen=True)
+class KeptData:
+    """The data of a service's containers that a release copies into volumes, for `volume keep`."""
+
+    service: str
+    services: list[str]  # all that stop for the copy
+    moves: dict[str, str] = field(default_factory=dict)  # the new paths of files, by their old ones
+    copies: list[dict[str, Any]] = field(default_factory=list)  # each is an encoded Copy
+
+
+@dataclass(frozen=True)
 class StackConfig:
     """What the user wrote in the stack file, definition.yml, the inventory and extra variables.
 
@@ -53,7 +63,7 @@ class StackConfig:
     registries: list[str] = field(default_factory=list)
     serial: int = 0
     defer: bool = True
-    kept: dict[str, Any] = field(default_factory=dict)  # the Plan of volumes/keep_plan.py
+    kept: KeptData | None = None
     has_move_page: bool = False  # the maintenance page of a database's move is on
 
     # The record.

@@ -13,7 +13,7 @@ from typing import Any
 
 from ..model import stopped
 from ..model.api import Api
-from .config import StackConfig
+from .config import KeptData, StackConfig
 
 COMMAND = "ansible-playbook playbooks/volume_keep.yml"
 # These changes cannot tell an application where a file is.
@@ -29,13 +29,15 @@ def halted(spec: Api) -> dict[str, Any]:
     return stopped.constrained({**spec, "UpdateConfig": at_once}, rules)
 
 
-def due_before(kept: Api, steps: Sequence[Api]) -> int:
+def due_before(kept: KeptData | None, steps: Sequence[Api]) -> int:
     """Return the number of the step that the stop and the copy precede, or 0 without a copy.
 
     The site runs for as long as no step needs the data. The deployment follows the last step.
     """
-    needing = (one for one in steps if one["job"] or {*one["services"]} & {*kept["services"]})
-    return next((one["number"] for one in needing), len(steps) + 1) if kept else 0
+    if kept is None:
+        return 0
+    needing = (one for one in steps if one["job"] or {*one["services"]} & {*kept.services})
+    return next((one["number"] for one in needing), len(steps) + 1)
 
 
 def rejections(
@@ -43,19 +45,22 @@ def rejections(
 ) -> list[str]:
     """Reject a release that would start a service without the data of its container."""
     stack, kept = config.name, config.kept
+    copied = kept.services if kept else []
     found = [
         f"{name}: it was stopped to copy its data into a volume, and that command did not finish. "
         f"Repeat it with the same options: {COMMAND} -e stack={stack} -e service={name}"
         for name, service in running.items()
-        if service.get("halted") and name not in kept.get("services", ()) and not config.force
+        if service.get("halted") and name not in copied and not config.force
     ]
-    change = changes.get(kept.get("service", ""), {})
+    if not (kept and kept.moves):
+        return found
+    change = changes.get(kept.service, {})
     is_told = "image" in change.get("reasons", ()) or any(
         not key.startswith(_OF_THE_VOLUME) for key in change.get("changes", ())
     )
-    if kept.get("moves") and not (is_told or running[kept["service"]].get("halted")):
+    if not (is_told or running[kept.service].get("halted")):
         found.append(
-            f"{kept['service']}: its image and its settings are unchanged, so it would not find "
-            f"{', '.join(kept['moves'])}. Change the path in the application first."
+            f"{kept.service}: its image and its settings are unchanged, so it would not find "
+            f"{', '.join(kept.moves)}. Change the path in the application first."
         )
     return found

@@ -10,6 +10,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..dialect.mounts import volume_key
+from ..model.codec import encode
+from ..release.config import KeptData
 from ..release.halt import COMMAND
 from ..stackfile.mounts import SYSTEM, Mount, is_within
 from .container_copy import Copy, Filling
@@ -108,6 +110,9 @@ class Plan:
     moves: dict[str, str] = field(default_factory=dict)
     advice: str = ""
     lines: list[str] = field(default_factory=list)
+
+    def for_release(self) -> KeptData:
+        return KeptData(self.service, self.services, self.moves, list(map(encode, self.copies)))
 
 
 def _candidates(service: Service, tasks: Iterable[Task], nodes: Mapping[str, Node]) -> list[Task]:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_copy import Copy
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_plan import Plan
 from tests.unit.stand_ins import OURS, Answers, Played, Stage, role
 
 PLAN = {
@@ -197,6 +200,18 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
     )
     for words in ("No other service was changed.", "left for the next run: service shop_db."):
         assert (words in done.output) == bool(failing)
+
+
+@pytest.mark.extended
+def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -> None:
+    copy = Copy("m1", "t1", "c1", "shop_data", "shop", "/data")
+    kept = asdict(Plan("web", ["web"], copies=[copy]).for_release())
+    answers: Answers = {f"{OURS}._volume_keep": [({}, {})]}
+    done = released(tmp_path, answers, plan={"steps": [JOB]}, stack_kept=kept)
+    assert done.code == 0, done.output
+    halted, copied = (call["args"] for call in done.of("_volume_keep"))
+    assert (halted["services"], Copy(**copied["copy"])) == (["web"], copy)
+    assert done.order("_volume_keep", "docker_stack") == ["_volume_keep"] * 2 + ["docker_stack"] * 2
 
 
 @pytest.mark.extended

@@ -15,7 +15,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.node_pro
 from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts import volume_key
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import halt
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
+    KeptData,
+    StackConfig,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.mounts import Mount
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import (
     container_copy,
@@ -153,14 +156,14 @@ def test_a_halted_service_ends_its_tasks_without_being_scaled():
     assert halt.halted(halted) == halted
 
 
-MOVE = {"service": "web", "services": ["web"], "moves": {"/app/db": "/data/db"}}
+MOVE = KeptData("web", ["web"], moves={"/app/db": "/data/db"})
 
 
 @pytest.mark.parametrize(
     ("kept", "running", "change", "is_rejected"),
     [
-        ({}, {}, {}, False),
-        ({}, {"halted": True}, {}, True),
+        (None, {}, {}, False),
+        (None, {"halted": True}, {}, True),
         (MOVE, {"halted": True}, {}, False),
         (MOVE, {}, {"reasons": ["config"], "changes": ["volumes /data", "deploy.placement"]}, True),
         (MOVE, {}, {"reasons": ["config"], "changes": ["environment DATABASE_URL"]}, False),
@@ -175,7 +178,7 @@ def test_no_release_starts_a_service_without_its_data(kept, running, change, is_
 @pytest.mark.parametrize(
     ("kept", "names", "number"),
     [
-        ({}, ["migrate"], 0),
+        (None, ["migrate"], 0),
         (MOVE, [], 1),
         (MOVE, ["relay"], 2),
         (MOVE, ["relay", "migrate"], 2),
