@@ -125,11 +125,12 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
                     "path": mounts.normal(mount.path),
                     "driver": mount.driver,
                     "remote": mount.is_remote,
-                    **({"is_placeholder": True} if is_placeholder(service) else {}),
                     # Options with a password stay out of results.
                     "create": create if mounts.masked(mount.options) == mount.options else None,
                 },
             )
+            if is_placeholder(service):
+                entry.setdefault("placeholders", []).append(spec["Name"])
             entry["users"].append(
                 {
                     "stacks": [spec["Labels"].get(STACK, "")],
@@ -285,7 +286,8 @@ def plan(
             _plan_volume(result, request, name, volume, nodes, copies[name])
         elif not by_id:
             result.lines.append(f"{name}: there is no backup of it, so it stays as it is.")
-    result.stop = sorted(set(result.stop))
+    idle = {name for one in volumes.values() for name in one.get("placeholders", ())}
+    result.stop = sorted(set(result.stop) - idle)
     result.start = sorted({*result.start, *result.stop})
     if result.stop:
         result.lines.append(f"Stopped while the data is replaced: {', '.join(result.stop)}.")
@@ -424,8 +426,9 @@ def _plan_volume(
         ids = {one.node_id for one in sharing}
         near = [one for one in volume["others"] if ids & set(one["running"] or one["eligible"])]
         result.stop += [service for one in near for service in one["services"]]
+        present = "Any" if volume.get("placeholders") else "Its"
         result.lines.append(
-            f"{name} on {node.name} gets {source}. Its present data is kept there as {aside}."
+            f"{name} on {node.name} gets {source}. {present} present data is kept there as {aside}."
         )
 
 
@@ -462,7 +465,7 @@ def _targets(volume: Api, name: str, nodes: Sequence[Node], copies: Sequence[Sou
     if volume["running"] and not volume["remote"]:
         return running if len(running) == len(volume["running"]) else []
     # A recovery cannot know where tasks will run, so each node gets back the copy that it had.
-    hosts = {one.host for one in copies} if volume.get("is_placeholder") else ()
+    hosts = {one.host for one in copies} if volume.get("placeholders") else ()
     homes = [one for one in nodes if one.node_id in volume["eligible"] and one.hostname in hosts]
     if len(homes) > 1 and not volume["remote"]:
         return homes

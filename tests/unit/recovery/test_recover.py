@@ -232,6 +232,7 @@ def test_each_node_of_a_placeholder_gets_its_own_copy(hosts, targets):
     plan = restores.plan(restores.Request("shop", "now", cluster="new"), volumes, nodes, copies)
     found = {node: [one["source"] for one in own] for node, own in plan.hosts.items()}
     assert found == {node: [host] for node, host in zip(targets, hosts, strict=True)}, plan.errors
+    assert plan.stop == plan.start == []
 
 
 def test_only_files_count_as_data(tmp_path):
