@@ -37,6 +37,7 @@ def test_the_old_server_stops_and_makes_its_last_backup(old):
 
 def test_the_move_loses_no_acknowledged_write(old, new):
     shop = Shop(old).clone_for(new, "moved")
+    assert shop.change_nothing("recover", "--data", "lost", "--dry-run").result["changed"]
     run = shop.succeed("recover", "--data", "lost")
     note("recovery", "move", seconds=run.seconds)
     shop.assert_has(shop.acknowledged())
@@ -59,7 +60,7 @@ def test_the_second_project_moves_without_the_rehearsals_changes(old, new):
 def test_a_further_run_keeps_newer_data(new):
     shop = Shop(new, "moved")
     shop.store()
-    for words in ((), ("--data", "lost", "--existing", "replace")):
+    for words in ((), ("--dry-run",), ("--data", "lost", "--existing", "replace")):
         assert not shop.change_nothing("recover", *words).result["changed"]
     shop.change_nothing("recover", "--rehearsal", code=2)
     assert shop.change_nothing("apply").changed == 0
