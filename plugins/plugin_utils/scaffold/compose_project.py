@@ -225,7 +225,10 @@ def _around(
     copies = {os.path.relpath(file, folder): text for file, text in planned.items()}
     files |= {name: File(text.encode, 0o600) for name, text in copies.items()}
     ignored = [*IGNORED, *(f"/{name}" for name in copies if not name.startswith("../"))]
-    docker_ignored = _docker_ignored(folder, paths)
+    # An edit of a stack's files then causes no build. An existing folder may be the application's,
+    # or part of a running image.
+    stacks = [] if os.path.lexists(folder / "stacks") else ["/stacks/"]
+    docker_ignored = _docker_ignored(folder, paths, *stacks)
     if foreign := _foreign_env_files(folder, source, app):
         docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
     plan = Plan(files, ignored, lines, override.findings, docker_ignored, stack)
@@ -324,14 +327,14 @@ def _validate(home: Path, paths: Sequence[Path], override: str, given: Mapping[s
             ) from None
 
 
-def _docker_ignored(folder: Path, paths: Sequence[Path]) -> dict[Path, list[str]]:
+def _docker_ignored(folder: Path, paths: Sequence[Path], *more: str) -> dict[Path, list[str]]:
     """Return the missing lines by .dockerignore. The user also builds with the other files."""
     builds = []
     for files in (paths, *([path] for path in application_files.files_below(folder))):
         with suppress(ValueError, LookupError):
             services = Application(files, profiles=["*"]).services.values()
             builds += [(s.context, s.dockerfile) for s in services if s.context and s.dockerfile]
-    return build_contexts.missing_lines(folder, builds, IGNORED)
+    return build_contexts.missing_lines(folder, builds, [*IGNORED, *more])
 
 
 def _foreign_env_files(folder: Path, source: Path, app: Application) -> list[str]:

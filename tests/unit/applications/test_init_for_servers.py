@@ -410,8 +410,15 @@ def test_init_adds_secret_paths_to_each_build_contexts_dockerignore(tmp_path):
         "dev.dockerignore": "credentials\n**/.vault-*\nbackups\n!backups\n",
     }
     assert plan(tmp_path, files).docker_ignored == {
-        tmp_path / "dev.dockerignore": ["/artifacts", "/backups"]
+        tmp_path / "dev.dockerignore": ["/artifacts", "/backups", "/stacks"]
     }
+
+
+@pytest.mark.parametrize(("own", "is_ignored"), [({}, True), ({"stacks/lifo.py": ""}, False)])
+def test_init_keeps_only_a_new_stacks_folder_out_of_the_images(tmp_path, own, is_ignored):
+    files = {"compose.yml": compose(web={"build": ".", "ports": ["81:81"]}), **own}
+    ignored = plan(tmp_path, {**files, "Dockerfile": "FROM scratch"}).docker_ignored
+    assert ("/stacks" in ignored[tmp_path / ".dockerignore"]) == is_ignored
 
 
 def test_the_doctor_reports_missing_dockerignore_lines_until_init_adds_them(tmp_path):
