@@ -15,6 +15,7 @@ action_groups:
     - _recovery_state
     - _registry_expire
     - _registry_prune
+    - _release_clean_up
     - _release_finish
     - _release_plan
     - _scheduled_jobs
@@ -81,6 +82,8 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _recovery_state:
       action_plugin: monsterstack.swarm._print_failure
+    _release_clean_up:
+      action_plugin: monsterstack.swarm._registry_expire
     _standby_images:
       action_plugin: monsterstack.swarm._print_failure
     cis_checks:

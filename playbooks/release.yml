@@ -85,19 +85,6 @@
     - name: Install or remove the timer
       ansible.builtin.import_tasks: tasks/scheduled_jobs.yml
 
-# After a good release. An image that a container still uses goes after a later one.
-- name: Remove images that no release names any more
-  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'old_image_hosts') }}"
-  become: true
-  gather_facts: false
-  vars:
-    __skip_unreachable: true  # a node may have gone down during the release
-  tasks:
-    - name: Remove old images
-      monsterstack.swarm.images_absent:
-        images: "{{ lookup('monsterstack.swarm._release_plays', 'old_images')[inventory_hostname] }}"
-      tags: [stack]
-
 # Tasks can then move while the registry's node is down.
 - name: Pull the images that nodes may have to run
   hosts: "{{ lookup('monsterstack.swarm._release_plays', 'standby_hosts') }}"
@@ -105,7 +92,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    __skip_unreachable: true
+    __skip_unreachable: true  # a node may have gone down during the release
   tasks:
     - name: Pull the standby images
       ansible.builtin.include_role:
@@ -118,19 +105,20 @@
         registry_standby_images: "{{ lookup('monsterstack.swarm._release_plays', 'standby_images')[inventory_hostname] }}"
       tags: [stack]
 
-# Last, because the registry restarts after a removal.
-- name: Clean up the registry
-  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'registry_hosts') }}"
+# After a good release. It comes last, because the registry restarts after a removal.
+- name: Remove images that no release names any more
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'clean_up_hosts') }}"
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
     __skip_unreachable: true
+    __clean_up: "{{ lookup('monsterstack.swarm._release_plays', 'clean_ups')[inventory_hostname] }}"
   tasks:
-    - name: Let the registry's unused images expire
-      monsterstack.swarm._registry_expire:
-        address: "{{ __run.registry }}"
+    - name: Remove old images
+      monsterstack.swarm._release_clean_up:
+        images: "{{ __clean_up.images }}"
+        address: "{{ __run.registry if __clean_up.has_registry else omit }}"
         keep_days: "{{ registry_keep_days | default(omit) }}"
         remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
-      when: not release_recorded | default(false)  # a rollback is often followed by a fix, which must not find a lock
       tags: [stack]

@@ -22,6 +22,7 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.lookup import LookupBase
 
+from ..module_utils.model.run import flag
 from ..plugin_utils.release.plays import ReleasePlays
 
 
@@ -37,5 +38,6 @@ class LookupModule(LookupBase):
             hostvars=given.get("hostvars", {}),
             usual_strategy=constants.DEFAULT_STRATEGY,
             only_lints=given.get("release_do") == "lint",
+            rolls_back=flag(given, "release_recorded"),
         )
         return [getattr(plays, term) for term in terms]

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Iterable
 
 from ..engine import host
@@ -21,6 +22,11 @@ def remove(engine: Engine, names: list[str]) -> str:
     return ""
 
 
+def own_names(image: str, names: Iterable[str]) -> list[str]:
+    """Return an image's names in the namespace of `image`. Another stack may run it as its own."""
+    return [name for name in names if posixpath.dirname(name) == posixpath.dirname(image)]
+
+
 def remove_managed(
     docker_host: str, images: Iterable[str], dry: bool
 ) -> tuple[list[str], list[str]]:
@@ -32,7 +38,7 @@ def remove_managed(
         there = host.managed_images(engine.get("/images/json"))
         for image in images:
             if image in there:
-                why = "" if dry else remove(engine, there[image])
+                why = "" if dry else remove(engine, own_names(image, there[image]))
                 (left if why else gone).append(why or image)
     except EngineError as error:
         left.append(str(error))

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypedDict
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
@@ -23,6 +23,13 @@ Groups = Mapping[str, Sequence[str]]
 Hosts = list[str] | str
 
 
+class CleanUp(TypedDict):
+    """A node's old images, and whether it has a registry with a newly retired image."""
+
+    images: list[str]
+    has_registry: bool
+
+
 @dataclass(frozen=True)
 class ReleasePlays:
     """The lookup `_release_plays` returns the properties. --syntax-check has no `hostvars`."""
@@ -31,6 +38,7 @@ class ReleasePlays:
     hostvars: Mapping[str, Api]
     usual_strategy: str = "linear"
     only_lints: bool = False
+    rolls_back: bool = False
 
     @property
     def stack_hosts(self) -> str:
@@ -55,15 +63,6 @@ class ReleasePlays:
         return (job_hosts(self.hostvars, self.groups) if has_work else []) or NO_HOST
 
     @property
-    def old_images(self) -> dict[str, list[str]]:
-        """The images that no release names any more, by node."""
-        return self._images_by_node("old_images")
-
-    @property
-    def old_image_hosts(self) -> Hosts:
-        return list(self.old_images) or NO_HOST
-
-    @property
     def standby_images(self) -> dict[str, list[str]]:
         """The images that a node lacks and may have to run, by node."""
         return self._images_by_node("standby_images")
@@ -73,11 +72,20 @@ class ReleasePlays:
         return list(self.standby_images) or NO_HOST
 
     @property
-    def registry_hosts(self) -> Hosts:
-        """The nodes with the registry's volume, if a release has retired one of its images."""
-        summaries = self._registered("release_summary")
-        names = (name for one in summaries for name in one.get("registry_hosts", ()))
-        return list(dict.fromkeys(names)) or NO_HOST
+    def clean_ups(self) -> dict[str, CleanUp]:
+        """The work of each node that has some."""
+        old = self._images_by_node("old_images")
+        # A rollback is often followed by a fix, which must not find the registry's lock.
+        summaries = [] if self.rolls_back else self._registered("release_summary")
+        holders = [name for one in summaries for name in one.get("registry_hosts", ())]
+        return {
+            name: CleanUp(images=old.get(name, []), has_registry=name in holders)
+            for name in (*old, *holders)
+        }
+
+    @property
+    def clean_up_hosts(self) -> Hosts:
+        return list(self.clean_ups) or NO_HOST
 
     def _registered(self, variable: str) -> list[Mapping[str, Any]]:
         """Return each stack's result of that name. A stack whose release has failed has {}."""

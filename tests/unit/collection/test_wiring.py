@@ -241,7 +241,7 @@ def test_a_deferred_login_is_recorded_only_if_the_facts_showed_the_update(
 
 @pytest.mark.extended
 def test_retired_images_are_removed_only_from_nodes_that_have_them(tmp_path: Path) -> None:
-    answers: Answers = {f"{OURS}.images_absent": [({}, {"changed": True})]}
+    answers: Answers = {f"{OURS}._release_clean_up": [({}, {"changed": True})]}
     nodes = {"m1": ["reg/web@new"], "w1": ["reg/web@old", "redis@mine"], "w2": []}
     record = {"retired": ["reg/web@old", "reg/web@older"]}
     inputs = {"build": {}, "build_args": {}}
@@ -255,7 +255,7 @@ def test_retired_images_are_removed_only_from_nodes_that_have_them(tmp_path: Pat
     hosts = {name: {"survey_host": {"images": images}} for name, images in nodes.items()}
     done = Stage(tmp_path, answers).play([find, remove], hosts=hosts)
     assert done.code == 0, done.output
-    (call,) = done.of("images_absent")
+    (call,) = done.of("_release_clean_up")
     assert (call["host"], call["args"]["images"]) == ("w1", ["reg/web@old"])
 
 

@@ -157,7 +157,7 @@ def test_every_stack_operation_skips_unreachable_nodes(name):
 @pytest.mark.extended
 def test_old_images_stay_on_a_node_that_went_down_during_the_release(tmp_path):
     cluster = Outage(tmp_path, {})
-    cluster.route("images_absent", {})
+    cluster.route("_release_clean_up", {})
     summary = {"old_images": {"w1": ["web@sha256:1"]}}
     primary = {"name": "m1", "groups": "swarm_primary", "release_summary": summary}
     first = {"hosts": "m1", "gather_facts": False, "tasks": [{"ansible.builtin.add_host": primary}]}

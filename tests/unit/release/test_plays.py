@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import fields
+from dataclasses import fields, replace
 
 import pytest
 import yaml
@@ -18,7 +18,7 @@ NODES = {"managers": ["m1"], "workers": ["w1"]}
 ONE = {**NODES, "swarm_primary": ["m1"]}
 SEVERAL = {**ONE, "several_stacks": ["stack shop", "stack blog", "stack failed"]}
 SCHEDULED = {"m1": {"survey_host": {"engine": {}, "has_schedules": True}}, "w1": {}}
-LATER_PLAYS = ("timer_hosts", "old_image_hosts", "standby_hosts", "registry_hosts")
+LATER_PLAYS = ("timer_hosts", "standby_hosts", "clean_up_hosts")
 
 
 def with_summaries(shop, blog):
@@ -59,18 +59,22 @@ def test_a_lint_installs_no_timer(only_lints, hosts):
     assert ReleasePlays(ONE, SCHEDULED, only_lints=only_lints).timer_hosts == hosts
 
 
-@pytest.mark.parametrize(
-    ("images", "hosts"), [("old_images", "old_image_hosts"), ("standby_images", "standby_hosts")]
-)
-def test_a_node_gets_the_images_of_all_stacks_once(images, hosts):
-    plays = with_summaries({images: {"w1": ["a", "b"]}}, {images: {"w1": ["b", "c"], "m1": ["d"]}})
-    assert getattr(plays, images) == {"w1": ["a", "b", "c"], "m1": ["d"]}
-    assert getattr(plays, hosts) == ["w1", "m1"]
+def test_a_node_pulls_the_standby_images_of_all_stacks_once():
+    shop, blog = {"w1": ["a", "b"]}, {"w1": ["b", "c"], "m1": ["d"]}
+    plays = with_summaries({"standby_images": shop}, {"standby_images": blog})
+    assert plays.standby_images == {"w1": ["a", "b", "c"], "m1": ["d"]}
+    assert plays.standby_hosts == ["w1", "m1"]
 
 
-def test_two_stacks_clean_up_the_registry_once():
-    summary = {"registry_hosts": ["m1"]}
-    assert with_summaries(summary, summary).registry_hosts == ["m1"]
+def test_a_node_cleans_up_once_for_all_stacks_and_a_rollback_leaves_the_registry():
+    shop = {"old_images": {"w1": ["a"]}, "registry_hosts": ["m1"]}
+    plays = with_summaries(shop, {**shop, "old_images": {"w1": ["b"]}})
+    assert plays.clean_ups == {
+        "w1": {"images": ["a", "b"], "has_registry": False},
+        "m1": {"images": [], "has_registry": True},
+    }
+    assert plays.clean_up_hosts == ["w1", "m1"]
+    assert replace(plays, rolls_back=True).clean_up_hosts == ["w1"]
 
 
 @pytest.mark.parametrize("play", LATER_PLAYS)
