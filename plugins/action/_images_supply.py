@@ -14,12 +14,15 @@ from urllib.parse import quote
 from ansible.errors import AnsibleConnectionFailure
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.images.supply_order import Outcome
+from ..module_utils.engine.progress import EVENT
+from ..module_utils.images.supply_order import Order, Outcome
+from ..module_utils.model.addresses import HOST_INFO
+from ..plugin_utils.images import early_build
 from ..plugin_utils.images.build_sources import Sources
 from ..plugin_utils.images.other_builder import CONTROLLER, Handover, on_controller
 from ..plugin_utils.images.request import ImageInputs, ImageRequest
 from ..plugin_utils.images.supply_calls import SupplyAction, SupplyError
-from ..plugin_utils.output import printing
+from ..plugin_utils.output import printing, progress
 
 
 class ActionModule(SupplyAction):
@@ -27,6 +30,7 @@ class ActionModule(SupplyAction):
 
     def supply(self) -> dict[str, Any]:
         steps = {"resolve": self._resolve, "build": self._build, "push": self._push}
+        steps["early"] = self._build_early
         step = steps.get(self._task.args.get("step", "resolve"), self._forget)
         dry, secrets = bool(self._task.check_mode), cache(partial(self._input, "build_secrets"))
         try:
@@ -34,8 +38,30 @@ class ActionModule(SupplyAction):
         except ValueError as error:
             raise SupplyError.of(str(error)) from error
 
+    def _build_early(self, request: ImageRequest) -> dict[str, Any]:
+        """Build the changed sources. This runs in the process of early_build.py."""
+        early, order = early_build.EarlyBuild.of_run(), request.order()
+        hosts = self.variables["hostvars"]
+        facts = [hosts[name].get(HOST_INFO) or {} for name in self.variables["ansible_play_hosts"]]
+        plans = early_build.changed_plans(order.plans, facts)
+        order = replace(order, images=[one["image"] for one in plans], plans=plans, is_early=True)
+        early.write(early_build.BUILDS, early_build.fingerprints(order))
+        self.relay = early.write
+        try:
+            for warning in self.send(order, request.sources).warnings if plans else ():
+                early.write(EVENT, warning)
+        except SupplyError as error:
+            early.write(early_build.FAILURE, error.result.get("findings", []))
+        return {"changed": False}
+
+    def _finish_early_build(self, order: Order) -> None:
+        show = partial(progress.show, self._display, self.variables["inventory_hostname"])
+        if lines := early_build.EarlyBuild.of_run().finish(early_build.fingerprints(order), show):
+            raise SupplyError.of(*lines)
+
     def _resolve(self, request: ImageRequest) -> dict[str, Any]:
         order = request.order(bool(self._task.args.get("if_logged_in")))
+        self._finish_early_build(order)
         if not (order.images or (order.checks_logins and order.logins)):
             return self._result(request, Outcome())
         if order.returns_builds:  # the manager gets neither sources nor secrets

@@ -34,9 +34,10 @@ from ..plugin_utils import _compat
 from ..plugin_utils.backup import rehearsal
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.edge.names import EdgeNames
+from ..plugin_utils.images.early_build import EarlyBuild
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
-from ..plugin_utils.preflight import env_choice, recoveries
+from ..plugin_utils.preflight import early_inputs, env_choice, recoveries
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.protections import Protections
@@ -54,6 +55,7 @@ STEPS = (
     "hosts",
     "plan",
     "credentials",
+    "build",
     "protections",
     "work",
     "groups",
@@ -69,7 +71,7 @@ class RejectedError(Exception):
 
 
 class ActionModule(ActionBase):
-    """Works on the controller alone. Each step is a method, and sees the earlier results."""
+    """Decides on the controller. Each step is a method, and sees the earlier results."""
 
     _requires_connection = False
 
@@ -352,6 +354,18 @@ class ActionModule(ActionBase):
                 f"({outgoing[0]['file']}). To resume, run: ansible-playbook "
                 "playbooks/rotate_secrets.yml"
             )
+
+    def _build(self) -> None:
+        context = self._context
+        if not early_inputs.may_build(context, context.values["inventory_hostname"]):
+            return
+
+        def build() -> None:
+            if inputs := early_inputs.role_inputs(context):
+                templar = context.values.beside(**inputs).templar
+                _compat.run_action(self, f"{OURS}_images_supply", {"step": "early"}, templar)
+
+        EarlyBuild.of_run().start(build, _compat.controller_pid())
 
     def _protections(self) -> None:
         protections = Protections(self._loader, self._context)

@@ -19,9 +19,10 @@ options:
     description:
       - With C(images_builder), V(resolve) returns no RV(resolved) if an image must be built. Then
         V(build) runs on that host, and V(push) on the first one.
+      - V(early) only builds the changed sources, for a later V(resolve) of the same run.
       - V(forget) removes the contexts of C(images_stack).
     type: str
-    choices: [resolve, build, push, forget]
+    choices: [early, resolve, build, push, forget]
     default: resolve
   if_logged_in:
     description: Do nothing, and return no RV(resolved), unless the host has C(images_logins).
@@ -78,7 +79,7 @@ def main() -> None:
         argument_spec={
             "step": {
                 "type": "str",
-                "choices": ["resolve", "build", "push", "forget"],
+                "choices": ["early", "resolve", "build", "push", "forget"],
                 "default": "resolve",
             },
             "if_logged_in": {"type": "bool", "default": False},

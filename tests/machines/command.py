@@ -2,8 +2,11 @@
 
 import json
 import os
+import signal
+import subprocess
 import sys
 import time
+from contextlib import contextmanager
 from pathlib import Path
 
 from tests.machines.cluster import ARTIFACTS, PROJECT, Run, cluster, run_here
@@ -12,21 +15,50 @@ from tests.machines.cluster import ARTIFACTS, PROJECT, Run, cluster, run_here
 KEPT = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "monsterstack-tests"
 
 
+def _environment(version):
+    variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
+    return variables | {"PYTHONPATH": f"{version}/cli:{version}/collections", "NO_COLOR": "1"}
+
+
+@contextmanager
+def started(folder, *words):
+    """Yield the running command. At the end it gets Ctrl-C, unless it has ended."""
+    command = [sys.executable, "-m", "monsterstack", *words]
+    with (
+        _log().open("a") as log,
+        subprocess.Popen(
+            command,
+            cwd=folder,
+            env=_environment(PROJECT),
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+        ) as process,
+    ):
+        try:
+            yield process
+        finally:
+            if process.poll() is None:
+                os.killpg(process.pid, signal.SIGINT)
+
+
+def _log():
+    ARTIFACTS.mkdir(parents=True, exist_ok=True)
+    return ARTIFACTS / f"{cluster().machines.name}-commands.log"
+
+
 def monsterstack(folder, *words, version=PROJECT, env=()):
     """Return the exit code, output and result.json. `version` is the checkout whose command runs.
 
     The output also goes to artifacts/LAB-commands.log.
     """
-    variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
-    variables |= {"PYTHONPATH": f"{version}/cli:{version}/collections", "NO_COLOR": "1"}
-    variables |= dict(env)
+    variables = _environment(version) | dict(env)
     for stale in folder.glob("artifacts/*/result.json"):
         stale.unlink()
     began = time.monotonic()
     done = run_here([sys.executable, "-m", "monsterstack", *words], folder, variables, 2400)
     seconds = round(time.monotonic() - began, 1)
-    ARTIFACTS.mkdir(parents=True, exist_ok=True)
-    with (ARTIFACTS / f"{cluster().machines.name}-commands.log").open("a") as log:
+    with _log().open("a") as log:
         log.write(f"{folder.name}$ monsterstack {' '.join(words)}\n{done.stdout}")
         log.write(f"[exit code {done.returncode}, {seconds} s]\n\n")
     results = [json.loads(file.read_text()) for file in folder.glob("artifacts/*/result.json")]

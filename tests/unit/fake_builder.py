@@ -1,10 +1,10 @@
 """A builder in this process: the real code, with stand-ins for Docker and a registry."""
 
-import hashlib
 import json
 import os
 import stat
 import tempfile
+from base64 import urlsafe_b64decode
 from contextlib import nullcontext
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
@@ -12,7 +12,7 @@ from unittest.mock import patch
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.images import supply
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images import interruption, supply
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.lookup import Registries
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import (
     Order,
@@ -61,6 +61,8 @@ class Builder:
         self.folder = folder
         self.registry, self.local, self.config = {}, {}, {}
         self.asked, self.baked, self.sent = [], [], []
+        self.image_ids, self.has_metadata = set(), True
+        self.pushes, self.push_error = [], ""
         self.exit_code, self.while_building, self.is_gone = 0, lambda: None, False
 
     def raw(self, _method, path, **_headers):
@@ -72,17 +74,36 @@ class Builder:
 
     def find(self, path):
         name = path.removeprefix("/images/").removesuffix("/json")
+        if name in self.image_ids:
+            return {"Id": name, "RepoTags": [tag for tag in self.local if self.local[tag] == name]}
         return {"Id": self.local[name], "RepoTags": [name]} if name in self.local else None
 
-    def _bake(self, command, _read, folder):
+    def delete(self, path):
+        self.image_ids.remove(path.removeprefix("/images/"))
+
+    def post(self, path, _body, repo, tag):
+        self.local[f"{repo}:{tag}"] = path.split("/")[2]
+
+    def stream(self, path, query, _seconds, _method, **headers):
+        name = f"{path.removeprefix('/images/').removesuffix('/push')}:{query['tag']}"
+        self.pushes.append((name, json.loads(urlsafe_b64decode(headers["X-Registry-Auth"]))))
+        self.registry |= {} if self.push_error else {name: self.local[name]}
+        text = json.dumps({"error": self.push_error} if self.push_error else {"status": "Pushed"})
+        return [text[:5].encode(), f"{text[5:]}\r\n".encode()]
+
+    def _bake(self, command, _read, folder, _started):
         self.baked.append(baked := Baked.read(Path(folder)))
         self.while_building()
         if self.exit_code:
             return self.exit_code, "ERROR: failed to solve"
-        for target in baked.targets.values():
+        metadata = {}
+        for name, target in baked.targets.items():
+            self.image_ids.add(image := f"sha256:{os.urandom(32).hex()}")
+            metadata[name] = {"containerimage.digest": image} if self.has_metadata else {}
             for tag in target.get("tags", ()):
-                self.local[tag] = f"sha256:{hashlib.sha256(tag.encode()).hexdigest()}"
-                self.registry |= {tag: self.local[tag]} if "--push" in command else {}
+                self.local[tag] = image
+                self.registry |= {tag: image} if "--push" in command else {}
+        Path(folder, "metadata.json").write_text(json.dumps(metadata))
         return 0, "built"
 
     def _docker(self, words):
@@ -107,6 +128,7 @@ class Builder:
             patch.object(commands, "follow", self._bake),
             patch.object(commands, "run", self._docker),
             patch.object(supply, "is_controller_gone", lambda: self.is_gone),
+            patch.object(interruption, "is_controller_gone", lambda: self.is_gone),
             patch(f"{Registries.__module__}.list_tags", lambda *_args: None),
         ):
             engine = f"unix://{self.folder}/no-engine"

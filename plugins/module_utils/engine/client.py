@@ -24,12 +24,11 @@ NEWEST_API = (1, 45)
 # Writes of a whole spec. The engine clears the fields that are newer than the request's API version
 # (moby, adjustForAPIVersion), so these use the engine's own.
 WHOLE_SPEC = re.compile(r"/(services/[^/]+|nodes/[^/]+|swarm)/update$")
-# The first request is only a ping, so an engine that takes longer than this hangs. Observed:
-# dockerd under SIGSTOP accepts connections and never responds.
+# The first request is only a ping, so an engine that takes longer than this hangs.
 PING_SECONDS = 10.0
 
 # A manager that just lost its leader reports this, and has written nothing (etcd's raft,
-# ErrProposalDropped). It was observed when six machines pulled images at once on two cores.
+# ErrProposalDropped). Heavy load can cause it.
 DROPPED = "proposal dropped"
 DROPPED_SECONDS = 30.0
 
@@ -175,8 +174,10 @@ class Engine:
                     raise
                 time.sleep(1)
 
-    def stream(self, path: str, query: dict[str, str], seconds: float) -> Iterator[bytes]:
-        """Send a GET request and yield the response in chunks, for at most `seconds`.
+    def stream(
+        self, path: str, query: dict[str, str], seconds: float, method: str = "GET", **headers: str
+    ) -> Iterator[bytes]:
+        """Send a request and yield the response in chunks, for at most `seconds`.
 
         Raises TimeoutError if the response takes longer, and EngineError.
         """
@@ -184,7 +185,7 @@ class Engine:
         end = time.monotonic() + seconds
         connection = _SocketConnection(self._path, seconds)
         try:
-            connection.request("GET", target)
+            connection.request(method, target, None, headers)
             wire = connection.sock
             response = connection.getresponse()
             if response.status >= 400:

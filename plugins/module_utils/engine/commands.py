@@ -19,7 +19,7 @@ def run(
 
     Ansible's `run_command` reads output, then checks whether the process has ended, and does not
     read again (ansible-core 2.21, module_utils/basic.py). If a program takes over a second, output
-    between those steps is lost, with exit code 0. This was observed twice on busy machines.
+    between those steps is lost, with exit code 0.
     """
     try:
         # subprocess is allowed here, because run_command can lose output.
@@ -45,7 +45,10 @@ def container_of(service: str, must_be_healthy: bool = False) -> str:
 
 
 def follow(
-    command: Sequence[str], read: Callable[[str], None], folder: str | None = None
+    command: Sequence[str],
+    read: Callable[[str], None],
+    folder: str | None = None,
+    started: Callable[[subprocess.Popen[str]], None] = lambda _: None,
 ) -> tuple[int, str]:
     """Run a program, pass each stderr line to `read` at once, and return (exit code, stderr)."""
     lines: list[str] = []
@@ -59,6 +62,7 @@ def follow(
             encoding="utf-8",
             errors="replace",
         ) as process:
+            started(process)
             for line in process.stderr or ():
                 lines.append(line)
                 read(line.rstrip())

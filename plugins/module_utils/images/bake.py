@@ -13,7 +13,7 @@ import shutil
 import tarfile
 import tempfile
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import IO, Any
@@ -22,12 +22,14 @@ from ..engine import commands, private_files, progress
 from ..model.api import Api
 from ..rollout.events import Build
 from . import archive as image_archive
+from . import interruption
 from .build_memory import Guard
+from .built_images import BuiltImages, recipe
 from .context_copy import NOTHING, Copy, digest_of
 from .context_store import Store
 from .supply_order import Attachment, BuildError, Order, Outcome, Transfer
 
-FILE = "bake.json"
+FILE, METADATA = "bake.json", "metadata.json"
 DAY = 86400  # seconds
 PREFIX = "monsterstack-build-"  # other programs may use the same folder
 # BuildKit's lines about the download of each layer, which would bury a failure's cause.
@@ -69,16 +71,13 @@ def image_names(targets: Mapping[str, Api]) -> dict[str, str]:
 def targets_of(builds: Sequence[Api], attachments: Mapping[str, Attachment]) -> dict[str, Any]:
     """Return bake's targets. Builds that differ only in their images' names become one."""
     targets: dict[str, Any] = {}
-    first: dict[str, str] = {}
+    first: dict[tuple[str, str], str] = {}
     for build in builds:
         attached = attachments[build["key"]]
         target = {**build["bake"]["target"], "context": attached.context}
         if attached.labels:
             target["labels"] = attached.labels | target.get("labels", {})
-        # The paths of secrets and keys contain the target's name, so their IDs and values count.
-        mounts = [build.get("secrets"), list(build.get("keys", ())), attached.files]
-        same = json.dumps([target | {"tags": 0, "secret": 0, "ssh": 0}, mounts], sort_keys=True)
-        name = first.setdefault(same, build["bake"]["name"])
+        name = first.setdefault((attached.context, recipe(build, attached)), build["bake"]["name"])
         if name in targets:
             targets[name]["tags"] = [*targets[name].get("tags", ()), *target.get("tags", ())]
         else:
@@ -121,8 +120,17 @@ def update(
     return True
 
 
-def build(order: Order, builds: Sequence[Api], archive: IO[bytes] | None, outcome: Outcome) -> None:
-    """Build and push, or put the builder's manifests into the outcome. Raises BuildError."""
+def build(
+    order: Order,
+    builds: Sequence[Api],
+    archive: IO[bytes] | None,
+    outcome: Outcome,
+    built: BuiltImages | None = None,
+) -> None:
+    """Build, or put the builder's manifests into the outcome. Raises BuildError.
+
+    The images are noted in `built`. Bake pushes them itself only if that is not possible.
+    """
     folder = Path(order.folder)
     store = Store(folder, order.stack, order.context_limit)
     guard = Guard()
@@ -136,7 +144,7 @@ def build(order: Order, builds: Sequence[Api], archive: IO[bytes] | None, outcom
             copies = {name: store.take(name, work) for name in names}
             is_current = update(copies, order.transfers, archive)
             with guard.watching():
-                code, outcome.log = _bake(order, builds, work) if is_current else (0, "")
+                code, outcome.log = _bake(order, builds, work, built) if is_current else (0, "")
             kept = _keep(store, copies, order.transfers, outcome)
             store.trim(work)
     except OSError as problem:
@@ -167,30 +175,49 @@ def _keep(
     return kept
 
 
-def _bake(order: Order, builds: Sequence[Api], work: Path) -> tuple[int, str]:
+def _bake(
+    order: Order, builds: Sequence[Api], work: Path, built: BuiltImages | None
+) -> tuple[int, str]:
     """Write the secrets beside the contexts in `work`, and return bake's exit code and log."""
-    targets = targets_of(builds, order.attachments)
-    document = {"group": {"default": {"targets": [*targets]}}, "target": targets}
-    contents = {FILE: json.dumps(document).encode("ascii")}
     for one in builds:
         for suffix, text in order.attachments[one["key"]].files.items():
-            contents[f"{one['bake']['name']}.{suffix}"] = base64.b64decode(text)
-    for name, content in contents.items():
-        with open(work / name, "xb", opener=private_files.private) as file:
-            file.write(content)
+            _write(work / f"{one['bake']['name']}.{suffix}", base64.b64decode(text))
+    targets = targets_of(builds, order.attachments)
     names = image_names(targets)
     progress.event(f"building {', '.join(names.values())}")
-    output = "--load" if order.save_as else "--push"
-    command = ["docker", "buildx", "bake", f"--file={FILE}", output, "--progress=plain"]
-    code, log = commands.follow(command, Build(names).report, folder=str(work))
+
+    def run(chosen: Mapping[str, Api], *options: str) -> tuple[int, str]:
+        document = {"group": {"default": {"targets": [*chosen]}}, "target": chosen}
+        _write(work / FILE, json.dumps(document).encode("ascii"))
+        command = ["docker", "buildx", "bake", f"--file={FILE}", *options, "--progress=plain"]
+        return interruption.follow(command, Build(names).report, folder=str(work))
+
+    if built:
+        unnamed = {name: {**target, "tags": []} for name, target in targets.items()}
+        code, log = run(unnamed, "--load", f"--metadata-file={METADATA}")
+        if code or _note(built, builds, work / METADATA, targets) or order.is_early:
+            return code, log
+    code, log = run(targets, "--load" if order.save_as else "--push")
     if order.save_as and not code:
         image_archive.save(source_tags(builds), work, order.save_as, order.layers)
     return code, log
 
 
-def push_tag(name: str, built: str) -> None:
-    """Give a built image a further name in the registry. Raises BuildError."""
-    steps = [["push", name]]
+def _write(path: Path, content: bytes) -> None:
+    with open(path, "wb", opener=private_files.private) as file:
+        file.write(content)
+
+
+def _note(built: BuiltImages, builds: Sequence[Api], file: Path, targets: Collection[str]) -> bool:
+    """Note the targets' images, and return whether the engine has them all."""
+    metadata = json.loads(file.read_bytes()) if file.is_file() else {}
+    own = [one for one in builds if one["bake"]["name"] in targets]
+    return all(built.note(one, metadata.get(one["bake"]["name"], {})) for one in own)
+
+
+def push_tag(name: str, built: str, is_pushed: bool = False) -> None:
+    """Give a built image a further name in the engine and the registry. Raises BuildError."""
+    steps = [] if is_pushed else [["push", name]]
     # A builder in a container leaves no copy in the engine.
     if commands.run(["docker", "tag", built, name])[0]:
         steps = [["pull", built], ["tag", built, name], *steps]

@@ -109,19 +109,19 @@ class Registries:
     ) -> None:
         self.engine, self._module, self._folder, self._timeout = engine, module, folder, timeout
         self._logins: dict[str, dict[str, str] | None] = {
-            login["address"]: _for_engine(login) for login in logins
+            login["address"]: for_engine(login) for login in logins
         }
 
     @cached_property
     def _config(self) -> dict[str, Any]:
         return read_config(self._module, self._folder)
 
-    def _stored(self, registry: str) -> dict[str, str] | None:
+    def stored(self, registry: str) -> dict[str, str] | None:
         return references.login_for(registry, self._config, partial(ask_helper, self._module))
 
     def is_stored(self, login: Mapping[str, str]) -> bool:
         """Return whether Docker's commands on this host use that login."""
-        return self._stored(login["address"]) == _for_engine(login)
+        return self.stored(login["address"]) == for_engine(login)
 
     def look_up(self, images: Sequence[Api], lists_tags: bool = False) -> list[dict[str, Any]]:
         """Return image_info's results for {name, tag}. Raises EngineError and ValueError."""
@@ -129,7 +129,7 @@ class Registries:
             if not references.TAG_PATTERN.fullmatch(image["tag"]):
                 raise ValueError(f"{image['tag']!r} of {image['name']} cannot be an image tag.")
             if (registry := references.registry_of(image["name"])) not in self._logins:
-                self._logins[registry] = self._stored(registry)
+                self._logins[registry] = self.stored(registry)
         with ThreadPoolExecutor(max_workers=8) as pool:
             return list(pool.map(partial(self._look_up, lists_tags), images))
 
@@ -160,6 +160,6 @@ class Registries:
         }
 
 
-def _for_engine(login: Mapping[str, str]) -> dict[str, str]:
+def for_engine(login: Mapping[str, str]) -> dict[str, str]:
     key = references.login_key(login["address"])
     return {"username": login["username"], "password": login["password"], "serveraddress": key}

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 import os
 import platform
-import select
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, suppress
 from pathlib import Path
@@ -17,9 +16,11 @@ from typing import IO, Any
 from ..engine.client import Engine, EngineError
 from ..model.api import Api
 from . import archive as image_archive
-from . import bake, base_images, build_cache
+from . import bake, base_images, build_cache, built_images, interruption
 from .context_store import Store
+from .interruption import is_controller_gone
 from .lookup import Registries, image_of
+from .pushing import Pusher
 from .resolution import identified_builds, is_absent
 from .supply_order import BuildError, Order, Outcome
 
@@ -27,13 +28,6 @@ LEDGER = "monsterstack-cache"
 # A host does not notice at once that a controller has lost its network. After a longer call, the
 # controller must therefore confirm the tags with another one.
 CONFIRM_AFTER_SECONDS = 30.0
-
-
-def is_controller_gone() -> bool:
-    """Return whether nobody reads the module's output any more, as after Ctrl-C."""
-    output = select.poll()
-    output.register(1, 0)  # errors and hang-ups are always reported
-    return bool(output.poll(0))
 
 
 def due_plans(answers: Sequence[Api], plans: Sequence[Api]) -> list[Api]:
@@ -59,7 +53,8 @@ def with_source_tag(build: dict[str, Any]) -> dict[str, Any]:
         return build
     image = {**build["image"], "source_hash": os.urandom(6).hex()}
     target = {**build["bake"]["target"], "tags": [f"{image['name']}:src-{image['source_hash']}"]}
-    return {**build, "image": image, "bake": {**build["bake"], "target": target}}
+    baked = {**build["bake"], "target": target}
+    return {**build, "image": image, "bake": baked, "has_unknown_base": True}
 
 
 class Supply:
@@ -74,6 +69,7 @@ class Supply:
     ) -> None:
         self._order, self._docker_host = order, docker_host
         self._registries, self._pushing = registries, pushing
+        self._pusher = Pusher(registries, order.push_login)
         self._outcome = Outcome()
         self._began, self._clock = time.time(), time.monotonic()
 
@@ -94,14 +90,14 @@ class Supply:
             outcome.layers = image_archive.known_layers(self._registries.engine, names)
             outcome.builds, outcome.untagged = builds, tags
             return outcome
-        # The cache is trimmed while the tags are pushed.
+        # The cache is trimmed while the images are pushed.
         with ThreadPoolExecutor(max_workers=8) as pool:
             try:
                 if builds:
                     self._build(builds, archive, pool)
                 if order.load_from:
                     self._load()
-                if tags and not outcome.manifests:
+                if tags and not (outcome.manifests or order.is_early):
                     self._tag(tags, bool(builds or order.load_from), pool)
             except BuildError as error:
                 outcome.failure, outcome.log = f"{platform.node()}: {error}", error.log
@@ -130,10 +126,48 @@ class Supply:
     def _build(
         self, builds: Sequence[Api], archive: IO[bytes] | None, pool: ThreadPoolExecutor
     ) -> None:
+        """Build the images that the engine lacks, and push all under their source tags."""
+        order, outcome = self._order, self._outcome
+        # Only a stack's release leaves files on the builder.
+        if order.stack and not order.builds and all(map(built_images.is_reusable, builds)):
+            try:
+                self._build_once(builds, archive, pool)
+            except OSError as problem:
+                raise BuildError(f"{order.folder} cannot be used for builds: {problem}.") from None
+        elif not order.is_early:
+            self._bake(builds, archive, pool)
+        outcome.pushed = not (outcome.manifests or order.is_early)
+
+    def _build_once(
+        self, builds: Sequence[Api], archive: IO[bytes] | None, pool: ThreadPoolExecutor
+    ) -> None:
+        folder, engine = Path(self._order.folder, built_images.FOLDER), self._registries.engine
+        built = built_images.BuiltImages(folder, engine, self._order.attachments)
+        with built.holding(builds):
+            if missing := [one for one in builds if not built.find(one)]:
+                self._bake(missing, archive, pool, built)
+            if self._outcome.manifests or self._order.is_early:
+                return
+            interruption.check()
+            names: dict[str, list[str]] = {}
+            for one, name in zip(builds, bake.source_tags(builds)):
+                if image := built.find(one):
+                    names.setdefault(image, []).append(name)
+            # An image's first push sends its layers, so that the others only link to them.
+            for part in (slice(1), slice(1, None)):
+                due = [(image, name) for image in names for name in names[image][part]]
+                _run_all(pool, self._pusher.push, due)
+
+    def _bake(
+        self,
+        builds: Sequence[Api],
+        archive: IO[bytes] | None,
+        pool: ThreadPoolExecutor,
+        built: built_images.BuiltImages | None = None,
+    ) -> None:
         try:
             with self._pushing():
-                bake.build(self._order, builds, archive, self._outcome)
-            self._outcome.pushed = not self._outcome.manifests
+                bake.build(self._order, builds, archive, self._outcome, built)
         finally:
             if self._order.cache_limit is not None and not self._outcome.manifests:
                 pool.submit(self._trim_cache, self._order.cache_limit)
@@ -170,12 +204,9 @@ class Supply:
         taken = {_name(one) for one in outcome.images if not is_absent(one)}
         due = {name: built for name, built in tags.items() if name not in taken}
         if is_controller_gone():
-            raise BuildError("the run was interrupted, so no image has got its tag.")
+            raise BuildError(interruption.MESSAGE)
         with self._pushing():
-            pushes = [pool.submit(bake.push_tag, *one) for one in due.items()]
-            errors = [error for push in pushes if (error := push.exception())]
-        if errors:
-            raise errors[0]
+            _run_all(pool, self._pusher.push_tag, due.items())
         outcome.pushed = True
         self._look_again()
 
@@ -184,6 +215,15 @@ class Supply:
         missing = [number for number, answer in enumerate(answers) if not answer["exists"]]
         for number, answer in zip(missing, self._registries.look_up([images[n] for n in missing])):
             answers[number] = answer
+
+
+def _run_all(
+    pool: ThreadPoolExecutor, work: Callable[[str, str], None], pairs: Iterable[tuple[str, str]]
+) -> None:
+    """Do the work for all pairs at once. Raises the first error when all have ended."""
+    begun = [pool.submit(work, *pair) for pair in pairs]
+    if errors := [error for one in begun if (error := one.exception())]:
+        raise errors[0]
 
 
 def _name(image: Api) -> str:

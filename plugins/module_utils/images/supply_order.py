@@ -69,6 +69,7 @@ class Order:
     layers: list[list[str]] = field(default_factory=list)
     load_from: str = ""
     loaded: list[str] = field(default_factory=list)
+    is_early: bool = False  # only build, and neither name nor push the images
     forgets: bool = False  # remove the stack's contexts
 
     @classmethod

@@ -76,6 +76,7 @@ class SupplyAction(StackAction):
     """The base class of the actions _images_supply and images_build."""
 
     sent = 0  # bytes of archives
+    relay: Callable[[str, str], None] | None = None  # gets the progress instead of the display
 
     def work(self) -> dict[str, Any]:
         try:
@@ -119,7 +120,8 @@ class SupplyAction(StackAction):
                 archive.seek(0)
                 args["changes"] = base64.b64encode(archive.read()).decode()
         may_build = order.plans or order.builds
-        with progress.following(self, self.variables) if may_build else nullcontext():
+        following = progress.following(self, self.variables, relay=self.relay)
+        with following if may_build else nullcontext():
             result = self.call(MODULE, **args)
         if result.get("failed"):
             raise SupplyError(result)

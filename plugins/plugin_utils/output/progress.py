@@ -16,6 +16,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -154,16 +155,35 @@ def _node_names(task_vars: Mapping[str, Any]) -> dict[str, str]:
     return {wire.NAMES_VARIABLE: ",".join(pairs)} if pairs else {}
 
 
+def show(
+    display: Any,
+    host: str,
+    kind: str,
+    text: str,
+    prefix: str = "",
+    mask: Callable[[str, bool], str] = lambda line, _truncated: line,
+) -> None:
+    """Print a module's message, or keep it as the host's status."""
+    if kind == wire.EVENT:
+        event(display, f"{prefix}{text}")
+    elif kind == wire.LOG:
+        printing.say(display, mask(text, len(text) >= wire.MOST_CHARACTERS), quoted=True)
+    elif kind == wire.STATUS:
+        set_status(host, text)
+
+
 @contextmanager
 def following(
     action: ActionBase,
     task_vars: Mapping[str, Any] | None,
     prefix: str = "",
     mask: Callable[[str, bool], str] = lambda line, _truncated: line,
+    relay: Callable[[str, str], None] | None = None,
 ) -> Iterator[None]:
     """Print the events of the one module that runs inside. Do not fork inside.
 
-    `mask` removes secrets from a log line, and is told whether that line was truncated.
+    `mask` removes secrets from a log line, and is told whether that line was truncated. With
+    `relay`, that function gets each message's kind and text, and nothing is printed.
     """
     task, host = action._task, str((task_vars or {}).get("inventory_hostname"))
     if task.no_log or task.check_mode or task.async_val:
@@ -177,16 +197,7 @@ def following(
         code, output, _errors = connection.exec_command(f"/bin/sh -c '{command}'", sudoable=False)
         return code, output
 
-    def receive(kind: str, text: str) -> None:
-        if kind == wire.EVENT:
-            event(action._display, f"{prefix}{text}")
-        elif kind == wire.LOG:
-            printing.say(
-                action._display, mask(text, len(text) >= wire.MOST_CHARACTERS), quoted=True
-            )
-        elif kind == wire.STATUS:
-            set_status(host, text)
-
+    receive = relay or partial(show, action._display, host, prefix=prefix, mask=mask)
     follower, environment = Follower(run, receive), task.environment
     added = {wire.VARIABLE: follower.pipe, **_node_names(task_vars or {})}
     task.environment = [*(environment or []), added]

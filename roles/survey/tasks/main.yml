@@ -10,5 +10,5 @@
 - name: Validate the hosts and plan the run
   ansible.builtin.import_tasks: plan.yml
   vars:
-    __survey_steps: [awake, hosts, plan, credentials, protections, work, groups]
+    __survey_steps: [awake, hosts, plan, credentials, build, protections, work, groups]
   when: not survey_offline

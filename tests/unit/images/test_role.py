@@ -17,7 +17,8 @@ from tests.unit.stand_ins import OURS, Stage, role
 
 CLIENT = """#!/bin/sh
 case $1 in
-  buildx) cat */page *.secret0 >>{folder}/built ;;
+  buildx) cat */page *.secret0 >>{folder}/built
+    echo '{{"web-1": {{"containerimage.digest": "sha256:new"}}}}' >metadata.json ;;
   save) cp {folder}/saved.tar "$3" ;;
   load) tar -tzf "$4" | xargs | tee -a {folder}/loaded | grep -q lower ;;
   push) echo "$2" >>{folder}/pushed ;;
@@ -36,10 +37,15 @@ class Engine(BaseHTTPRequestHandler):
         if self.path.endswith("/images/json"):
             body = [{"Id": "old", "Created": 1, "RepoTags": ["reg.test/web:0"]}]
         elif "/images/" in self.path:
-            body = {"RootFS": {"Layers": ["a", "old"]}}
+            body = {"Id": "sha256:new", "RootFS": {"Layers": ["a", "old"]}}
         self.send_response(404 if is_missing else 200)
         self.end_headers()
         self.wfile.write(json.dumps(body).encode())
+
+    def do_POST(self):
+        """Accept a new name or a push."""
+        self.send_response(200)
+        self.end_headers()
 
     def log_message(self, *_args):
         """Print nothing."""

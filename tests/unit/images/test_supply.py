@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 import tracemalloc
+from dataclasses import replace
 
 import pytest
 
@@ -49,7 +50,7 @@ class Project(Builder):
             (self.app / name).parent.mkdir(parents=True, exist_ok=True)
             (self.app / name).write_bytes(content.encode() if isinstance(content, str) else content)
 
-    def deploy(self, dry=False, secrets=None, checks_logins=False, **inputs):
+    def deploy(self, dry=False, secrets=None, checks_logins=False, is_early=False, **inputs):
         """Supply the next tag, and return the lines of the rejection."""
         self.number += 1
         self.asked, self.baked, self.sent = [], [], []
@@ -57,10 +58,12 @@ class Project(Builder):
         values = ImageInputs("reg.test", str(self.root), str(self.folder), **given)
         request = ImageRequest(values, lambda: secrets or {}, dry)
         try:
-            order = request.order(checks_logins)
+            order = replace(request.order(checks_logins), is_early=is_early)
             self.outcome = exchange(order, request.sources, Memory("m1"), self.call)
         except SupplyError as error:
             return error.result["findings"]
+        if is_early:
+            return []
         self.resolved = request.resolved(self.outcome.images)
         return request.rejection(self.outcome.images, self.outcome.pushed, "m1")
 
@@ -93,8 +96,7 @@ def test_an_edit_for_three_services_builds_once_and_uploads_under_one_percent(la
     assert large.deploy(build=services("web", "worker", "zeal")) == []
     (sent,), (baked,) = large.sent, large.baked
     assert 0 < sent < 2 * 2**20 / 100
-    (target,) = baked.targets.values()
-    assert len(target["tags"]) == 3
+    assert (len(baked.targets), len(set(large.registry.values()))) == (1, 3)  # base, old and new
     large.assert_built_from_the_sources()
     assert large.resolved == {
         name: f"reg.test/{name}:2@{large.registry[f'reg.test/{name}:2']}"
