@@ -5,7 +5,9 @@ requires_ansible: ">=2.19.0"
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
     - _certificate_wait
+    - _database_handover
     - _database_moved
+    - _database_reopen
     - _engine_unit
     - _images_supply
     - _node_certificate
@@ -138,6 +140,10 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _database_moved:
       action_plugin: monsterstack.swarm._print_failure
+    _database_handover:
+      action_plugin: monsterstack.swarm._print_failure
+    _database_reopen:
+      action_plugin: monsterstack.swarm.service_spread
     _database_copy:
       action_plugin: monsterstack.swarm.service_spread
     _volume_keep:

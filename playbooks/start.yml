@@ -20,3 +20,8 @@
       vars:
         stack_name: "{{ __stack }}"
         stack_services: "{{ __run.services }}"
+  tasks:
+    - name: Turn off the maintenance page of an interrupted move of a database
+      monsterstack.swarm._database_reopen:
+        stack: "{{ __stack }}"
+      when: __stack in survey_host.move_pages | default([])

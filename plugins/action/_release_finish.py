@@ -12,6 +12,7 @@ from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
+from ..module_utils.release.database_move import Writes
 from ..module_utils.release.finishing import FinishCall
 from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults, hook_failure
 from ..module_utils.release.plan import ReleasePlan, file_head
@@ -40,6 +41,9 @@ class ActionModule(StackAction):
             return self._finish(outcome, FollowUp.NONE)
         if after == "step":
             return self._failed_step(**results)
+        if after == "copy":
+            outcome = ReleaseOutcome.of_copy(plan, results["failure"])
+            return {"changed": False, "to_explain": [], **self._report(outcome)}
         earlier = self.registered("stack_record")
         if after == "hook":
             # The failed task is not an argument, because evaluating it may be what failed.
@@ -48,6 +52,9 @@ class ActionModule(StackAction):
             lines = hook_failure(plan, results["hook"], task, results["error"], verdict)
             return printing.refuse(self, lines)
         outcome = decode(ReleaseOutcome, earlier["outcome"])
+        if after == "writes":
+            outcome = replace(outcome, writes=Writes.of(**results))
+            return {**earlier, "changed": False, **self._report(outcome)}
         if after == "rollback":
             causes = ended.explain(results["causes"])
             outcome = outcome.explained(plan, causes, results["record"], results["restored"])
@@ -103,7 +110,12 @@ class ActionModule(StackAction):
         plan, rolls_back = self._plan, outcome.rolls_back(self._plan)
         if plan.current and rolls_back:
             progress.event(self._display, f"rolling back to release {plan.current.number}")
-        return {"outcome": encode(outcome), "rolls_back": rolls_back, "head": file_head(plan.stack)}
+        return {
+            "outcome": encode(outcome),
+            "rolls_back": rolls_back,
+            "checks_writes": bool(plan.prepare.move) and outcome.needs_rollback(plan),
+            "head": file_head(plan.stack),
+        }
 
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         request = self._request

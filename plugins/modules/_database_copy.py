@@ -10,6 +10,7 @@ short_description: "[PRIVATE] Copy a PostgreSQL service's database into the stac
 description:
   - Returns the facts of the service's C(database), or nothing if this node has no task of it.
   - Without O(target), C(member) has the version and the extensions of this node's member.
+  - A copy returns its C(fingerprint), and under C(copy) its entry of result.json.
   - In check mode, it only validates the source and the target.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
@@ -28,20 +29,15 @@ options:
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
+import time
 from dataclasses import asdict
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import progress
-from ..module_utils.engine.commands import container_of
 from ..module_utils.postgres import database_copy
 from ..module_utils.postgres.database_copy import CopyError, Server, Target
 from ..module_utils.stackfile.postgres_proxy import MEMBER
-
-
-def server_of(service: str) -> Server | None:
-    container = container_of(service)
-    return Server(["docker", "exec", "--interactive", container]) if container else None
 
 
 def member_facts(member: Server | None) -> dict[str, object]:
@@ -53,19 +49,23 @@ def member_facts(member: Server | None) -> dict[str, object]:
 
 
 def work(service: str, target: str | None, dry: bool) -> dict[str, object]:
-    if not (source := server_of(service)):
+    began = time.monotonic()
+    if not (source := Server.of(service)):
         if target and not dry:
             raise CopyError("its task has ended. Run this again when it is healthy.")
         return {}
     database = database_copy.inspect(source)
-    member = server_of(MEMBER)
+    member = Server.of(MEMBER)
     if not target:
         return {"database": asdict(database), **member_facts(member)}
     if not member:
         raise CopyError(database_copy.NO_MEMBER)
     database_copy.check_target(database, member)
-    lines = [] if dry else database_copy.copy(source, database, member, target, progress.event)
-    return {"changed": not dry, "database": asdict(database), "lines": lines}
+    if dry:
+        return {"database": asdict(database)}
+    copy = database_copy.copy(source, database, member, target, progress.event)
+    entry = {"database": target, "rows": copy.rows, "seconds": round(time.monotonic() - began, 1)}
+    return {"changed": True, "fingerprint": copy.fingerprint, "copy": entry, "lines": copy.lines}
 
 
 def main() -> None:

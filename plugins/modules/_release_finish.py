@@ -18,7 +18,8 @@ options:
       - What has just run. After V(rollback) and a failed V(step) the outcome is only completed, and
         after a failed V(hook) the task fails.
     type: str
-    choices: [verify, keep_spread, usual_pace, resume, leftover_jobs, rollback, step, hook]
+    choices: [verify, keep_spread, usual_pace, resume, leftover_jobs, rollback, step, hook,
+              copy, writes]
     default: verify
   results:
     description: The results of the tasks that have just run.

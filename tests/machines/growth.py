@@ -110,6 +110,10 @@ class Repository:
     def acknowledged(self):
         return set(self._writes.read_text().split())
 
+    def forget_lost_writes(self):
+        kept = self.acknowledged() & self.stored()
+        self._writes.write_text("".join(f"{text}\n" for text in kept))
+
     def assert_intact(self, node=None, seconds=0):
         """Assert that the site has every acknowledged write. It has `seconds` to respond."""
         expected = self.acknowledged()

@@ -4,10 +4,14 @@ import subprocess
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import database_copy
+from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import (
+    database_copy,
+    database_writes,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases import (
     target as database_target,
 )
+from tests.postgres.stack import secrets_of
 from tests.postgres.swarm import until
 from tests.postgres.test_load import ELSEWHERE, TEXT
 
@@ -57,7 +61,7 @@ def copy(stack, source, meanwhile=lambda: None, node="a"):
 
     database, member = database_copy.inspect(source), server(stack.members[node])
     database_copy.check_target(database, member)
-    database_copy.copy(source, database, member, "shop_main", report)
+    return database_copy.copy(source, database, member, "shop_main", report)
 
 
 def test_primary_and_replica_copy_everything_and_keep_a_database_with_tables(stack, source):
@@ -66,6 +70,32 @@ def test_primary_and_replica_copy_everything_and_keep_a_database_with_tables(sta
         assert stack.query("SELECT note FROM dishes") == TEXT
         assert stack.query("INSERT INTO parts DEFAULT VALUES RETURNING n") == "2"
         assert stack.query("SELECT count(*) FROM pg_database WHERE datname ~ '~'") == str(kept)
+
+
+def test_an_unchanged_copy_locks_its_clients_out_until_the_next_release(stack, source):
+    primary, replica = (server(stack.members[node]) for node in "ab")
+    assert database_writes.is_primary(primary)
+    assert not database_writes.is_primary(replica)
+    fingerprint = copy(stack, source, node="b").fingerprint
+    assert stack.query("SELECT note FROM dishes") == TEXT
+    assert database_writes.lock_unless_written(primary, "shop_main", fingerprint) == "none"
+    assert "not permitted to log in" in stack.psql(secrets_of("shop")["main_url"], "SELECT").stderr
+    stack.provide("shop")
+    stack.query("UPDATE child SET b = b + 1")
+    assert database_writes.lock_unless_written(primary, "shop_main", fingerprint) == "some"
+    assert stack.query("SELECT b FROM child") == "3"
+
+
+def test_a_write_just_before_the_lock_keeps_the_copy_open(stack, source):
+    class Racing(database_copy.Server):
+        def rows(self, database, script):
+            if "NOLOGIN" in script:
+                stack.query("INSERT INTO parts DEFAULT VALUES")
+            return super().rows(database, script)
+
+    fingerprint, primary = copy(stack, source).fingerprint, Racing(server(stack.members["a"]).enter)
+    assert database_writes.lock_unless_written(primary, "shop_main", fingerprint) == "some"
+    assert stack.query("SELECT count(*) FROM parts") == "2"
 
 
 @pytest.mark.parametrize(

@@ -2,8 +2,11 @@
 
 import contextlib
 import http.client
+import itertools
+import json
 import re
 import threading
+import time
 import uuid
 
 import pytest
@@ -20,25 +23,45 @@ FROM_THE_MIRROR = """\
 postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"}
 postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
 """
-# The web service starts on the copy, and the worker then fails with its old login.
-FORGETS_THE_WORKER = """\
+# The job has a wrong login, so it fails without a write.
+BREAKS_THE_JOB = """\
+services:
+  db: {profiles: [not-on-server]}
+  web: {environment: &new {DATABASE_URL: "${DATABASE_MAIN_URL}"}}
+  worker: {environment: *new}
+  migrate:
+    environment: {DATABASE_URL: "postgres://nobody@postgres-proxy/shop_main"}
+    depends_on: !reset []
+"""
+WORKER_WRITES_AND_FAILS = """\
 services:
   db: {profiles: [not-on-server]}
   web: {environment: &new {DATABASE_URL: "${DATABASE_MAIN_URL}"}}
   migrate: {environment: *new, depends_on: !reset []}
-  worker: {}
+  worker:
+    environment: *new
+    command:
+      - python
+      - manage.py
+      - shell
+      - --command=from orders.models import Order; Order.objects.create(text='worker'); 1 / 0
+    deploy: {restart_policy: {condition: none}}
 """
 
 
 @contextlib.contextmanager
 def orders(shop, node=None):
-    """Place an order each second, from before the block until one succeeds after it."""
-    done = threading.Event()
+    """Place an order each second, from before the block until one succeeds after it.
+
+    Yield the times at which the site acknowledged them.
+    """
+    done, times = threading.Event(), []
 
     def place():
         for _second in range(3600):
             with contextlib.suppress(AssertionError, OSError, http.client.HTTPException):
                 shop.store(node)
+                times.append(time.monotonic())
             if done.wait(1):
                 return
 
@@ -50,7 +73,7 @@ def orders(shop, node=None):
     client.start()
     try:
         wait_for_orders()
-        yield
+        yield times
         wait_for_orders()
     finally:
         done.set()
@@ -74,8 +97,8 @@ def test_a_dry_run_and_another_service_change_nothing(shop, blog):
     blog.change_nothing(*MOVE, code=2)
 
 
-def test_a_failed_move_leaves_the_shop_on_its_old_database(shop, undo):
-    shop.write(OVERRIDE, FORGETS_THE_WORKER)
+def test_a_move_that_fails_before_a_write_returns_to_the_old_database(shop, undo):
+    shop.write(OVERRIDE, BREAKS_THE_JOB)
     undo((shop.folder / OVERRIDE).unlink)
     with orders(shop):
         run = shop.run(*MOVE)
@@ -88,10 +111,15 @@ def test_a_failed_move_leaves_the_shop_on_its_old_database(shop, undo):
 
 
 def test_the_move_keeps_every_order_the_volume_and_the_compose_file(shop):
-    with orders(shop):
-        note("growth", "move-database", seconds=shop.succeed(*MOVE).seconds)
+    with orders(shop) as times:
+        run = shop.succeed(*MOVE)
+        assert not services() & {"shop_db", "shop-maintenance"}
         assert_working(shop)
-    assert "shop_db" not in services()
+    release = json.loads((shop.folder / "artifacts/rolling_update/result.json").read_text())
+    (copy,) = release["database_copies"]
+    pause = round(max(late - early for early, late in itertools.pairwise(times)), 1)
+    ratio = round(pause / copy["seconds"], 1)
+    note("growth", "move-database", seconds=run.seconds, pause=pause, copy=copy, ratio=ratio)
     assert cluster().managers[0].run("cat /var/lib/docker/volumes/shop_db/_data/PG_VERSION")
     assert not shop.git("diff", "HEAD", "compose.yml")
     shop.commit("Move the database")
@@ -103,6 +131,31 @@ def test_a_rollback_and_an_outdated_clone_cannot_return_to_the_old_data(shop, tm
     clone.git("checkout", "HEAD~", "--", DEFINITION)
     for run in (shop.change_nothing("rollback", code=2), clone.change_nothing("deploy", code=2)):
         assert "shop_main" in run.errors
+
+
+def test_a_return_on_purpose_has_the_orders_from_before_the_move(shop):
+    shop.git("checkout", "HEAD~", "--", DEFINITION)
+    shop.succeed("deploy", "--old-database", "db")
+    assert set() < shop.stored() < shop.acknowledged()
+    shop.forget_lost_writes()
+
+
+def test_a_move_that_fails_after_a_write_stays_and_is_completed(shop, undo):
+    undo(shop.git, "checkout", "HEAD", "--", OVERRIDE, DEFINITION)
+    shop.write(OVERRIDE, WORKER_WRITES_AND_FAILS)
+    with orders(shop):
+        run = shop.run(*MOVE)
+        assert run.code == 2, run.output
+    assert "worker" in shop.stored(), run.output
+    assert cluster().service("shop_db")["Mode"] == {"Replicated": {"Replicas": 0}}
+    assert "shop-maintenance" not in services()
+    assert "replaces" in (shop.folder / DEFINITION).read_text()
+    shop.git("checkout", "HEAD", "--", OVERRIDE)
+    with orders(shop):
+        shop.succeed(*MOVE)
+        assert_working(shop)
+    assert "worker" in shop.stored()
+    assert "shop_db" not in services()
 
 
 def test_the_moved_database_has_backups_and_its_key_is_in_git(shop, tmp_path):

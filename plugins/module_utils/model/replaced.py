@@ -24,14 +24,16 @@ def uses(service: Api, database: str) -> bool:
 def switched(stack: str, running: Mapping[str, Api]) -> dict[str, str]:
     """Return the databases that have taken over, by the service that each has replaced.
 
-    `running` has each service's mode, mounts and replaced, as in history.running_state.
+    `running` is as in history.running_state.
     """
-    # A job that was left behind has only changed a copy that nobody uses.
+    # Only `copied` shows that a job has had the copy.
     users = [one for one in running.values() if not one.get("mode", "").endswith("job")]
     keys = {name: key for one in users for name, key in one.get("replaced", {}).items()}
     databases = {service: f"{stack}_{key}" for service, key in keys.items()}
     return {
         service: database
         for service, database in databases.items()
-        if service not in running or any(uses(one, database) for one in users)
+        if service not in running
+        or running[service].get("copied")
+        or any(uses(one, database) for one in users)
     }

@@ -18,6 +18,7 @@ Spec = Mapping[str, Any]
 LABEL = "monsterstack.swarm.stopped"
 NOWHERE = "node.id == stopped"
 HALTED = "node.id == volume-keep"  # see release/halt.py
+COPIED = "monsterstack.swarm.copied"
 
 
 def is_stopped(spec: Spec) -> bool:
@@ -30,6 +31,12 @@ def is_halted(spec: Spec) -> bool:
     return HALTED in constraints(spec)
 
 
+def copied(spec: Spec) -> str:
+    """Return a moved database's fingerprint, which a start outdates."""
+    runs = not is_stopped(spec) or (spec["Mode"].get("Replicated") or {}).get("Replicas")
+    return "" if runs else str(spec["Labels"].get(COPIED, ""))
+
+
 def can_stop(spec: Spec) -> bool:
     """Return False for a job, which ends by itself and would run again when started."""
     return not mode_name(spec).endswith("Job")
@@ -40,6 +47,7 @@ def stopped(spec: Spec) -> dict[str, Any]:
     if is_stopped(spec):
         return dict(spec)
     labels = dict(spec.get("Labels") or {})
+    labels.pop(COPIED, None)
     if "Global" in (spec.get("Mode") or {}):
         rules = [*constraints(spec), NOWHERE]
         return constrained({**spec, "Labels": {**labels, LABEL: "global"}}, rules)
@@ -54,6 +62,7 @@ def started(spec: Spec) -> dict[str, Any]:
         return dict(spec)
     labels = dict(spec["Labels"])
     replicas = labels.pop(LABEL)
+    labels.pop(COPIED, None)
     if "Global" in (spec.get("Mode") or {}):
         rules = [rule for rule in constraints(spec) if rule != NOWHERE]
         return constrained({**spec, "Labels": labels}, rules)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import subprocess
 import tempfile
@@ -11,7 +12,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
-from ..engine.commands import NOT_STARTED, run
+from ..engine.commands import NOT_STARTED, container_of, run
 
 BY_HAND = 'See "Load a dump" in docs/postgres.md.'
 NO_MEMBER = (
@@ -89,6 +90,12 @@ class Server:
 
     enter: Sequence[str]
 
+    @classmethod
+    def of(cls, service: str) -> Server | None:
+        """Return the server in a service's task on this node."""
+        container = container_of(service)
+        return cls(["docker", "exec", "--interactive", container]) if container else None
+
     def command(self, database: str, *program: str) -> list[str]:
         return [*self.enter, "sh", "-c", _LOGIN, "sh", database, *program]
 
@@ -137,6 +144,20 @@ class Database:
             names = ", ".join(self.settings)
             found.append(f"these settings of ALTER DATABASE and ALTER ROLE are not copied: {names}")
         return found
+
+
+@dataclass(frozen=True)
+class Copy:
+    """A copy that is equal to its original. `lines` are for the user."""
+
+    rows: int
+    fingerprint: str
+    lines: list[str]
+
+
+def fingerprint_of(contents: Contents, version: int) -> str:
+    """The old server's version comes first, because the checksums depend on it."""
+    return f"{version}:{hashlib.sha256(json.dumps(contents, sort_keys=True).encode()).hexdigest()}"
 
 
 def inspect(source: Server) -> Database:
@@ -193,8 +214,8 @@ def check_target(database: Database, member: Server) -> None:
 
 def copy(
     source: Server, database: Database, member: Server, target: str, report: Callable[[str], None]
-) -> list[str]:
-    """Replace the database `target` through a `member`, and return the lines to print.
+) -> Copy:
+    """Replace the database `target` through a `member`.
 
     The writers must be stopped. The source's data is only read. Raises CopyError.
     """
@@ -220,7 +241,7 @@ def copy(
         raise CopyError(f"it still has connections from {', '.join(clients)}. {remedy}")
     rows = [content[0] for name, content in original.items() if name.startswith("table ")]
     equal = f"database {target}: {len(rows)} tables with {sum(rows)} rows are equal to the original"
-    return [*lines, equal]
+    return Copy(sum(rows), fingerprint_of(original, database.version), [*lines, equal])
 
 
 def _await_swap(member: Server, replaced: Database) -> str:

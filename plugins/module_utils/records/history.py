@@ -77,7 +77,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
     update_state, stopped, mounts (names of secrets and configs)}. One that mounts data also has
     {volumes (names by path), has_data (whether it can write)}. A stopped service is described as
     it will be once started. The database proxy may have {replaced}: see model/replaced.py.
-    A service has {halted} while volume_keep.yml copies its data.
+    A service has {halted} while volume_keep.yml copies its data, or {copied} after a move.
     """
     state: dict[str, dict[str, Any]] = {}
     for service in services:
@@ -108,6 +108,8 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
         }
         if stopped.is_halted(spec):
             state[short_name(stack, spec["Name"])]["halted"] = True
+        if fingerprint := stopped.copied(service["Spec"]):
+            state[short_name(stack, spec["Name"])]["copied"] = fingerprint
         if services_replaced := replaced.replaced_in(spec.get("Labels") or {}):
             state[short_name(stack, spec["Name"])]["replaced"] = services_replaced
     return dict(sorted(state.items()))

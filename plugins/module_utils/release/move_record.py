@@ -11,6 +11,7 @@ from collections.abc import Container, Iterable, Mapping
 
 from ..engine import specs
 from ..engine.client import Engine
+from ..model import stopped
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.replaced import LABEL, replaced_in, switched
@@ -53,6 +54,7 @@ def _state(service: Api) -> Api:
         "mode": mode_name(service["Spec"]).lower(),
         "mounts": [one["SecretName"] for one in container.get("Secrets") or ()],
         "replaced": replaced_in(labels_of(service)),
+        "copied": stopped.copied(service["Spec"]),
     }
 
 

@@ -17,6 +17,7 @@ from ..rollout.route_result import Effect, RouteResult
 from ..rollout.spread import Before
 from .comparison import Comparison
 from .config import RecordId
+from .database_move import Writes
 from .plan import ReleasePlan
 
 # The registered result of an Ansible task.
@@ -88,6 +89,7 @@ class ReleaseOutcome:
     # Why the run fails. A converged release fails too if something beside it is unhealthy.
     failure: list[str] = field(default_factory=list)
     in_step: bool = False  # the release ended in a step before the deployment
+    writes: Writes = Writes.UNKNOWN  # to the copy of a database that the release moves
 
     @property
     def good(self) -> bool:
@@ -166,7 +168,7 @@ class ReleaseOutcome:
         what = f"the job {names} did not complete" if step["job"] else f"{names} did not start"
         lines = [_headline(plan, what), *result.get("report", [comparison.redacted_error(result)])]
         changed = step.get("changed")
-        if move := plan.prepare.move:
+        if (move := plan.prepare.move) and step["number"] >= move.before:
             changed = sorted({*(changed or ()), move.service, *move.writers})
         lines += [f"Updated by then: {', '.join(changed)}."] if changed else []
         lines.append("No other service was changed.")
@@ -186,11 +188,20 @@ class ReleaseOutcome:
             in_step=True,
         )
 
+    @classmethod
+    def of_copy(cls, plan: ReleasePlan, result: TaskResult) -> ReleaseOutcome:
+        """Return the outcome of a release whose move has failed before its handover."""
+        lines = [_headline(plan, "its database has not moved"), result.get("msg", "")]
+        return cls(
+            plan.stack, plan.tag, Verdict.FAILED, True, RecordId(), failure=lines, in_step=True
+        )
+
+    def needs_rollback(self, plan: ReleasePlan) -> bool:
+        return self.deployed and not self.good and plan.current is not None
+
     def rolls_back(self, plan: ReleasePlan) -> bool:
         """Whether the last good release is redeployed; Swarm rolls back only single services."""
-        if plan.prepare.move and plan.prepare.move.is_switched:
-            return False
-        return self.deployed and not self.good and plan.current is not None
+        return self.needs_rollback(plan) and (not plan.prepare.move or self.writes is Writes.NONE)
 
     def next_step(self, plan: ReleasePlan, after: FollowUp = FollowUp.NONE) -> FollowUp:
         """Return the next follow-up. `after` is the one that has just run."""
@@ -266,7 +277,8 @@ class ReleaseOutcome:
         elif plan.current is None:
             lines = ["There is no earlier release to roll back to, so the services stay.", RETRY]
         elif not self.rolls_back(plan):
-            lines = ["The services stay, because the new database may have newer data.", RETRY]
+            has = "has" if self.writes is Writes.SOME else "may have"
+            lines = [f"The services stay, because the new database {has} newer data.", RETRY]
         else:
             number = plan.current.number
             name = f"release {number} ({plan.current.tag})"

@@ -228,9 +228,13 @@ class _Phases:
             databases=databases,
             restore_point=(last.number or 0) + 1 if migrates else 0,
             holds={name: asdict(hold) for name, hold in self.holds.items()},
-            move=self.move,
+            move=self.move and self._ordered(self.move, steps),
             keeps_before=halt.due_before(config.kept, steps) if self.deploys else 0,
         )
+
+    def _ordered(self, move: Move, steps: list[dict[str, Any]]) -> Move:
+        routed, running = self.request.config.cluster.get("routes"), self.request.state.running
+        return database_move.ordered(move, self.comparison.compose, steps, routed or (), running)
 
     def step(self, number: int, step: dict[str, Any]) -> dict[str, Any]:
         """Return a step with its staged file, and whether a service has the name of its job."""
@@ -270,7 +274,7 @@ class _Phases:
             canary_timeout=request.canary_seconds + comparison.first_seconds if has_canary else 0,
             services=existing if request.dry else comparison.services,
             timeout=request.timeout or comparison.seconds_needed,
-            # During a move the edge serves the maintenance page.
+            # During a move the edge may still serve the maintenance page.
             smoke=smoke | {"edge": None} if smoke and self.move else smoke,
             requests_routes=requests,
             changed=changed if requests else [],

@@ -81,6 +81,8 @@ class RunResult:
     routes: list[dict[str, Any]] | None = None
     # The data outside volumes that the run would have deleted, or has.
     container_data: list[dict[str, Any]] = field(default_factory=list)
+    # The databases that were copied into the stack postgres and compared.
+    database_copies: list[dict[str, Any]] = field(default_factory=list)
     # What recover.yml has restored, and the stacks that still wait for their projects.
     recovery: dict[str, Any] | None = None
     # The index in `releases` of each stack's release in progress.
@@ -100,6 +102,8 @@ class RunResult:
             release = Release.of(decode(ReleaseOutcome, answer["outcome"]))
             place = self._places.setdefault(release.stack, len(self.releases))
             self.releases[place : place + 1] = [release]
+        elif module == "_database_copy" and "copy" in answer:
+            self.database_copies.append(dict(answer["copy"]))
         elif module == "_recovery" and "recovery" in answer:
             self.recovery = dict(answer["recovery"])
         elif module == "swarm_info":
@@ -133,6 +137,7 @@ class RunResult:
             "releases": [asdict(release) for release in self.releases],
             "probes": [asdict(probe) for probe in self.probes],
             **({"container_data": self.container_data} if self.container_data else {}),
+            **({"database_copies": self.database_copies} if self.database_copies else {}),
             **({} if self.drift is None else {"drift": self.drift}),
             **({} if self.routes is None else {"routes": self.routes}),
             **({} if self.recovery is None else {"recovery": self.recovery}),

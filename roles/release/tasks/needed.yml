@@ -5,6 +5,15 @@
   when: ansible_check_mode and not survey_plan.exists
   tags: [always]
 
+- name: Reject a stack that a database's move has left stopped
+  monsterstack.swarm.say:
+    refuse: true
+    lines: >-
+      The stack {{ __stack }} shows the maintenance page, because the move of its database has not ended. Continue it:
+      ansible-playbook rolling_update.yml -e stack={{ __stack }}
+  when: __stack in __cluster.stopped and __stack in survey_host.move_pages | default([])
+  tags: [images, stack]
+
 # Only site.yml gets here: preflight rejects a stopped stack for the other playbooks.
 - name: Print that a stopped stack stays as it is
   monsterstack.swarm.say:

@@ -5,6 +5,10 @@
   ansible.builtin.include_tasks: keep_data.yml
   when: stack_plan.work.prepare.keeps_before == __stack_step.number
 
+- name: Before | Copy the data of the service that a database replaces
+  ansible.builtin.include_tasks: database_move.yml
+  when: __stack_database is truthy and __stack_database.before == __stack_step.number
+
 # An interrupted run may have left the job, or it was a service so far, which Swarm cannot turn into a job.
 - name: Before | Remove the previous job once it has ended
   monsterstack.swarm.job_absent:

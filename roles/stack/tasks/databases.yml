@@ -13,6 +13,6 @@
   delegate_to: "{{ item }}"
   register: stack_provided
 
-- name: Databases | Copy the data of the service that a database replaces
-  ansible.builtin.include_tasks: database_move.yml
-  when: __stack_database is truthy and not __stack_database.is_switched
+- name: Databases | Prepare the move from the service that a database replaces
+  ansible.builtin.include_tasks: database_check.yml
+  when: __stack_database is truthy

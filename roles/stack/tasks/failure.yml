@@ -1,4 +1,8 @@
 ---
+- name: Failure | Check whether a moved database can return
+  ansible.builtin.include_tasks: database_failure.yml
+  when: stack_record.checks_writes
+
 - name: Failure | Roll back
   ansible.builtin.include_tasks: rollback.yml
   when: stack_record.rolls_back

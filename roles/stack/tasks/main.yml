@@ -42,6 +42,14 @@
             __stack_what: Deploy the stack
             __stack_text: "{{ stack_plan.handed_over or stack_plan.text }}"
           when: stack_plan.work.deploys and __stack_needs_passwords
+
+        - name: Reopen the site after a database's move, once it responds
+          monsterstack.swarm._database_reopen:
+            stack: "{{ stack_plan.work.stack }}"
+            services: "{{ stack_plan.work.verify.services | reject('in', stack_plan.ill) }}"
+            before: "{{ stack_plan.request.state.versions }}"
+            patience: "{{ stack_patience }}"
+          when: __stack_database is truthy
       rescue:
         - name: Leave the error to the outcome
           ansible.builtin.meta: noop

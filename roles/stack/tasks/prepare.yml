@@ -62,6 +62,10 @@
   ansible.builtin.include_tasks: keep_data.yml
   when: stack_plan.work.prepare.keeps_before > stack_plan.work.prepare.steps | length
 
+- name: Prepare | Copy the data of the service that a database replaces
+  ansible.builtin.include_tasks: database_move.yml
+  when: __stack_database is truthy and __stack_database.before > stack_plan.work.prepare.steps | length
+
 - name: Prepare | Write the stack file
   monsterstack.swarm._release_plan:
     step: files

@@ -171,10 +171,9 @@ def test_apply_removes_the_maintenance_page_of_an_interrupted_move(tmp_path, mon
         monkeypatch,
         {"move_pages": move_record.stacks_with_page([page])},
         monsterstack__swarm___database_moved={},
-        community__docker__docker_swarm_service_info={"exists": True, "service": page},
+        monsterstack__swarm___database_reopen={},
     )
     done = recordings.release(tmp_path, recordings.AS_SITE, compared=recordings.UNCHANGED)
     assert done.code == 0, done.output
-    (call,) = done.of("docker_swarm_service")
-    assert (call["args"]["name"], call["args"]["state"]) == ("shop-maintenance", "absent")
+    assert [call["args"] for call in done.of("_database_reopen")] == [{"stack": "shop"}]
     assert not done.of("docker_stack")
