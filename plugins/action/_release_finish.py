@@ -56,7 +56,7 @@ class ActionModule(StackAction):
             outcome = replace(outcome, writes=Writes.of(**results))
             return {**earlier, "changed": False, **self._report(outcome)}
         if after == "rollback":
-            causes = ended.explain(results["causes"])
+            causes = ended.explain(results["causes"], self._request.config.nodes)
             outcome = outcome.explained(plan, causes, results["record"], results["restored"])
             return {**earlier, "changed": False, "outcome": encode(outcome)}
         if after == FollowUp.KEEP_SPREAD:
