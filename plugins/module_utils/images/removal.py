@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from ..engine import host
 from ..engine.client import Engine, EngineError
+from ..model.references import parse_reference
 
 
 def remove(engine: Engine, names: list[str]) -> str:
@@ -22,9 +23,32 @@ def remove(engine: Engine, names: list[str]) -> str:
     return ""
 
 
-def own_names(image: str, names: Iterable[str]) -> list[str]:
-    """Return an image's names in the namespace of `image`. Another stack may run it as its own."""
-    return [name for name in names if posixpath.dirname(name) == posixpath.dirname(image)]
+def own_names(image: str, names: Sequence[str]) -> list[str]:
+    """Return the names that go with `image`, a `name@digest` that no stack names any more.
+
+    Stacks share an image, and only the last one retires its digest. So another stack's names go
+    too if they have that digest. Otherwise that stack may still push or run the image as its own.
+    """
+    retired = parse_reference(image)
+
+    def goes(name: str) -> bool:
+        repository = parse_reference(name).name
+        is_own = posixpath.dirname(repository) == posixpath.dirname(retired.name)
+        return is_own or f"{repository}@{retired.digest}" in names
+
+    return list(filter(goes, names))
+
+
+def in_order(image: str, names: Iterable[str]) -> list[str]:
+    """Sort the names so that a later release still finds an image that a container uses.
+
+    The engine refuses only the last tag of such an image. That must be the source tag in the
+    repository of `image`: see host.managed_images.
+    """
+    own = parse_reference(image).name
+    return sorted(
+        names, key=lambda name: (parse_reference(name).name == own, "@" in name, ":src-" in name)
+    )
 
 
 def remove_managed(
@@ -38,7 +62,8 @@ def remove_managed(
         there = host.managed_images(engine.get("/images/json"))
         for image in images:
             if image in there:
-                why = "" if dry else remove(engine, own_names(image, there[image]))
+                names = in_order(image, own_names(image, there[image]))
+                why = "" if dry else remove(engine, names)
                 (left if why else gone).append(why or image)
     except EngineError as error:
         left.append(str(error))

@@ -13,7 +13,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     interruption,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.pushing import Upload
-from ansible_collections.monsterstack.swarm.plugins.module_utils.images.removal import own_names
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.removal import (
+    in_order,
+    own_names,
+)
 from tests.unit.images import test_supply
 from tests.unit.images.test_supply import WEB, services
 from tests.unit.stand_ins import PROJECT
@@ -184,3 +187,15 @@ def test_a_build_is_ended_when_nobody_reads_the_modules_output():
 def test_a_retired_image_keeps_the_names_of_another_stack():
     own = ["r/shop/web:1", "r/shop/web@sha256:1", "r/shop/migrate:src-1"]
     assert own_names("r/shop/web@sha256:1", [*own, "r/shop-staging/web:1"]) == own
+
+
+@pytest.mark.parametrize(("digest", "goes"), [("1", True), ("2", False)], ids=["same", "other"])
+def test_the_last_stack_that_retires_a_digest_removes_all_its_names(digest, goes):
+    own = ["r/shop/web:src-1", "r/shop/web@sha256:1"]
+    other = ["r/shop-staging/web:src-1", f"r/shop-staging/web@sha256:{digest}"]
+    assert own_names(own[1], [*own, *other]) == (own + other if goes else own)
+
+
+def test_the_retired_repositorys_source_tag_is_the_last_tag_to_go():
+    names = ["r/b/web:src-1", "r/b/web@sha256:1", "r/a/web:v1", "r/a/web:src-1", "r/a/web@sha256:1"]
+    assert in_order("r/a/web@sha256:1", sorted(names)) == names
