@@ -116,7 +116,8 @@ def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server)
 
 def test_the_blogs_own_backup_command_reaches_the_server(blog, server, tmp_path):
     clone = blog.clone(tmp_path / "blog")
-    entry = "  backup: [{name: db, service: db, after: [touch, /tmp/saved]}]\n"
+    commands = "before: [touch, /tmp/prepared], after: [touch, /tmp/saved]"
+    entry = f"  backup: [{{name: db, service: db, {commands}}}]\n"
     clone.edit("stacks/blog/definition.yml", "  routes:", f"{entry}  routes:")
     clone.commit("Add a backup command")
     assert clone.succeed("deploy").changed
@@ -124,4 +125,4 @@ def test_the_blogs_own_backup_command_reaches_the_server(blog, server, tmp_path)
     blog.git("pull", "--ff-only", str(clone.folder))
     assert clone.change_nothing("deploy").changed == 0
     run_nightly_backup(server)
-    server.run("docker exec $(docker ps -q --filter name=blog_db) rm /tmp/saved")
+    server.run("docker exec $(docker ps -q --filter name=blog_db) rm /tmp/prepared /tmp/saved")
