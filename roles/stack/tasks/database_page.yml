@@ -16,4 +16,11 @@
     networks: [edge]
     labels: "{{ stack_plan.request.config.cluster.routes | monsterstack.swarm.maintenance_page(stack_plan.work.stack)
       | combine({'monsterstack.swarm.database-move': 'true'}) }}"
+  register: __stack_page_set
   when: not __stack_page.exists and stack_plan.request.config.cluster.routes | default({}) is truthy
+
+# Otherwise clients reach tasks that are stopping, and get 502 instead of the page.
+- name: Database page | Wait until the edge has read the routes
+  ansible.builtin.wait_for:
+    timeout: "{{ stack_plan.request.config.cluster.edge.refresh_seconds | default(0) }}"
+  when: __stack_page_set is changed

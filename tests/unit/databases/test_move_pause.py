@@ -206,7 +206,7 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     }
     answers = {f"{OURS}.{name}": rows for name, rows in (answers | faults).items()}
     answers["community.docker.docker_swarm_service_info"] = [({}, {"exists": False})]
-    answers["community.docker.docker_swarm_service"] = [({}, {})]
+    answers["community.docker.docker_swarm_service"] = [({}, {"changed": True})]
     running = {name: {"stopped": bool(old)} for name in ("db", "web", "worker")}
     running |= {"db": old, "postgres-proxy": {"replaced": {"db": "main"}}} if old else {}
     done = released(
@@ -215,7 +215,7 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
         plan={"compose": {"services": SERVICES}, "steps": [STARTS_PROXY, MIGRATES]},
         stack_running={"current": {"number": 1, "tag": "1"}, "secrets": [], "running": running},
         stack_resolved_config={"databases": {"main": {"services": ["web", "worker"]}}},
-        stack_cluster={"routes": {"web": {}}, "postgres": ["m1"]},
+        stack_cluster={"routes": {"web": {}}, "postgres": ["m1"], "edge": {"refresh_seconds": 1}},
         stack_nodes={"m1": "m1"},
         stack_smoke={},
     )
