@@ -6,7 +6,6 @@ services:
     command: [python3, /app/server.py]
     init: true
     environment:
-      EDITION: edition-1
       DATABASE_URL: postgres://shop:${POSTGRES_PASSWORD}@db:5432/shop
     ports: ["8000:8000"]
     volumes:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import psycopg2
 
+EDITION = "edition-1"
 UPLOADS = Path("/uploads")
 
 
@@ -23,7 +24,7 @@ def query(statement: str, *values: str) -> list[str]:
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path != "/texts":
-            self.respond(os.environ["EDITION"])
+            self.respond(EDITION)
             return
         files = [file.name for file in UPLOADS.iterdir()]
         self.respond(json.dumps({"rows": query("SELECT text FROM texts"), "files": files}))

@@ -117,7 +117,8 @@ def test_a_moved_database_is_taken_over_deploys_rolls_back_and_restores(backed_u
     assert running() == before, run.output
     assert not shop.succeed("apply").result["changed"]
 
-    shop.edit("compose.yml", "edition-1", "edition-2")
+    # The file is a config. A plain rollback would skip a change of the environment alone.
+    shop.edit("server.py", "edition-1", "edition-2")
     shop.succeed("deploy", *SHOP)
     assert (shop.page(), staging.page(), shop.texts()) == ("edition-2", "edition-1", everything)
     shop.succeed("rollback", *SHOP)
