@@ -66,7 +66,7 @@ class Shop(Repository):
 
 def running():
     engines = "systemctl show --property ActiveEnterTimestampMonotonic docker containerd"
-    listing = "docker ps --no-trunc --filter label=com.docker.stack.namespace --format {{.Names}}"
+    listing = "docker ps --no-trunc --filter label=com.docker.swarm.task.id --format {{.Names}}"
     return cluster().managers[0].run(f"{listing} | sort; {engines}")
 
 
@@ -93,7 +93,8 @@ def backed_up_at(bucket):
     shop = Shop(HOME / VERSION)
     shop.init()
     shop.succeed("apply")
-    shop.send("before-the-move")
+    # The service db has no health check, so the release does not wait for its initdb.
+    until(lambda: shop.send("before-the-move") or True, 180, "the first write")
     shop.succeed("add-backups", bucket, env={**s3.LOGIN, "AWS_CA_BUNDLE": str(HOME / "s3.pem")})
     shop.succeed("move-database", "db", "--yes")
     # Staging comes after the move, so it starts on the stack postgres and needs no move of its own.
