@@ -10,7 +10,8 @@ from typing import Any
 
 from ..engine.client import Engine, EngineError, stack_filter
 from ..engine.specs import update
-from ..model import stopped, subnets
+from ..model import subnets
+from ..model.modes import mode_name
 from ..records.stored import IMAGE_LABEL
 from ..stackfile import objects
 
@@ -83,8 +84,8 @@ def relabel(engine: Engine, stack: str, wanted: Iterable[str], dry: bool) -> boo
     others = [one for one in chosen if relabelled(one["Spec"]) != one["Spec"]]
     for service in others if not dry else ():
         place = f"/services/{service['ID']}"
-        if stopped.can_stop(service["Spec"]):
+        if mode_name(service["Spec"]).endswith("Job"):
+            engine.delete(place)  # any update would start the job with the wrong image
+        else:
             update(engine, place, relabelled)
-        else:  # any update would start the job with the wrong image
-            engine.delete(place)
     return bool(others)
