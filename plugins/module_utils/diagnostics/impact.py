@@ -24,7 +24,7 @@ class Cause(Enum):
     NO_NODE = "no other node may run it"
     NO_QUORUM = "without a quorum nothing is rescheduled"
     NO_RESTART = "its restart policy is none"
-    NO_CAPACITY = "no other node has capacity for its reservation"
+    NO_CAPACITY = "no other node has room for its reservation"
     LOCAL_DATA = "its data stays on this node"
     ONE_NODE = "down until another node has started it"
 
