@@ -370,3 +370,256 @@ releases:
       - failed-stack-and-host-names.yml
       - move-database.yml
     release_date: '2027-01-03'
+  1.2.0:
+    changes:
+      bugfixes:
+        - A MySQL snapshot that is restored into another version has working accounts.
+          For MySQL 9, accounts with ``mysql_native_password`` get a new hash if the
+          service knows their password.
+        - A release cannot return to a moved database's outdated volume with renamed
+          clients, or after a teardown.
+        - A release whose env file on the disk differs from the vault's copy now names
+          the variables in its last lines, also when nothing else changes. In a terminal
+          it asks which copy to use; ``--yes`` keeps the vault's.
+        - A route's ``path`` ends at a segment, so ``/blog`` no longer takes ``/blogroll``.
+          Add a route for each such address that you need. Routes with ``users`` or
+          ``allow`` keep all their addresses.
+        - A run from an older clone or branch no longer ends or weakens the backups,
+          PostgreSQL's repository, the alert receivers, the firewall, autolock, security
+          updates, the virtual IP or the edge's certificates and limits. Preflight
+          rejects it with the check ``older-checkout``. Deleting a setting still ends
+          it. In a shallow clone, write the value that the message names instead.
+        - After the only manager's address has changed, the doctor tests the new address,
+          and no longer advises removing that node.
+        - An env file whose lines end with CR alone is read line by line.
+        - An open route whose ``path`` ends with a slash no longer outranks the routes
+          below it, whose login it could bypass.
+        - Databases with ``postgis_tiger_geocoder`` can be created, moved and restored.
+          An existing stack ``postgres`` needs a new tag for that; ``site.yml`` restarts
+          no member.
+        - If the first dump of a new volume fails, its files are saved. For MySQL
+          without root's password, the error names the remedies.
+        - PostgreSQL dumps load although an index or a generated column calls a function
+          with unqualified names, or rows no longer pass a ``CHECK``. That includes
+          existing snapshots, and ``postgres.yml -e do=load`` once the stack ``postgres``
+          has a new tag.
+        - Removing a stack's old image no longer removes the names under which another
+          stack runs the same image.
+        - The next release turns off the maintenance page that an interrupted move
+          of a database has left.
+        - The retention could remove the last snapshot of a lost server or node before
+          its data had been restored, and the snapshots of another cluster in the
+          same repository.
+        - Vault files are read and written correctly while Ansible's ``verbosity``
+          or ``debug`` is set.
+        - '``add-staging`` no longer copies variables such as ``DBHOST``, ``SMTP_PW``
+          or a URL with a login in ``IMAGE_STORE_URL``.'
+        - '``add_backups.yml`` gives the stack ``postgres`` all host keys of an SFTP
+          server, the full path of a relative folder, and the regional endpoint of
+          AWS. Otherwise it says at once why PostgreSQL cannot use the repository.
+          To correct an earlier setup, run it again with the same repository.'
+        - '``add_backups.yml`` rejects a new repository at ``s3.amazonaws.com`` without
+          ``AWS_REGION``. Write ``s3.REGION.amazonaws.com``.'
+        - '``init`` changes a generated password in every place or in none, and rewrites
+          the port and the repeats of the site''s address. A warning about a secret
+          names every place that has it.'
+        - '``init`` no longer prints two "Failed after" lines when its lint finds
+          an error.'
+        - '``init`` turns a writable folder below ``~`` into a volume, renames a network
+          with a dot in its name, and leaves the project''s mount out of a database.'
+        - '``lint`` no longer asks for confirmation with ``--recreate``, ``--old-database``
+          or ``--new-credentials``.'
+        - '``move_database.yml`` rejects a newer PostgreSQL or a missing extension
+          before it changes anything, and its dry run checks the files that it would
+          write.'
+        - '``move_database.yml`` rejects a variable that has other secrets beside
+          the database''s address. It used to copy them into ``compose.postgres.yml``:
+          look for secrets in an existing file, and replace any that you have committed.'
+        - '``move_database.yml`` works if the old service has ``PGHOST`` from a shared
+          env file.'
+        - '``restore.yml`` says when the restored manager has a new address. Swarm
+          keeps the old one, so other nodes could join but not reach it. Such a join
+          is now rejected.'
+        - '``site.yml`` gives new nodes the backup commands of second projects.'
+        - '``start.yml`` turns off the maintenance page of an interrupted move, and
+          ``site.yml`` fails instead of skipping such a stack.'
+        - '``status`` counted another cluster''s snapshots as backups.'
+        - '``volume restore`` could take a rehearsal server''s snapshot, skip the
+          last backup of the server that it replaces, or restore the empty volume
+          after a second wipe or a replaced node.'
+      major_changes:
+        - A stack with ``lint.strict`` is rejected too while a task that would be
+          replaced has a database outside its volumes.
+        - After the next ``apply``, each snapshot names its cluster, and only that
+          cluster writes to its repository. Another swarm can restore from it, but
+          its backups fail, and ``apply`` warns. **If your recovery steps use ``apply``,
+          add ``--data lost``,** and leave it out of rehearsals. Existing clusters
+          keep their repository and their snapshots.
+        - Before a command replaces or removes tasks, it looks at what they wrote
+          outside their volumes. A database rejects the command if ``lint.errors``
+          lists ``container-database``, as in new projects. Other projects get a question
+          in a terminal, and otherwise a warning. Other data gets a warning. The doctor,
+          the nightly backup (after the next ``apply``) and ``result.json`` report
+          the same. The label ``monsterstack.swarm.disposable`` names paths that may
+          be lost.
+      minor_changes:
+        - A backup loads a database's dump after each change of its schema or server
+          version, and once after this upgrade. The node needs disk space and memory
+          for a second server. If the load fails, the backup fails and saves the database's
+          files too.
+        - A failed move returns to the old database only if PostgreSQL shows that
+          the copy is unchanged. After a write by a client, a worker or a job, the
+          stack stays on the new database, and the same command completes the move.
+        - A job in the override file makes a volume that replaces a folder writable
+          for the service's user.
+        - A long push shows how many bytes it has sent.
+        - A release no longer waits while the nodes remove old images.
+        - A release records its git commit. A deploy from a checkout that lacks that
+          commit warns before it builds.
+        - Many error messages use plainer words.
+        - SQLite databases in volumes and included host paths are backed up consistently,
+          and the drill checks their integrity. The node needs disk space for a copy
+          of each database that has changed.
+        - Stacks with the same build, such as production and staging, build its image
+          and upload its layers once.
+        - The Python library in ``plugins/module_utils`` and ``plugins/plugin_utils``
+          has packages that are named after features. The import paths of 1.1 still
+          work. The library is internal from now on.
+        - The commands ``monsterstack env list``, ``set``, ``unset`` and ``edit``
+          change the values that releases read, in the vault or on the disk, for a
+          stack or its staging.
+        - The key ``lint.errors`` of ``definition.yml`` lists rules whose warnings
+          reject a release. ``init`` and ``add`` write it.
+        - The lint compares an instance with the stack that it is made from, as both
+          would run. The rule ``staging-equal`` reports equal secrets, outside addresses
+          and ignored files, and shared networks. It rejects the instances that ``add-staging``
+          now creates, and warns for earlier ones. List what is intended under ``shared``
+          in the instance's entry of ``stacks``.
+        - The lint reports Traefik labels that have no effect. The rule ``route-access``
+          has those that would restrict access, and is an error in new projects.
+        - The route check reads the page. It warns of a redirect, link, form or script
+          that points to localhost, to the container's port or to plain HTTP, and
+          names the variables with that value.
+        - The warnings of ``init`` are lint rules, so they are counted, and repeated
+          until you correct them or list them under ``lint.ignore``. Existing projects
+          may get ``secret-known``, ``secret-empty``, ``mount-dropped``, ``database-volume``,
+          ``database-tables``, ``env-unread``, ``env-built`` and ``network-external``.
+          ``strict`` raises none of them.
+        - '``--snapshot`` and ``--to-time`` take the same forms of time, including
+          all that the lists print.'
+        - '``-e force=true`` no longer returns a stack to the volume that ``move_database.yml``
+          left behind. Name the service instead: ``-e old_database=db``.'
+        - '``backup.yml``, ``maintenance.yml``, ``restart.yml`` and an engine restart
+          by ``site.yml`` name the services that will stop, and ask in a terminal.
+          The command also asks before ``maintenance-page on``, ``volume import``
+          and ``postgres --before-release``. Runs without a terminal go on as before.
+          A script in a terminal needs ``--yes``, or ``</dev/null`` with ``ansible-playbook``.'
+        - '``deploy`` sends and builds changed sources while preflight and the lock
+          go on. A rejected run tags and pushes nothing, and an interrupted run cancels
+          its build.'
+        - '``env set``, ``env unset`` and ``env edit`` name the variables that they
+          change.'
+        - '``export-credentials`` also encrypts ignored files that a service mounts,
+          such as ``.env.production``, and releases then read those copies. It names
+          the other ignored files that a clone needs. ``add-staging`` gives staging
+          its own copies; run it again for an earlier instance.'
+        - '``init`` and ``add`` keep what an application stored, read or shared through
+          a mount of its sources. A data folder becomes a volume, and a file that
+          the image lacks stays mounted. A database among the sources stops them (``mount-data``).
+          Existing projects get that finding as a warning. Follow it before the next
+          release, which would delete the data.'
+        - '``init`` closes the ports of helpers without a login, and names the other
+          Compose files. The lint names the file in which Laravel, Symfony, Django
+          or Express must trust the edge.'
+        - '``init`` lists ``/stacks`` in ``.dockerignore``, so an edit of an override
+          file causes no build. In an existing project, add that line yourself; the
+          next ``deploy`` then builds once.'
+        - '``monsterstack --help`` and ``help.yml`` group the commands by task. Each
+          command''s help has examples, and leaves out the options that have no effect
+          on it. Those options are still accepted.'
+        - '``monsterstack recover --rehearsal`` recovers a copy on a spare server.
+          That swarm only reads the repositories, runs no scheduled jobs, sends no
+          alerts and orders no certificates, also after a later ``apply`` or ``deploy``.
+          Version 1.1.0 does not know rehearsals, so do not run it against one.'
+        - '``monsterstack recover`` (``recover.yml``) brings a project back on empty
+          servers from git, the vault password and the nightly backups, with the bundled
+          PostgreSQL. No stack starts before its data is back, and an interrupted
+          run resumes. It also moves a cluster to another provider.'
+        - '``monsterstack volume keep`` moves the data in a running or ended task''s
+          container into volumes. It adds them to the override file, copies the data
+          with its owners, and releases.'
+        - '``move_database.yml`` starts the proxy and stops the workers while the
+          site runs, and reopens the site as soon as the new tasks respond. The release''s
+          ``result.json`` has the copy''s duration under ``database_copies``.'
+        - '``status``, ``doctor``, ``ps``, a release''s progress and summary, and
+          a drain call a node by its name in the inventory instead of its host name.
+          That includes ``node`` and ``missing`` of ``ps --json``, and the messages
+          in ``result.json``.'
+        - '``volume restore`` takes ``--from-cluster``, and ``volume backup list``
+          shows each snapshot''s cluster. If several clusters or copies of a volume
+          qualify, the restore lists them and changes nothing.'
+        - '``volume_backup_drill_schedule`` is ``Sun 05:00`` by default, and ``site.yml``
+          says so when it starts that timer. A drill downloads the newest snapshots;
+          ``""`` turns it off. It leaves disk space, memory and processors to the
+          applications.'
+        - '``volume_backup_read_only`` lets a cluster restore from a repository without
+          timers or any write to it.'
+      release_summary: 'A release no longer deletes data outside volumes unnoticed,
+        backups prove that they load, and ``monsterstack recover``
+
+        brings a lost server back. ``monsterstack env`` changes secrets, and ``move-database``
+        pauses the site for less time.
+
+
+        Your commands, variables, projects and backups keep working. To upgrade:
+
+
+        1. Run ``monsterstack backup`` with the version that you have, and install
+        this one on all controllers.
+
+        2. Run ``monsterstack apply --dry-run``, and then ``monsterstack apply``.
+        That restarts no task.
+
+        3. Run ``monsterstack doctor`` before the next release. If it finds data outside
+        volumes, run ``monsterstack volume keep``.
+
+        4. Add ``lint: {errors: [container-database, mount-data, route-access]}``
+        to ``definition.yml``.
+
+        5. Replace your recovery steps with ``monsterstack recover``, or add ``--data
+        lost`` to their ``apply``.
+
+        6. Leave disk space and memory on the nodes for a second database server,
+        in which backups test their dumps.
+
+        7. With PostgreSQL on SFTP or AWS, run ``monsterstack add-backups`` again
+        with the same repository.
+
+        8. After ``move-database``, look for secrets in ``compose.postgres.yml``,
+        and replace any that you have committed.
+
+        9. Add ``--yes`` to scripts that run in a terminal.
+
+
+        ``docs/upgrading.md`` has the details and the new rules.
+
+        '
+    fragments:
+      - 1.2.0.yml
+      - container-data.yml
+      - database-move-pause.yml
+      - database-move.yml
+      - early-build.yml
+      - env.yml
+      - help.yml
+      - init-keeps-data.yml
+      - older-checkouts.yml
+      - packages.yml
+      - proven-backups.yml
+      - recover.yml
+      - rented-repositories.yml
+      - restore-new-address.yml
+      - routes.yml
+      - snapshot-clusters.yml
+      - volume-keep.yml
+    release_date: '2027-01-04'

@@ -75,7 +75,7 @@ def test_a_released_interface_is_kept(record, today):
 
 
 def test_every_format_is_recorded():
-    assert {f"format-{number}" for number in range(1, 7)} <= {path.stem for path in RECORDS}
+    assert {f"format-{number}" for number in range(1, 8)} <= {path.stem for path in RECORDS}
 
 
 X, Y, TEXT = "module m option x", "module m option y", {"type": "str"}
