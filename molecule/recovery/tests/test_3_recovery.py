@@ -55,6 +55,7 @@ def test_the_second_project_moves_without_the_rehearsals_changes(old, new):
     wiki = Wiki(old).clone_for(new, "moved")
     wiki.succeed("recover")
     assert wiki.browser().request("/") == "welcome\n"
+    wiki.commit("Move to the new server")
 
 
 def test_a_further_run_keeps_newer_data(new):
