@@ -9,6 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..engine.progress import shown_name
 from ..model.references import parse_reference
 from .convergence import ALL_RUN, Result, Verdict
 from .task_logs import Log, log_prefix
@@ -99,7 +100,7 @@ class StackReport:
 def describe(name: str, result: Result, seconds: float | None) -> str:
     """Return a service's result as one line, with the time that it took if that is known."""
     line = f"{name}: {result.verdict!s}, {result.running}/{result.desired}"
-    if counts := Counter(result.nodes).items():
+    if counts := Counter(map(shown_name, result.nodes)).items():
         line += " on " + ", ".join(f"{n} x {node}" if n > 1 else node for node, n in counts)
     if result.image:
         reference = parse_reference(result.image)

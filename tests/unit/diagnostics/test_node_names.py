@@ -15,7 +15,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.node_name
     KnownHost,
     inventory_names,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import ended
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import (
+    convergence,
+    ended,
+    verdict_report,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.snapshot import Snapshot
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import progress
 from ansible_collections.monsterstack.swarm.tests.unit import status_sample
@@ -94,6 +98,8 @@ def test_a_module_gets_the_inventory_names_for_its_messages(monkeypatch):
     snapshot = Snapshot([], [], frozenset(), nodes, 0)
     assert snapshot.shown_names == {"v": "m1", "o": "other"}
     assert snapshot.node_names == {"v": "vps", "o": "other"}  # results keep the host names
+    result = convergence.Result(convergence.Verdict.CONVERGED, True, 1, 1, "", nodes=("vps",))
+    assert " on m1:" in verdict_report.describe("web", result, None)
 
 
 def test_the_cause_of_a_failed_task_has_the_inventory_name():
