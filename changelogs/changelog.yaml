@@ -435,6 +435,8 @@ releases:
         - '``move_database.yml`` rejects a variable that has other secrets beside
           the database''s address. It used to copy them into ``compose.postgres.yml``:
           look for secrets in an existing file, and replace any that you have committed.'
+        - '``move_database.yml`` works if an index calls an SQL function with unqualified
+          names.'
         - '``move_database.yml`` works if the old service has ``PGHOST`` from a shared
           env file.'
         - '``restore.yml`` says when the restored manager has a new address. Swarm

@@ -32,6 +32,14 @@ ALTER TABLE parent ADD c int; INSERT INTO child VALUES (1, 2, 3);
 CREATE TABLE parts (n int GENERATED ALWAYS AS IDENTITY) PARTITION BY RANGE (n);
 CREATE TABLE part PARTITION OF parts DEFAULT; INSERT INTO parts DEFAULT VALUES;
 CREATE UNLOGGED TABLE sessions AS SELECT 1 AS n;
+CREATE FUNCTION inner_one(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT lower($1)';
+CREATE FUNCTION outer_one(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+CREATE TABLE labels AS SELECT 'Crème' AS name, 'parts'::regclass AS about;
+CREATE INDEX ON labels (outer_one(name));
+CREATE OR REPLACE FUNCTION outer_one(text) RETURNS text IMMUTABLE LANGUAGE sql
+  AS 'SELECT inner_one($1)';
+-- The comparison runs as a superuser, and must not call this.
+CREATE FUNCTION convert_to(text, text) RETURNS bytea LANGUAGE plpgsql AS 'BEGIN RAISE ''no''; END';
 """
 
 

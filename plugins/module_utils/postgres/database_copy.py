@@ -43,9 +43,18 @@ pg_class c WHERE c.oid >= 16384 AND relpersistence <> 't' AND NOT EXISTS (
 """
 # A sum of the rows' hashes needs no sort, so it depends on no collation. Unlogged tables are
 # copied but not compared, because a replica cannot read them.
-_SUM = "count(*), sum(('x' || left(md5(convert_to(ROW({})::text, 'UTF8')), 15))::bit(60)::int8)"
+_SUM = """pg_catalog.count(*), pg_catalog.sum(pg_catalog.concat('x', pg_catalog.left(
+  pg_catalog.md5(pg_catalog.convert_to(ROW({})::text, 'UTF8')), 15))::bit(60)::int8)"""
+# The planner inlines the functions of a table's indexes, which may use unqualified names. The sums
+# therefore run with all schemas in the path, and qualify their functions against overloading.
+_PATH = """
+SELECT 'SET search_path = pg_catalog' || coalesce(string_agg(
+  ', ' || quote_ident(nspname), '' ORDER BY nspname <> 'public', convert_to(nspname, 'UTF8')), '')
+FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'
+"""
 _CONTENTS = f"""
-SELECT format($$SELECT json_build_array(%L, {_SUM.format("%s")}) FROM ONLY %s$$,
+SELECT ({_PATH}),
+  format($$SELECT pg_catalog.json_build_array(%L, {_SUM.format("%s")}) FROM ONLY %s$$,
   CASE relkind WHEN 'S' THEN 'sequence ' ELSE 'table ' END
     || (SELECT nspname FROM pg_namespace WHERE oid = relnamespace) || '.' || relname,
   (SELECT string_agg(quote_ident(attname), ', ' ORDER BY convert_to(attname, 'UTF8'))
@@ -53,6 +62,7 @@ SELECT format($$SELECT json_build_array(%L, {_SUM.format("%s")}) FROM ONLY %s$$,
      AND (relkind = 'r' OR attname IN ('last_value', 'is_called'))),
   c.oid::regclass)
 FROM {_RELATIONS} AND relkind IN ('r', 'S') AND relpersistence = 'p' \\gexec
+SET search_path = '';
 SELECT json_build_array('large objects', {_SUM.format("oid, md5(lo_get(oid))")})
 FROM pg_largeobject_metadata;
 """
@@ -226,7 +236,7 @@ def copy(
     lines = _load(source, database, member, target)
     kept = _await_swap(member, before)
     if before.tables:
-        lines.append(f"The earlier content of {target} is kept as {kept}.")
+        lines.append(f"The earlier content of {target} is kept as {kept}, until you drop that.")
     else:
         run([*member.enter, "pgcluster", "drop"], json.dumps({"database": kept}))
     report("comparing all rows")
