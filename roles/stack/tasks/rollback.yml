@@ -47,6 +47,14 @@
         __stack_what: Roll back to the last good release
         __stack_text: "{{ __stack_last.handed_over | monsterstack.swarm._held(stack_plan.work.prepare.holds) }}"
 
+    - name: Rollback | Reopen the site after a database's move, once it responds
+      monsterstack.swarm._database_reopen:
+        stack: "{{ stack_plan.work.stack }}"
+        services: "{{ __stack_last.services | reject('in', stack_plan.ill) }}"
+        before: "{{ __stack_last.versions }}"
+        patience: "{{ stack_patience }}"
+      when: __stack_database is truthy
+
     - name: Rollback | Wait for the services to converge
       monsterstack.swarm.stack_verdict:
         stack: "{{ stack_plan.work.stack }}"

@@ -150,9 +150,9 @@ RUNS_OF_A_MOVE = {
         {"_database_copy": [({}, {"database": {}}), ({}, {"failed": True, "msg": "it differs"})]},
         {},
         2,
-        "stop page stop copy start rollback page-off",
+        "stop page stop copy start rollback reopen page-off",
     ),
-    "a failed job": (BAD_JOB, {}, 2, f"{COPIES} writes page start rollback page-off"),
+    "a failed job": (BAD_JOB, {}, 2, f"{COPIES} writes page start rollback reopen page-off"),
     "a job that has written": (BAD_JOB | SOME, {}, 2, f"{COPIES} writes stop"),
     "a client that has written": (
         BAD_RELEASE | SOME,
@@ -167,7 +167,12 @@ RUNS_OF_A_MOVE = {
         f"{COPIES} reopen writes stop page-off",
     ),
     "a resumed move": ({}, HANDED_OVER, 0, "reopen page-off"),
-    "a resumed move that fails": (BAD_JOB, HANDED_OVER, 2, "writes page start rollback page-off"),
+    "a resumed move that fails": (
+        BAD_JOB,
+        HANDED_OVER,
+        2,
+        "writes page start rollback reopen page-off",
+    ),
 }
 
 
