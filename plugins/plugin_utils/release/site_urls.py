@@ -28,9 +28,13 @@ def lines(names: Iterable[str], hosts: Hosts, virtual: Sequence[str]) -> list[st
     reached = {ip for one in hosts.edge for ip in resolve(reached_at(one, hosts.variables[one]))}
     own = {ip for one in hosts.edge for ip in own_addresses(hosts.facts(one))}
     wanted = ", ".join(sorted(shared or reached)) or "your managers"
+    managers = map(hosts.facts, hosts.groups.get("managers", ()))
+    is_rehearsal = any((one.get("recovery") or {}).get("is_rehearsal") for one in managers)
     found = []
     for name in dict.fromkeys(name for name in names if not name.startswith(ANY)):
-        if not (addresses := resolve(name)):
+        if is_rehearsal:
+            found.append(f"Leave DNS as it is. In your hosts file, point {name} to {wanted}.")
+        elif not (addresses := resolve(name)):
             found.append(
                 f"Warning: {name} is not in DNS yet, so clients cannot find the site. Point it to "
                 f"{wanted}."

@@ -175,6 +175,12 @@ def test_a_dns_record_that_points_outside_the_cluster_gets_a_warning(monkeypatch
     assert (len(warnings), url.split()[-1]) == (warns, "https://blog.test/")
 
 
+def test_a_rehearsal_advises_the_hosts_file_instead_of_a_dns_record():
+    node = {"ansible_host": "192.0.2.1", "survey_host": {"recovery": {"is_rehearsal": True}}}
+    advice, _url = site_urls.lines(["blog.test"], Hosts({"m1": node}, {"managers": ["m1"]}, {}), [])
+    assert ("hosts file" in advice, "192.0.2.1" in advice) == (True, True)
+
+
 def in_terminal(folder, words, answer):
     """Run the command in a terminal, and return its exit code and output."""
     ours, theirs = pty.openpty()
