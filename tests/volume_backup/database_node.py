@@ -117,7 +117,9 @@ def pairs(entries):
 
 
 def frame(number, data):
-    return bytes([number, 0, 0, 0]) + len(data).to_bytes(4, "big") + data
+    """Return the data in frames of at most 32 KiB, as Docker sends it."""
+    pieces = (data[at : at + 2**15] for at in range(0, len(data) or 1, 2**15))
+    return b"".join(bytes([number, 0, 0, 0]) + len(one).to_bytes(4, "big") + one for one in pieces)
 
 
 class DatabaseNode(Node):
