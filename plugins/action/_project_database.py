@@ -102,7 +102,8 @@ class ActionModule(ControllerAction):
             printing.say(self._display, f"[WARNING]: service {service}: {text}", quoted=True)
         if not (dry or self._release()):
             return {"changed": True, "is_moved": False}
-        kept = ", ".join(services[service]["volumes"]) or "its folder on the node"
+        volumes = ", ".join(services[service]["volumes"])
+        kept = f"the volume {volumes}, until you remove it" if volumes else "its folder on the node"
         lines = [
             f"{service}: its data {'would move' if dry else 'has moved'} into the database "
             f"{full_name(stack, new.key)}. The old data stays in {kept}.",
@@ -275,7 +276,7 @@ class ActionModule(ControllerAction):
         return [
             f"The move failed. The stack {self._stack} keeps its service {self._service}, and "
             f"{FILE} is as it was.",
-            f"The next try uses {os.path.relpath(self._definition.with_name(new.file))} again, so "
-            "you can correct the variables there.",
+            "If a variable was the cause, correct it in "
+            f"{os.path.relpath(self._definition.with_name(new.file))}, which the next try uses.",
             f"Fix the cause above, and run: {again}",
         ]
