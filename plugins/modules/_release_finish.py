@@ -59,6 +59,8 @@ AFTER = [
     "rollback",
     "step",
     "hook",
+    "copy",
+    "writes",
 ]
 
 
