@@ -14,7 +14,7 @@ ANSIBLE_OPTIONS = "Options for Ansible"
 
 
 class DocumentedCommand(click.Command):
-    """A command whose details and examples stand under `groups` in words.yml.
+    """A command whose details and examples stand under `command_groups` in words.yml.
 
     `sections` has the options by their headings, and `argument_help` a row for each argument.
     """

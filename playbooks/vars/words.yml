@@ -68,7 +68,7 @@ playbooks:
 #
 # examples   command lines without the program's name; a test parses each
 # details    a paragraph for the command's own help, such as which similar command to take instead
-groups:
+command_groups:
   Set up:
     init:
       examples: [init . --host root@203.0.113.7 --domain shop.example.com --email ops@example.com, init shop]

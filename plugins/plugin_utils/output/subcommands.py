@@ -61,7 +61,7 @@ class Subcommand:
 
 @dataclass(frozen=True)
 class Usage:
-    """A command's entry under `groups` in words.yml. Commands without a playbook have one too."""
+    """A command's entry under `command_groups` in words.yml, also one without a playbook."""
 
     group: str
     examples: Sequence[str]
@@ -128,7 +128,7 @@ def usages() -> dict[str, Usage]:
     """Return the group and the examples of every command by its name, in the help's order."""
     return {
         name: Usage(group, **entry)
-        for group, commands in _table()["groups"].items()
+        for group, commands in _table()["command_groups"].items()
         for name, entry in commands.items()
     }
 
@@ -138,7 +138,7 @@ def playbook_groups() -> dict[str, list[str]]:
     playbooks = {command.name: playbook for playbook, command in subcommands().items()}
     return {
         group: [playbooks[name] for name in commands if name in playbooks]
-        for group, commands in _table()["groups"].items()
+        for group, commands in _table()["command_groups"].items()
     }
 
 

@@ -23,4 +23,4 @@
 - name: Database page | Wait until the edge has read the routes
   ansible.builtin.wait_for:
     timeout: "{{ stack_plan.request.config.cluster.edge.refresh_seconds | default(0) }}"
-  when: __stack_page_set is changed
+  when: __stack_page_set is not skipped
