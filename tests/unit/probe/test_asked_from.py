@@ -170,7 +170,7 @@ def test_the_probe_works_the_same_from_the_controller_and_from_a_host(
 
 
 @pytest.mark.extended
-def test_a_probe_from_a_host_reports_failed_requests(bench: Bench) -> None:
+def test_a_probe_on_a_host_reports_failed_requests(bench: Bench) -> None:
     bench.probe |= {"check": {"path": "/bad"}, "runs": True}
     code, said = bench.play(
         bench.task("started"),

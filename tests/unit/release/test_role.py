@@ -437,7 +437,7 @@ def test_a_failed_tasks_cause_is_fetched_from_its_node(tmp_path: Path) -> None:
     done = released(tmp_path, answers, stack_nodes={"host1": "m1"})
     assert done.code == 2, done.output
     assert [call["args"]["container"] for call in done.of("_task_cause_info")] == ["4c00"]
-    said = "web on host1: the kernel killed a process that ran out of memory; its limit is 32 MiB"
+    said = "web on m1: the kernel killed a process that ran out of memory; its limit is 32 MiB"
     assert said in done.output
 
 
@@ -457,7 +457,7 @@ def test_a_failed_pulls_cause_is_read_from_the_nodes_journal(
     done = released(tmp_path, answers, stack_nodes={"host1": "m1"})
     assert done.code == 2, done.output
     assert "Rolled back to release 1" in done.output
-    assert ("web on host1: the pull failed: connection refused" in done.output) is logged
+    assert ("web on m1: the pull failed: connection refused" in done.output) is logged
 
 
 @pytest.mark.extended
