@@ -153,7 +153,7 @@ def _fetch(engine: Engine, container: Api, path: str, into: Path) -> bool:
             words, cwd=into, stdin=subprocess.PIPE, stderr=errors
         )
         with contextlib.suppress(BrokenPipeError), tar:
-            shutil.copyfileobj(archive, cast("IO[bytes]", tar.stdin))
+            shutil.copyfileobj(archive, cast(IO[bytes], tar.stdin))
         if tar.wait():
             errors.seek(0)
             raise BackupError(f"{path} was not copied: {errors.read(500).decode(errors='replace')}")
