@@ -28,15 +28,21 @@ def edit(site):
     return text
 
 
+def listed(site):
+    """Return the engine's images as (ID, name), without the one that a timer imports."""
+    text = site.node.run("docker images --no-trunc --format '{{.ID}} {{.Repository}}:{{.Tag}}'")
+    return [line.split() for line in text.splitlines() if "/swarm-endpoints:" not in line]
+
+
 def images(site):
-    return set(site.node.run("docker images --quiet --no-trunc").split())
+    return {image for image, _name in listed(site)}
 
 
 def published(site):
     """Return the engine's tags, the registry's files and the cluster's state."""
-    tags = site.node.run("docker images --format '{{.Repository}}:{{.Tag}}'").split()
+    tags = {name for _image, name in listed(site) if "<none>" not in name}
     files = site.node.run(f"find {REPOSITORIES} -type f").split()
-    return {tag for tag in tags if "<none>" not in tag}, set(files), cluster().specs(), site.tasks()
+    return tags, set(files), cluster().specs(), site.tasks()
 
 
 def image_of(site, stack):
