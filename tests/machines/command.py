@@ -30,6 +30,7 @@ def started(folder, *words):
             command,
             cwd=folder,
             env=_environment(PROJECT),
+            stdin=subprocess.DEVNULL,  # a test's ssh would make a shared one non-blocking
             stdout=log,
             stderr=log,
             start_new_session=True,
