@@ -142,7 +142,7 @@ def test_staging_runs_the_image_that_production_has_built(site, undo):
     edit(site)
     site.succeed("add-staging", "staging.shop.test")
     undo(site.succeed, "teardown", STAGING, "--volumes", "--yes")
-    site.succeed("deploy")
+    site.succeed("deploy", "--stack", STACK)
     site.node.run("docker builder prune --all --force")  # a second build would give another image
     site.succeed("deploy", "--stack", STAGING)
     assert image_of(site, STAGING) == image_of(site, STACK)
