@@ -162,15 +162,17 @@ def test_a_long_build_is_tagged_by_a_further_call(project, monkeypatch):
 
 @pytest.mark.parametrize("is_closed", [True, False])
 def test_a_module_detects_that_the_controller_has_disconnected(is_closed):
-    code = f"import os; from {supply.__name__} import *; os._exit(10 + is_controller_gone())"
-    reader, writer = os.pipe()
-    if is_closed:
-        os.close(reader)
-    done = subprocess.run(
-        [sys.executable, "-c", code], cwd=PROJECT / "collections", stdout=writer, check=False
-    )
-    for descriptor in (writer,) if is_closed else (reader, writer):
-        os.close(descriptor)
+    # The child makes the pipe, because a fork in another test's thread could keep its reader open.
+    code = f"""
+import os
+from {supply.__name__} import is_controller_gone
+reader, writer = os.pipe()
+os.dup2(writer, 1)
+if {is_closed}:
+    os.close(reader)
+os._exit(10 + is_controller_gone())
+"""
+    done = subprocess.run([sys.executable, "-c", code], cwd=PROJECT / "collections", check=False)
     assert done.returncode == 10 + is_closed
 
 
