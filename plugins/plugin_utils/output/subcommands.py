@@ -61,7 +61,7 @@ class Subcommand:
 
 @dataclass(frozen=True)
 class Usage:
-    """A command's entry under `command_groups` in words.yml, also one without a playbook."""
+    """A command's entry under `command_groups` in words.yml. Every command has one."""
 
     group: str
     examples: Sequence[str]
