@@ -20,8 +20,10 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -108,11 +110,11 @@ def memory_below(pid: int) -> float:
     return total
 
 
-def peak_memory(command: list[str]) -> float:
+def peak_memory(work: Callable[[], object]) -> float:
     """In a run of its own, because the sampling costs time."""
     peak = 0.0
     with ThreadPoolExecutor(1) as pool:
-        run = pool.submit(timed, command)
+        run = pool.submit(work)
         while not run.done():
             peak = max(peak, memory_below(os.getpid()))
             time.sleep(0.1)
@@ -143,7 +145,7 @@ def measure(count: int, repeats: int) -> Measured:
             rows["`bin/lab up`"] = f"{timed([*lab, 'up'])[0]:.0f} s"
             first = {"site.yml": profiled(site, count)[0]}
             rows["`site.yml`, first run"] = f"{first['site.yml']:.0f} s"
-            memory = peak_memory(site)  # it also opens the SSH connections for those below
+            memory = peak_memory(partial(timed, site))  # it also opens the SSH connections
             no_ops, pings, used = [], [], []
             for _ in range(repeats):
                 before = processor_seconds()

@@ -1,0 +1,62 @@
+"""Compares this version's no-op runs and memory with another's: python -m benchmarks.versions DIR
+
+DIR is a checkout of an earlier version. It makes and applies the project of the suite `daily`, and
+this version takes that over. Needs `molecule create -s daily` and an idle controller. Prints a
+Markdown table of medians. The commands' output goes to artifacts/daily-commands.log.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import uuid
+from functools import partial
+from pathlib import Path
+from statistics import median
+from typing import Any
+
+from benchmarks.scale import peak_memory
+from tests.machines import daily
+from tests.machines.cluster import PROJECT
+
+
+def no_op_seconds(site: Any, command: str) -> float:  # the tests' helpers have no types
+    run = site.succeed(command)
+    assert not run.changed, run.output
+    return float(run.seconds)
+
+
+def measure(site: Any, repeats: int) -> dict[str, float]:
+    """Return the figures of the site's version, by the names of their rows."""
+    site.write("page.txt", uuid.uuid4().hex)
+    rows = {"MB in a deploy with a build": peak_memory(partial(site.succeed, "deploy"))}
+    for command in ("apply", "deploy"):
+        run = partial(no_op_seconds, site, command)
+        rows[f"MB in a no-op {command}"] = peak_memory(run)
+        rows[f"Seconds of a no-op {command}"] = median(run() for _ in range(repeats))
+    return rows
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("checkout", type=Path, metavar="DIR")
+    parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="RUNS")
+    options = parser.parse_args()
+    os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/daily/inventory")
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
+    site: Any = daily.Site()
+    site.version = options.checkout.resolve()
+    site.create()
+    theirs = measure(site, options.repeats)
+    site.version = PROJECT
+    site.succeed("apply")
+    ours = measure(site, options.repeats)
+    print("| What | This version | The other | Ratio |\n|---|---|---|---|")
+    for row, figure in ours.items():
+        print(f"| {row} | {figure:.1f} | {theirs[row]:.1f} | {figure / theirs[row]:.2f} |")
+
+
+if __name__ == "__main__":
+    main()
