@@ -29,6 +29,12 @@ def released(run):
     return [release["stack"] for release in run.result["releases"]]
 
 
+def write_edge_env(site, values):
+    """Write a file that is read last, so it repeats the lab's images with their templates."""
+    edge_env = {**variables(site.node.name)["edge_env"], **values}
+    site.write("inventory/group_vars/all/with-acme.yml", yaml.safe_dump({"edge_env": edge_env}))
+
+
 def test_a_changed_domain_has_its_certificate_and_keeps_that_of_another_project(site, undo):
     before = proxies(site)
     site.edit(DEFINITION, "stack ~ '.preview.' ~ domain", "stack ~ '.test'")
@@ -62,9 +68,10 @@ def pebble(site, undo, tmp_path):
     root = tmp_path / "root.pem"
     root.write_text(node.run(f"curl -sk --retry 9 --retry-connrefused {url}"))
     values = {"ACME_EMAIL": "ops@example.com", "ACME_SERVER": ca.directory, "ACME_ROOT": ca.root}
-    # This file is read last, so it repeats the lab's images.
-    edge_env = {**variables(node.name)["edge_env"], **values}  # with their templates
-    site.write("inventory/group_vars/all/with-acme.yml", yaml.safe_dump({"edge_env": edge_env}))
+    write_edge_env(site, values)
+    # A checkout that merely lacks the address counts as an older one, and is rejected.
+    undo(site.succeed, "apply")
+    undo(write_edge_env, site, {"ACME_EMAIL": ""})
     return root
 
 
