@@ -20,6 +20,8 @@ from lab.recipes import NEWER_ENGINE, SUITE, host_packages
 
 CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
+MAP_LIMIT = Path("/proc/sys/vm/max_map_count")
+PAGES_PER_MB = 256
 _START = time.monotonic()
 
 
@@ -288,6 +290,22 @@ def check_host(lab: Lab, start: Sequence[Node], to_build: int, kind: str) -> Non
         )
     if faults:
         raise LabError("\n".join(faults))
+
+
+def allow_mappings(megabytes: int, limit: Path = MAP_LIMIT) -> None:
+    """Let one process of a machine use this much memory.
+
+    Each of its pages can be a mapping of its own on this computer. At the limit, the process
+    repeats a page fault for ever.
+    """
+    wanted = megabytes * PAGES_PER_MB
+    setting = f"vm.max_map_count={wanted}"
+    try:
+        if int(limit.read_text()) < wanted:
+            limit.write_text(str(wanted))
+            say(f"set {setting} until this computer restarts")
+    except OSError as problem:
+        say(f"cannot set {setting} ({problem.strerror}): a large process in a machine may hang")
 
 
 def check_packages(packages: Sequence[str]) -> None:

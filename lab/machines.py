@@ -316,6 +316,7 @@ def _prepare(lab: Lab, kind: str) -> None:
     disk_dir(lab).mkdir(parents=True, exist_ok=True)
     (lab.run_dir / "kernel").write_text(kind)
     login.make_keys(lab)
+    host.allow_mappings(max(node.memory for node in lab.nodes))
     _make_network(lab)
 
 
