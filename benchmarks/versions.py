@@ -1,8 +1,11 @@
-"""Compares this version's no-op runs and memory with another's: python -m benchmarks.versions DIR
+"""Compares time and memory with an earlier version: python -m benchmarks.versions CHECKOUT
 
-DIR is a checkout of an earlier version. It makes and applies the project of the suite `daily`, and
-this version takes that over. Needs `molecule create -s daily` and an idle controller. Prints a
-Markdown table of medians. The commands' output goes to artifacts/daily-commands.log.
+The version in CHECKOUT deploys the project of the suite `daily` and is measured. This version then
+takes the cluster over and is measured too. A time is the median of runs that change nothing. A
+memory figure is the controller's peak in one run.
+
+Needs `molecule create -s daily` and an idle controller. Prints a Markdown table. The commands'
+output goes to artifacts/daily-commands.log.
 """
 
 from __future__ import annotations
@@ -27,7 +30,7 @@ def no_op_seconds(site: Any, command: str) -> float:  # the tests' helpers have 
 
 
 def measure(site: Any, repeats: int) -> dict[str, float]:
-    """Return the figures of the site's version, by the names of their rows."""
+    """Run the commands of the checkout `site.version`, and return {table row: MB or seconds}."""
     site.write("page.txt", uuid.uuid4().hex)
     rows = {"MB in a deploy with a build": peak_memory(partial(site.succeed, "deploy"))}
     for command in ("apply", "deploy"):
@@ -41,7 +44,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("checkout", type=Path, metavar="DIR")
+    parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
     parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="RUNS")
     options = parser.parse_args()
     os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/daily/inventory")

@@ -293,10 +293,10 @@ def check_host(lab: Lab, start: Sequence[Node], to_build: int, kind: str) -> Non
 
 
 def allow_mappings(megabytes: int, limit: Path = MAP_LIMIT) -> None:
-    """Let one process of a machine use this much memory.
+    """Raise this computer's vm.max_map_count to the number of pages in `megabytes`.
 
-    Each of its pages can be a mapping of its own on this computer. At the limit, the process
-    repeats a page fault for ever.
+    Each page of a process in a virtual machine can be a separate mapping on this computer. A
+    process that reaches the limit hangs in a page fault.
     """
     wanted = megabytes * PAGES_PER_MB
     setting = f"vm.max_map_count={wanted}"

@@ -76,7 +76,7 @@ class BuiltImages:
         return self._first_id(self._file(build).read_text("ascii").split())
 
     def note(self, build: Api, metadata: Api) -> bool:
-        """Store the image ID from bake's `metadata`. Return False if the engine lacks it."""
+        """Record which image a build produced. Return False if the engine lacks that image."""
         found = self._first_id(filter(None, map(metadata.get, DIGESTS)))
         self._file(build).write_text(found, "ascii")
         return bool(found)

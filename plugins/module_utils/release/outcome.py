@@ -190,7 +190,7 @@ class ReleaseOutcome:
 
     @classmethod
     def of_copy(cls, plan: ReleasePlan, result: TaskResult) -> ReleaseOutcome:
-        """Return the outcome of a database move that failed before any client had the copy."""
+        """Return the outcome of a database move that failed before the switch to the copy."""
         lines = [_headline(plan, "its database has not moved"), result.get("msg", "")]
         return cls(
             plan.stack, plan.tag, Verdict.FAILED, True, RecordId(), failure=lines, in_step=True

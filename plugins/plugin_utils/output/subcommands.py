@@ -61,7 +61,7 @@ class Subcommand:
 
 @dataclass(frozen=True)
 class Usage:
-    """A command's entry under `command_groups` in words.yml. Every command has one."""
+    """How `--help` presents a command, as read from `command_groups` in words.yml."""
 
     group: str
     examples: Sequence[str]
