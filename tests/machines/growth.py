@@ -3,9 +3,12 @@
 All state is in HOME, so that a single test can run again on a lab that was kept.
 """
 
+import contextlib
+import http.client
 import json
 import os
 import shutil
+import threading
 import time
 import uuid
 from pathlib import Path
@@ -176,6 +179,38 @@ class Blog(Repository):
 
     def stored(self, node=None):
         return self.browser(node).read()[1]
+
+
+@contextlib.contextmanager
+def orders(shop, node=None):
+    """Place an order each second, from before the block until one succeeds after it.
+
+    Yield the times at which the site acknowledged them.
+    """
+    done, times = threading.Event(), []
+
+    def place():
+        for _second in range(3600):
+            with contextlib.suppress(AssertionError, OSError, http.client.HTTPException):
+                shop.store(node)
+                times.append(time.monotonic())
+            if done.wait(1):
+                return
+
+    def wait_for_orders():
+        count = len(shop.acknowledged())
+        until(lambda: len(shop.acknowledged()) > count + 2, 420, "new orders")
+
+    client = threading.Thread(target=place)
+    client.start()
+    try:
+        wait_for_orders()
+        yield times
+        wait_for_orders()
+    finally:
+        done.set()
+        client.join()
+    shop.assert_intact(node, 120)
 
 
 def _objects():

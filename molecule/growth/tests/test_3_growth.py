@@ -1,19 +1,15 @@
 """The shop's database moves into PostgreSQL, two managers join, and a server loses power."""
 
-import contextlib
-import http.client
 import itertools
 import json
 import re
-import threading
-import time
 import uuid
 
 import pytest
 
 from tests.machines import postgres
 from tests.machines.cluster import cluster, note, until
-from tests.machines.growth import VARIABLES
+from tests.machines.growth import VARIABLES, orders
 
 pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
 
@@ -47,38 +43,6 @@ services:
       - --command=from orders.models import Order; Order.objects.create(text='worker'); 1 / 0
     deploy: {restart_policy: {condition: none}}
 """
-
-
-@contextlib.contextmanager
-def orders(shop, node=None):
-    """Place an order each second, from before the block until one succeeds after it.
-
-    Yield the times at which the site acknowledged them.
-    """
-    done, times = threading.Event(), []
-
-    def place():
-        for _second in range(3600):
-            with contextlib.suppress(AssertionError, OSError, http.client.HTTPException):
-                shop.store(node)
-                times.append(time.monotonic())
-            if done.wait(1):
-                return
-
-    def wait_for_orders():
-        count = len(shop.acknowledged())
-        until(lambda: len(shop.acknowledged()) > count + 2, 420, "new orders")
-
-    client = threading.Thread(target=place)
-    client.start()
-    try:
-        wait_for_orders()
-        yield times
-        wait_for_orders()
-    finally:
-        done.set()
-        client.join()
-    shop.assert_intact(node, 120)
 
 
 def services():

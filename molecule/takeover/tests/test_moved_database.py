@@ -8,8 +8,8 @@ import pytest
 
 from tests.machines import postgres, s3
 from tests.machines.cluster import PROJECT, cluster, until
-from tests.machines.command import KEPT, monsterstack
-from tests.machines.growth import VARIABLES, Repository, mirror
+from tests.machines.command import KEPT, monsterstack, started
+from tests.machines.growth import VARIABLES, Repository, mirror, orders
 from tests.machines.released import released
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("upgrade")]
@@ -33,6 +33,7 @@ class Shop(Repository):
     def __init__(self, version=PROJECT, domain=None):
         super().__init__(HOME / self.stack, domain)
         self.version = version
+        self._writes = HOME / f"{self.domain}.writes"
 
     def new_values(self):
         return {"POSTGRES_PASSWORD": uuid.uuid4().hex, "REGISTRY": mirror()}
@@ -63,6 +64,9 @@ class Shop(Repository):
         found = json.loads(self.browser().request("/texts"))
         return {place: set(texts) for place, texts in found.items()}
 
+    def stored(self, _node=None):
+        return self.texts()["rows"]
+
 
 def running():
     engines = "systemctl show --property ActiveEnterTimestampMonotonic docker containerd"
@@ -75,18 +79,10 @@ def sql(statement):
 
 
 @pytest.fixture
-def bucket():
+def earlier():
+    """The earlier version deploys the shop on a new machine."""
     shutil.rmtree(HOME, ignore_errors=True)
     HOME.mkdir(parents=True)
-    address, tls = str(cluster().machines.host_address), HOME / "s3.key"
-    (HOME / "s3.pem").write_text(s3.certificate(tls, address))
-    with s3.server(HOME / "s3", address, 9000, tls) as url:
-        yield f"s3:{url}/backups"
-
-
-@pytest.fixture
-def backed_up_at(bucket):
-    """The earlier version makes the cluster and its backups. Return a time for a restore."""
     released(VERSION, HOME / VERSION)
     cluster().lab("mirror", "debian-patroni:17", "library/postgres:17")
     cluster().empty()
@@ -95,6 +91,21 @@ def backed_up_at(bucket):
     shop.succeed("apply")
     # The service db has no health check, so the release does not wait for its initdb.
     until(lambda: shop.send("before-the-move") or True, 180, "the first write")
+    return shop
+
+
+@pytest.fixture
+def bucket(earlier):
+    address, tls = str(cluster().machines.host_address), HOME / "s3.key"
+    (HOME / "s3.pem").write_text(s3.certificate(tls, address))
+    with s3.server(HOME / "s3", address, 9000, tls) as url:
+        yield f"s3:{url}/backups"
+
+
+@pytest.fixture
+def backed_up_at(earlier, bucket):
+    """The earlier version moves the database and makes backups. Return a time for a restore."""
+    shop = earlier
     shop.succeed("add-backups", bucket, env={**s3.LOGIN, "AWS_CA_BUNDLE": str(HOME / "s3.pem")})
     shop.succeed("move-database", "db", "--yes")
     # Staging comes after the move, so it starts on the stack postgres and needs no move of its own.
@@ -132,3 +143,38 @@ def test_a_moved_database_is_taken_over_deploys_rolls_back_and_restores(backed_u
     shop.succeed("volume", "restore", "uploads", *SHOP, "--yes")
     until(lambda: shop.texts() == {"rows": saved, "files": saved}, 60, "the backups' data")
     assert staging.texts() == {"rows": {"staged"}, "files": {"staged"}}
+
+
+def replicas(service):
+    """Return the replicas that the specification asks for, or None without that service."""
+    lines = cluster().managers[0].run("docker service ls --format '{{.Name}} {{.Replicas}}'")
+    found = dict(line.split()[:2] for line in lines.splitlines()).get(service)
+    return found and int(found.partition("/")[2])
+
+
+def test_a_move_into_the_earlier_versions_postgres_survives_three_interruptions(earlier):
+    shop, staging, stack = Shop(), Shop(domain=STAGING), "shop-staging"
+    earlier.succeed("add-staging", STAGING)
+    earlier.succeed("deploy", "--stack", stack)
+    until(staging.store, 180, "staging's first write")
+    earlier.succeed("move-database", "db", *SHOP, "--yes")
+    move = ("move-database", "db", "--stack", stack, "--yes")
+
+    def has_written_to_the_copy():
+        count = len(staging.acknowledged())
+        return until(lambda: len(staging.acknowledged()) > count, 2) is not None
+
+    moments = {
+        "the writers stop": lambda: replicas(f"{stack}_web") == 0,
+        "the handover": lambda: replicas(f"{stack}_db") == 0,
+        "a write to the new database": has_written_to_the_copy,
+    }
+    with orders(staging):
+        for what, has_come in moments.items():
+            with started(shop.folder, *move) as command:
+                until(has_come, 300, what)
+            assert command.returncode == 130, what
+        shop.succeed(*move)
+    assert replicas(f"{stack}_db") is replicas(f"{stack}-maintenance") is None
+    assert not shop.change_nothing(*move).changed
+    assert shop.stored() == {"before-the-move"}
