@@ -381,6 +381,8 @@ releases:
         - A release whose env file on the disk differs from the vault's copy now names
           the variables in its last lines, also when nothing else changes. In a terminal
           it asks which copy to use; ``--yes`` keeps the vault's.
+        - A run that got Ctrl-C while it renewed its lock left that lock until it
+          expired.
         - A route's ``path`` ends at a segment, so ``/blog`` no longer takes ``/blogroll``.
           Add a route for each such address that you need. Routes with ``users`` or
           ``allow`` keep all their addresses.
@@ -594,8 +596,9 @@ releases:
         6. Leave disk space and memory on the nodes for a second database server,
         in which backups test their dumps.
 
-        7. With PostgreSQL on SFTP or AWS, run ``monsterstack add-backups`` again
-        with the same repository.
+        7. With PostgreSQL, run ``monsterstack deploy --stack postgres --tag NEW``.
+        On SFTP or AWS, also run ``monsterstack add-backups`` again with the same
+        repository.
 
         8. After ``move-database``, look for secrets in ``compose.postgres.yml``,
         and replace any that you have committed.

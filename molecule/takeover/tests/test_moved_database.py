@@ -18,6 +18,7 @@ VERSION = "1546cc9a"
 HOME = KEPT / "takeover-database"
 STAGING = "staging.shop.test"
 SHOP = ("--stack", "shop")
+INTERRUPTED = 99  # Ansible's exit code after Ctrl-C
 SETTINGS = """\
 postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17", MEMORY: 512M}
 postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
@@ -79,14 +80,19 @@ def sql(statement):
 
 
 @pytest.fixture
-def earlier():
-    """The earlier version deploys the shop on a new machine."""
+def home():
     shutil.rmtree(HOME, ignore_errors=True)
     HOME.mkdir(parents=True)
-    released(VERSION, HOME / VERSION)
+    return HOME
+
+
+@pytest.fixture
+def earlier(home):
+    """The earlier version deploys the shop on a new machine."""
+    released(VERSION, home / VERSION)
     cluster().lab("mirror", "debian-patroni:17", "library/postgres:17")
     cluster().empty()
-    shop = Shop(HOME / VERSION)
+    shop = Shop(home / VERSION)
     shop.init()
     shop.succeed("apply")
     # The service db has no health check, so the release does not wait for its initdb.
@@ -95,10 +101,10 @@ def earlier():
 
 
 @pytest.fixture
-def bucket(earlier):
-    address, tls = str(cluster().machines.host_address), HOME / "s3.key"
-    (HOME / "s3.pem").write_text(s3.certificate(tls, address))
-    with s3.server(HOME / "s3", address, 9000, tls) as url:
+def bucket(home):
+    address, tls = str(cluster().machines.host_address), home / "s3.key"
+    (home / "s3.pem").write_text(s3.certificate(tls, address))
+    with s3.server(home / "s3", address, 9000, tls) as url:
         yield f"s3:{url}/backups"
 
 
@@ -158,7 +164,7 @@ def test_a_move_into_the_earlier_versions_postgres_survives_three_interruptions(
     earlier.succeed("deploy", "--stack", stack)
     until(staging.store, 180, "staging's first write")
     earlier.succeed("move-database", "db", *SHOP, "--yes")
-    move = ("move-database", "db", "--stack", stack, "--yes")
+    move, manager = ("move-database", "db", "--stack", stack, "--yes"), cluster().managers[0]
 
     def has_written_to_the_copy():
         count = len(staging.acknowledged())
@@ -173,7 +179,8 @@ def test_a_move_into_the_earlier_versions_postgres_survives_three_interruptions(
         for what, has_come in moments.items():
             with started(shop.folder, *move) as command:
                 until(has_come, 300, what)
-            assert command.returncode == 130, what
+            assert command.returncode == INTERRUPTED, what
+            until(lambda: "_lock" not in manager.run("docker config ls"), 30, "the lock's release")
         shop.succeed(*move)
     assert replicas(f"{stack}_db") is replicas(f"{stack}-maintenance") is None
     assert not shop.change_nothing(*move).changed

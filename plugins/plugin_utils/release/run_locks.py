@@ -152,7 +152,7 @@ class RunLocks:
                 # Read again: a task may have released a lock meanwhile.
                 if missed := (names & self.names) - renewed:
                     self.note_lost(missed)
-        if self.tmp.exists():
+        if self._held.exists():  # a late renewal recreates the run's folder, but not this one
             return
         stacks = [name.removesuffix("_lock") for name in names if name != lock.CLUSTER]
         if stacks and terminal:
@@ -162,7 +162,7 @@ class RunLocks:
             ):
                 out.writelines(f"{INTERRUPTED.format(stack=one)}\r\n" for one in stacks)
         # Recreate the folder, because Ansible builds the modules that it sends in it.
-        self.tmp.mkdir(mode=0o700)
+        self.tmp.mkdir(mode=0o700, exist_ok=True)
         try:
             for name in names:
                 with contextlib.suppress(Exception):

@@ -609,8 +609,9 @@ def test_a_lock_that_a_new_leader_does_not_list_yet_is_not_lost(
     assert lock.find_all(swarm)[0].renewed == pytest.approx(caught_up, abs=1)
 
 
+@pytest.mark.parametrize("is_recreated", [False, True], ids=["gone", "recreated by a renewal"])
 def test_the_keeper_renews_until_the_run_ends_and_then_releases(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_recreated: bool
 ) -> None:
     monkeypatch.setattr(lock, "RENEW_SECONDS", 0.01)
     folder = tmp_path / "run"
@@ -629,6 +630,8 @@ def test_the_keeper_renews_until_the_run_ends_and_then_releases(
             shutil.rmtree(folder)
             run.kill()
             run.wait()
+            if is_recreated:
+                (folder / "ansiballz_cache").mkdir(parents=True)
         return ["shop_lock"]
 
     locks.keep(renew, back.append)
