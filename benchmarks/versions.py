@@ -1,8 +1,8 @@
 """Compares time and memory with an earlier version: python -m benchmarks.versions CHECKOUT
 
-The version in CHECKOUT deploys the project of the suite `daily` and is measured. This version then
-takes the cluster over and is measured too. A time is the median of runs that change nothing. A
-memory figure is the controller's peak in one run.
+The version in CHECKOUT deploys the project of the suite `daily`. The two versions then take turns:
+each applies the project, and is measured. In a turn, a time is the median of three runs that change
+nothing, and a memory figure is the controller's peak in one run.
 
 Needs `molecule create -s daily` and an idle controller. Prints a Markdown table. The commands'
 output goes to artifacts/daily-commands.log.
@@ -29,14 +29,16 @@ def no_op_seconds(site: Any, command: str) -> float:  # the tests' helpers have 
     return float(run.seconds)
 
 
-def measure(site: Any, repeats: int) -> dict[str, float]:
-    """Run the commands of the checkout `site.version`, and return {table row: MB or seconds}."""
+def measure(site: Any, version: Path) -> dict[str, float]:
+    """Run the commands of that checkout, and return {table row: MB or seconds}."""
+    site.version = version
+    site.succeed("apply")
     site.write("page.txt", uuid.uuid4().hex)
     rows = {"MB in a deploy with a build": peak_memory(partial(site.succeed, "deploy"))}
     for command in ("apply", "deploy"):
         run = partial(no_op_seconds, site, command)
         rows[f"MB in a no-op {command}"] = peak_memory(run)
-        rows[f"Seconds of a no-op {command}"] = median(run() for _ in range(repeats))
+        rows[f"Seconds of a no-op {command}"] = median(run() for _ in range(3))
     return rows
 
 
@@ -45,20 +47,19 @@ def main() -> None:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
-    parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="RUNS")
+    parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="PAIRS")
     options = parser.parse_args()
     os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/daily/inventory")
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
     site: Any = daily.Site()
-    site.version = options.checkout.resolve()
+    site.version = other = options.checkout.resolve()
     site.create()
-    theirs = measure(site, options.repeats)
-    site.version = PROJECT
-    site.succeed("apply")
-    ours = measure(site, options.repeats)
-    print("| What | This version | The other | Ratio |\n|---|---|---|---|")
-    for row, figure in ours.items():
-        print(f"| {row} | {figure:.1f} | {theirs[row]:.1f} | {figure / theirs[row]:.2f} |")
+    pairs = [(measure(site, other), measure(site, PROJECT)) for _ in range(options.repeats)]
+    print("| What | This version | The other | Median ratio of pairs |\n|---|---|---|---|")
+    for row in pairs[0][0]:
+        figures = [(ours[row], theirs[row]) for theirs, ours in pairs]
+        this, that = map(median, zip(*figures, strict=True))
+        print(f"| {row} | {this:.1f} | {that:.1f} | {median(a / b for a, b in figures):.2f} |")
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ All state is in HOME, so that a single test can run again on a lab that was kept
 
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import shutil
@@ -21,6 +22,10 @@ HOME = Path(os.environ.get("GROWTH_HOME", KEPT / "growth"))
 CA = HOME / "edge_ca.pem"  # the clients trust the first apply's CA to the end
 S3_CA = HOME / "s3.pem"
 VARIABLES = "inventory/group_vars/all"
+FROM_THE_MIRROR = """\
+postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"}
+postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
+"""
 
 
 def mirror():
@@ -211,6 +216,17 @@ def orders(shop, node=None):
         done.set()
         client.join()
     shop.assert_intact(node, 120)
+
+
+def measured_move(shop):
+    """Move the database under orders. The pause is the longest gap between two of them."""
+    with orders(shop) as times:
+        run = shop.succeed("move-database", "db", "--yes")
+    release = json.loads((shop.folder / "artifacts/rolling_update/result.json").read_text())
+    (copy,) = release["database_copies"]
+    pause = round(max(late - early for early, late in itertools.pairwise(times)), 1)
+    ratio = round(pause / copy["seconds"], 1)
+    return {"seconds": run.seconds, "pause": pause, "copy": copy, "ratio": ratio}
 
 
 def _objects():

@@ -1,7 +1,5 @@
 """The shop's database moves into PostgreSQL, two managers join, and a server loses power."""
 
-import itertools
-import json
 import re
 import uuid
 
@@ -9,16 +7,12 @@ import pytest
 
 from tests.machines import postgres
 from tests.machines.cluster import cluster, note, until
-from tests.machines.growth import VARIABLES, orders
+from tests.machines.growth import FROM_THE_MIRROR, VARIABLES, measured_move, orders
 
 pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
 
 MOVE = ("move-database", "db", "--yes")
 OVERRIDE, DEFINITION = "stacks/shop/compose.postgres.yml", "stacks/shop/definition.yml"
-FROM_THE_MIRROR = """\
-postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"}
-postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
-"""
 # The job has a wrong login, so it fails without a write.
 BREAKS_THE_JOB = """\
 services:
@@ -75,15 +69,9 @@ def test_a_move_that_fails_before_a_write_returns_to_the_old_database(shop, undo
 
 
 def test_the_move_keeps_every_order_the_volume_and_the_compose_file(shop):
-    with orders(shop) as times:
-        run = shop.succeed(*MOVE)
-        assert not services() & {"shop_db", "shop-maintenance"}
-        assert_working(shop)
-    release = json.loads((shop.folder / "artifacts/rolling_update/result.json").read_text())
-    (copy,) = release["database_copies"]
-    pause = round(max(late - early for early, late in itertools.pairwise(times)), 1)
-    ratio = round(pause / copy["seconds"], 1)
-    note("growth", "move-database", seconds=run.seconds, pause=pause, copy=copy, ratio=ratio)
+    note("growth", "move-database", **measured_move(shop))
+    assert not services() & {"shop_db", "shop-maintenance"}
+    assert_working(shop)
     assert cluster().managers[0].run("cat /var/lib/docker/volumes/shop_db/_data/PG_VERSION")
     assert not shop.git("diff", "HEAD", "compose.yml")
     shop.commit("Move the database")

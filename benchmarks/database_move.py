@@ -1,0 +1,62 @@
+"""Compares the pause of `move-database` with its copy: python -m benchmarks.database_move
+
+The project is the Django shop of the suite `growth`, and a client places an order each second.
+After each move the shop returns to its old database. Prints a Markdown table with the medians.
+
+Needs a new lab from `molecule create -s growth`, and an idle computer. The commands' output goes to
+artifacts/growth-commands.log.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shutil
+from statistics import median
+from typing import Any
+
+from tests.machines import growth
+from tests.machines.cluster import PROJECT, cluster
+
+DEFINITION = "stacks/shop/definition.yml"
+
+
+def deployed_shop() -> Any:  # the tests' helpers have no types
+    shutil.rmtree(growth.HOME, ignore_errors=True)
+    shop: Any = growth.Shop()
+    shop.create()
+    shop.init(cluster().managers[0])
+    shop.write(f"{growth.VARIABLES}/lab/postgres.yml", growth.FROM_THE_MIRROR)
+    shop.succeed("apply")
+    shutil.copy(next(shop.folder.glob("credentials/**/edge_ca.pem")), growth.CA)
+    shop.commit("Deploy to a server")
+    shop.store()
+    return shop
+
+
+def move_and_return(shop: Any) -> tuple[float, float]:
+    """Return the seconds of the pause and of the copy with its comparison."""
+    figures = growth.measured_move(shop)
+    shop.git("checkout", "HEAD", "--", DEFINITION)
+    shop.succeed("deploy", "--old-database", "db")
+    shop.forget_lost_writes()
+    return figures["pause"], figures["copy"]["seconds"]
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="RUNS")
+    options = parser.parse_args()
+    os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/growth/inventory")
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
+    shop = deployed_shop()
+    runs = [move_and_return(shop) for _ in range(options.repeats)]
+    pause, copy = map(median, zip(*runs, strict=True))
+    print("| Pause | Copy and comparison | Median ratio of runs |\n|---|---|---|")
+    print(f"| {pause:.1f} s | {copy:.1f} s | {median(a / b for a, b in runs):.1f} |")
+
+
+if __name__ == "__main__":
+    main()
