@@ -578,8 +578,9 @@ releases:
         Your commands, variables, projects and backups keep working. To upgrade:
 
 
-        1. Run ``monsterstack backup`` with the version that you have, and install
-        this one on all controllers.
+        1. Run ``monsterstack backup`` with the version that you have, which stops
+        a single server for about a minute. With the stack ``postgres``, also run
+        ``monsterstack postgres backup``. Install this version on all controllers.
 
         2. Run ``monsterstack apply --dry-run``, and then ``monsterstack apply``.
         That restarts no task.
@@ -588,7 +589,7 @@ releases:
         volumes, run ``monsterstack volume keep``.
 
         4. Add ``lint: {errors: [container-database, mount-data, route-access]}``
-        to ``definition.yml``.
+        under ``stack_definition`` in ``definition.yml``.
 
         5. Replace your recovery steps with ``monsterstack recover``, or add ``--data
         lost`` to their ``apply``.
@@ -596,9 +597,9 @@ releases:
         6. Leave disk space and memory on the nodes for a second database server,
         in which backups test their dumps.
 
-        7. With PostgreSQL, run ``monsterstack deploy --stack postgres --tag NEW``.
-        On SFTP or AWS, also run ``monsterstack add-backups`` again with the same
-        repository.
+        7. With the stack ``postgres``, run ``monsterstack deploy --stack postgres
+        --tag NEW``. If its backups are on SFTP or AWS, also run ``monsterstack add-backups``
+        again with the same repository.
 
         8. After ``move-database``, look for secrets in ``compose.postgres.yml``,
         and replace any that you have committed.
