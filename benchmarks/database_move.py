@@ -19,11 +19,12 @@ from tests.machines import growth
 from tests.machines.cluster import PROJECT, cluster
 
 DEFINITION = "stacks/shop/definition.yml"
+suite: Any = growth  # the tests' helpers have no types
 
 
-def deployed_shop() -> Any:  # the tests' helpers have no types
+def deployed_shop() -> Any:
     shutil.rmtree(growth.HOME, ignore_errors=True)
-    shop: Any = growth.Shop()
+    shop = suite.Shop()
     shop.create()
     shop.init(cluster().managers[0])
     shop.write(f"{growth.VARIABLES}/lab/postgres.yml", growth.FROM_THE_MIRROR)
@@ -36,7 +37,7 @@ def deployed_shop() -> Any:  # the tests' helpers have no types
 
 def move_and_return(shop: Any) -> tuple[float, float]:
     """Return the seconds of the pause and of the copy with its comparison."""
-    figures = growth.measured_move(shop)
+    figures = suite.measured_move(shop)
     shop.git("checkout", "HEAD", "--", DEFINITION)
     shop.succeed("deploy", "--old-database", "db")
     shop.forget_lost_writes()

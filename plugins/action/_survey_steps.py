@@ -125,7 +125,7 @@ class ActionModule(ActionBase):
         file, prefix = f"{inputs['folder']}/{FILE}", f"{run.stack}_"
         errors = [one for stack in context.stacks.values() for one in stack["errors"]]
         # The inputs are older than the facts, so a rehearsal's edge still lists the service acme.
-        saved = () if rehearsal.is_on(values.raw) else inputs["backup"]
+        saved = () if rehearsal.is_on(values) else inputs["backup"]
         self._validate(
             "inventory",
             stack=run.stack,

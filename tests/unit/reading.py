@@ -23,6 +23,12 @@ class StackFile(stack_file.LookupModule):
         return False
 
 
+class HostVars(dict[str, dict[str, Any]]):
+    """Ansible's `hostvars`, for values without templates."""
+
+    raw_get = dict.__getitem__
+
+
 def definition_file(folder: Path, **inventory: Any) -> str:
     """Return the definition that the lookup chooses. Raises AnsibleOptionsError."""
     variables = {"inventory_hostname": "m1", "playbook_dir": f"{folder.parents[1]}/playbooks"}
@@ -35,7 +41,7 @@ def inputs_of(
 ) -> dict[str, Any]:
     """Return a stack's inputs on a new cluster of one manager and one worker."""
     groups = {"all": ["m1", "w1"], "managers": ["m1"], "workers": ["w1"]}
-    variables = {"groups": groups, "hostvars": {"m1": {}, "w1": {}}, **inventory}
+    variables = {"groups": groups, "hostvars": HostVars(m1={}, w1={}), **inventory}
     stack = {"name": folder.name, "folder": str(folder), "file": definition_file(folder)}
     loader = DataLoader()
     templar = Templar(loader, variables)

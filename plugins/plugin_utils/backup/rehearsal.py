@@ -11,6 +11,7 @@ from ansible.template import Templar
 
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.recovery.plan import rehearsed
+from ..runtime.variables import Variables
 
 # A rehearsal must not alert anyone, or hide that production is down. The private CA signs all of
 # its names, because the user's certificates may lack those that production orders.
@@ -21,10 +22,10 @@ EMPTIED: Mapping[str, object] = {
 }
 
 
-def is_on(variables: Mapping[str, Any]) -> bool:
+def is_on(values: Variables) -> bool:
     """Return whether a manager's facts show that the swarm is a rehearsal."""
-    for manager in (variables.get("groups") or {}).get("managers") or ():
-        facts = variables["hostvars"][manager].get(HOST_INFO) or {}
+    for manager in (values.get("groups") or {}).get("managers") or ():
+        facts = values.of_host(manager).get(HOST_INFO) or {}  # `hostvars` would copy all facts
         if "ports" in facts:  # this manager has listed the swarm's objects
             return bool((facts.get("recovery") or {}).get("is_rehearsal"))
     return False
@@ -32,11 +33,11 @@ def is_on(variables: Mapping[str, Any]) -> bool:
 
 def applied(templar: Templar, stack: str, env: Any) -> Any:
     """Return a stack's NAME_env, changed in a rehearsal."""
-    is_changed = isinstance(env, Mapping) and is_on(templar.available_variables)
-    return rehearsed(stack, env) if is_changed else env
+    values = Variables(templar, templar.available_variables)
+    return rehearsed(stack, env) if isinstance(env, Mapping) and is_on(values) else env
 
 
-def overrides(variables: Mapping[str, Any]) -> dict[str, object]:
+def overrides(values: Variables) -> dict[str, object]:
     """Return the variables that a rehearsal empties, of those that the inventory sets."""
-    found = {name: value for name, value in EMPTIED.items() if variables.get(name)}
-    return found if found and is_on(variables) else {}
+    found = {name: value for name, value in EMPTIED.items() if values.raw.get(name)}
+    return found if found and is_on(values) else {}

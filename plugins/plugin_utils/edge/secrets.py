@@ -23,7 +23,7 @@ def with_host_names(inputs: RoleInputs, secrets: Mapping[str, Content]) -> dict[
         result[NAMES] = labelled(text, {HOST_NAMES: " ".join(text.split())})
     if isinstance(text := secrets.get(CERTIFICATES), str) and (names := certificates.served(text)):
         is_given = inputs.evaluate("edge_certificates | default([], true) | length > 0")
-        is_given = is_given and not rehearsal.is_on(inputs.variables)
+        is_given = is_given and not rehearsal.is_on(inputs.values)
         labels = {HOST_NAMES: " ".join(names), **({GIVEN: "true"} if is_given else {})}
         result[CERTIFICATES] = labelled(text, labels)
     return result

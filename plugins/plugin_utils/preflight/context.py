@@ -89,7 +89,7 @@ class Context:
         self._folders = folders(given, self._here, str(folder or f"{self._here}/inventory"))
         # Variables and definitions may use credentials_folder; a template for it would recurse.
         self.values = given.beside(
-            credentials_folder=self._folders.credentials, **rehearsal.overrides(given.raw)
+            credentials_folder=self._folders.credentials, **rehearsal.overrides(given)
         )
 
     def beside(self, **more: Any) -> Context:

@@ -15,6 +15,7 @@ from ansible.template import Templar, trust_as_template
 
 from ...module_utils.model.codec import decode
 from ...module_utils.release.config import StackConfig
+from ..runtime.variables import Variables
 
 PREFIX = "stack_"
 RESOLVED = "stack_resolved_config"
@@ -35,7 +36,8 @@ class RoleInputs:
             if variables.get(PREFIX + name) in (None, f"{{{{ {RESOLVED}.{name} }}}}")
         }
         self.variables = {**variables, **self._resolved}
-        self._templar = templar.copy_with_new_env(available_variables=self.variables)
+        self.values = Variables(templar, self.variables)
+        self._templar = self.values.templar
 
     @cached_property
     def config(self) -> StackConfig:

@@ -82,7 +82,7 @@ class Cluster:
         }
         full = objects.full_names("edge", contents, "key")
         inputs = SimpleNamespace(
-            config=SimpleNamespace(name="edge"), evaluate=lambda _: entries, variables={}
+            config=SimpleNamespace(name="edge"), evaluate=lambda _: entries, values={}
         )
         stored = with_host_names(inputs, contents) if labels else contents
         assert objects.full_names("edge", stored, "key") == full
