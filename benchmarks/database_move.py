@@ -1,7 +1,7 @@
 """Compares the pause of `move-database` with its copy: python -m benchmarks.database_move
 
 The project is the Django shop of the suite `growth`, and a client places an order each second.
-After each move the shop returns to its old database. Prints a Markdown table with the medians.
+Between two moves the shop returns to its old database. Prints a Markdown table with the medians.
 
 Needs a new lab from `molecule create -s growth`, and an idle computer. The commands' output goes to
 artifacts/growth-commands.log.
@@ -12,6 +12,7 @@ from __future__ import annotations
 import argparse
 import os
 import shutil
+import uuid
 from statistics import median
 from typing import Any
 
@@ -35,12 +36,14 @@ def deployed_shop() -> Any:
     return shop
 
 
-def move_and_return(shop: Any) -> tuple[float, float]:
+def move(shop: Any, has_moved: bool) -> tuple[float, float]:
     """Return the seconds of the pause and of the copy with its comparison."""
+    if has_moved:
+        shop.git("checkout", "HEAD", "--", DEFINITION)
+        shop.write("page.txt", uuid.uuid4().hex)  # a repeated release would skip the migration
+        shop.succeed("deploy", "--old-database", "db")
+        shop.forget_lost_writes()
     figures = suite.measured_move(shop)
-    shop.git("checkout", "HEAD", "--", DEFINITION)
-    shop.succeed("deploy", "--old-database", "db")
-    shop.forget_lost_writes()
     return figures["pause"], figures["copy"]["seconds"]
 
 
@@ -53,7 +56,7 @@ def main() -> None:
     os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/growth/inventory")
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
     shop = deployed_shop()
-    runs = [move_and_return(shop) for _ in range(options.repeats)]
+    runs = [move(shop, has_moved=number > 0) for number in range(options.repeats)]
     pause, copy = map(median, zip(*runs, strict=True))
     print("| Pause | Copy and comparison | Median ratio of runs |\n|---|---|---|")
     print(f"| {pause:.1f} s | {copy:.1f} s | {median(a / b for a, b in runs):.1f} |")
