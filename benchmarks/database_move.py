@@ -10,14 +10,14 @@ artifacts/growth-commands.log.
 from __future__ import annotations
 
 import argparse
-import os
 import shutil
 import uuid
 from statistics import median
 from typing import Any
 
+from benchmarks.suite_lab import use_lab
 from tests.machines import growth
-from tests.machines.cluster import PROJECT, cluster
+from tests.machines.cluster import cluster
 
 DEFINITION = "stacks/shop/definition.yml"
 suite: Any = growth  # the tests' helpers have no types
@@ -37,13 +37,15 @@ def deployed_shop() -> Any:
 
 
 def move(shop: Any, has_moved: bool) -> tuple[float, float]:
-    """Return the seconds of the pause and of the copy with its comparison."""
+    """Move the database. Return the site's downtime and the time to copy and compare the rows."""
     if has_moved:
         shop.git("checkout", "HEAD", "--", DEFINITION)
         shop.write("page.txt", uuid.uuid4().hex)  # a repeated release would skip the migration
         shop.succeed("deploy", "--old-database", "db")
         shop.forget_lost_writes()
-    figures = suite.measured_move(shop)
+    with suite.orders(shop) as times:
+        run = shop.succeed("move-database", "db", "--yes")
+    figures = suite.move_figures(shop, run, times)
     return figures["pause"], figures["copy"]["seconds"]
 
 
@@ -53,8 +55,7 @@ def main() -> None:
     )
     parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="RUNS")
     options = parser.parse_args()
-    os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/growth/inventory")
-    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
+    use_lab("growth")
     shop = deployed_shop()
     runs = [move(shop, has_moved=number > 0) for number in range(options.repeats)]
     pause, copy = map(median, zip(*runs, strict=True))

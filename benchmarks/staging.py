@@ -10,11 +10,11 @@ Needs what `bin/test` needs (a warm cache, root), and an idle computer.
 from __future__ import annotations
 
 import argparse
-import os
 import subprocess
 from statistics import median
 from typing import Any
 
+from benchmarks.suite_lab import use_lab
 from tests.machines import daily
 from tests.machines.cluster import PROJECT
 
@@ -47,8 +47,7 @@ def main() -> None:
     )
     parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="PAIRS")
     options = parser.parse_args()
-    os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/daily/inventory")
-    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
+    use_lab("daily")
     pairs = [(first_apply(True), first_apply(False)) for _ in range(options.repeats)]
     both, alone = map(median, zip(*pairs, strict=True))
     print("| With staging | Without | Median ratio of pairs |\n|---|---|---|")

@@ -11,7 +11,6 @@ output goes to artifacts/daily-commands.log.
 from __future__ import annotations
 
 import argparse
-import os
 import uuid
 from functools import partial
 from pathlib import Path
@@ -19,6 +18,7 @@ from statistics import median
 from typing import Any
 
 from benchmarks.scale import peak_memory
+from benchmarks.suite_lab import use_lab
 from tests.machines import daily
 from tests.machines.cluster import PROJECT
 
@@ -30,7 +30,7 @@ def no_op_seconds(site: Any, command: str) -> float:  # the tests' helpers have 
 
 
 def measure(site: Any, version: Path) -> dict[str, float]:
-    """Run the commands of that checkout, and return {table row: MB or seconds}."""
+    """Apply and deploy with the checkout `version`. Return each figure by its row's title."""
     site.version = version
     site.succeed("apply")
     site.write("page.txt", uuid.uuid4().hex)
@@ -49,8 +49,7 @@ def main() -> None:
     parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
     parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="PAIRS")
     options = parser.parse_args()
-    os.environ["CLUSTER_INVENTORY"] = str(PROJECT / "molecule/daily/inventory")
-    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
+    use_lab("daily")
     site: Any = daily.Site()
     site.version = other = options.checkout.resolve()
     site.create()

@@ -218,10 +218,8 @@ def orders(shop, node=None):
     shop.assert_intact(node, 120)
 
 
-def measured_move(shop):
-    """Move the database under orders. The pause is the longest gap between two of them."""
-    with orders(shop) as times:
-        run = shop.succeed("move-database", "db", "--yes")
+def move_figures(shop, run, times):
+    """Return a move's durations. Its pause is the longest gap between the `times` of `orders`."""
     release = json.loads((shop.folder / "artifacts/rolling_update/result.json").read_text())
     (copy,) = release["database_copies"]
     pause = round(max(late - early for early, late in itertools.pairwise(times)), 1)

@@ -7,7 +7,7 @@ import pytest
 
 from tests.machines import postgres
 from tests.machines.cluster import cluster, note, until
-from tests.machines.growth import FROM_THE_MIRROR, VARIABLES, measured_move, orders
+from tests.machines.growth import FROM_THE_MIRROR, VARIABLES, move_figures, orders
 
 pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
 
@@ -69,9 +69,11 @@ def test_a_move_that_fails_before_a_write_returns_to_the_old_database(shop, undo
 
 
 def test_the_move_keeps_every_order_the_volume_and_the_compose_file(shop):
-    note("growth", "move-database", **measured_move(shop))
-    assert not services() & {"shop_db", "shop-maintenance"}
-    assert_working(shop)
+    with orders(shop) as times:
+        run = shop.succeed(*MOVE)
+        assert not services() & {"shop_db", "shop-maintenance"}
+        assert_working(shop)
+    note("growth", "move-database", **move_figures(shop, run, times))
     assert cluster().managers[0].run("cat /var/lib/docker/volumes/shop_db/_data/PG_VERSION")
     assert not shop.git("diff", "HEAD", "compose.yml")
     shop.commit("Move the database")
