@@ -102,13 +102,16 @@
     - name: Roll back, or complete the release
       ansible.builtin.include_tasks: follow_up.yml
       when: stack_record.next | length > 0
+  # A rejection after the nodes' inspection replaces `stack_plan` with its failure, and leaves nothing to end.
   always:
     - name: End the move of a database
       ansible.builtin.include_tasks: database_end.yml
-      when: __stack_database is truthy or stack_plan.request.config.has_move_page
+      when:
+        - stack_plan is not failed
+        - __stack_database is truthy or stack_plan.request.config.has_move_page
 
     - name: Run the hook after the release
       ansible.builtin.include_tasks: hook.yml
       vars:
         __stack_hook: after
-      when: stack_plan.work.hooks.after is defined and __stack_begun
+      when: stack_plan is not failed and stack_plan.work.hooks.after is defined and __stack_begun
