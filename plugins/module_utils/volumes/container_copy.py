@@ -141,7 +141,7 @@ def _mounts_in(container: Api, path: str, itself: bool = False) -> list[str]:
     ]
 
 
-def _fetch(engine: Engine, container: Api, path: str, into: Path) -> bool:
+def fetch(engine: Engine, container: Api, path: str, into: Path) -> bool:
     """Unpack a path under its last name, without mounts inside it. Return whether it exists."""
     if not (archive := _archive(engine, container["Id"], path)):
         return False
@@ -161,7 +161,7 @@ def _fetch(engine: Engine, container: Api, path: str, into: Path) -> bool:
 
 
 @contextlib.contextmanager
-def _frozen(engine: Engine, container: str) -> Iterator[None]:
+def frozen(engine: Engine, container: str) -> Iterator[None]:
     """Pause a container. Neither a lost connection nor a signal may leave it paused."""
     signals = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
     handlers = [signal.signal(number, signal.SIG_IGN) for number in signals]
@@ -180,10 +180,10 @@ def _frozen(engine: Engine, container: str) -> Iterator[None]:
 def _stage(engine: Engine, copy: Copy, container: Api, scratch: Path) -> Path:
     """Fetch the data into a scratch folder, and return the folder that has the volume's content."""
     for path in copy.entries or [copy.folder]:
-        if not _fetch(engine, container, path, scratch):
+        if not fetch(engine, container, path, scratch):
             raise BackupError(f"the task {copy.task[:12]} has no {path}.")
         for suffix in JOURNALS if copy.entries else ():
-            _fetch(engine, container, path + suffix, scratch)
+            fetch(engine, container, path + suffix, scratch)
     if not copy.entries:
         root = scratch / posixpath.basename(copy.folder)
         if root.is_symlink() or not root.is_dir():
@@ -249,7 +249,7 @@ def fill(engine: Engine, copy: Copy) -> str | None:
     scratch.mkdir()
     try:
         freezes = is_running and copy.pauses
-        with _frozen(engine, copy.container) if freezes else contextlib.nullcontext():
+        with frozen(engine, copy.container) if freezes else contextlib.nullcontext():
             root = _stage(engine, copy, container, scratch)
         command("sync", "-f", str(root))
         aside = _place(engine, copy, root, data, filling)

@@ -78,6 +78,12 @@ def _merged(items: Sequence[Item]) -> list[Item]:
     return list(found.values())
 
 
+def items_of(engine: Engine, inspected: Api, written: Sequence[Written]) -> list[Item]:
+    """Return the paths to copy for the findings of a container's scan."""
+    container = _Container(engine, inspected)
+    return _merged([item for finding in written for item in container.items(finding)])
+
+
 def tasks_of(engine: Engine, stack: str, service: str, paths: Sequence[str], to: str) -> list[Task]:
     """Return a stack's running and ended tasks that have data. `paths` are of `service`, or of all.
 
@@ -90,7 +96,7 @@ def tasks_of(engine: Engine, stack: str, service: str, paths: Sequence[str], to:
             continue
         writes = scanner.container(inspected, SCAN_SECONDS, for_messages=False)
         name, container = short_name(stack, writes.service), _Container(engine, inspected)
-        items = _merged([item for one in writes.written for item in container.items(one)])
+        items = items_of(engine, inspected, writes.written)
         for path in paths if service in ("", name) else ():
             known = [item.path for item in items]
             items += [new for new in container.named(path) if new.path not in known]

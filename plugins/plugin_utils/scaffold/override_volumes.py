@@ -26,12 +26,12 @@ def with_volumes(text: str, mounts: Mapping[str, Mapping[str, str]]) -> str:
             for volume, folder in own.items():
                 entry = f"{volume}:{folder.replace('$', '$$')}"
                 entry_or_long = entry if ":" not in folder else _long(volume, folder)
-                text = _with(text, ("services", service, "volumes"), [entry_or_long])
+                text = with_entry(text, ("services", service, "volumes"), [entry_or_long])
                 _section(expected, "services", service).setdefault("volumes", []).append(
                     entry_or_long
                 )
                 if volume not in _section(expected, "volumes"):
-                    text = _with(text, ("volumes", volume), {})
+                    text = with_entry(text, ("volumes", volume), {})
                     expected["volumes"][volume] = {}
         if yaml.load(text, yaml.BaseLoader) == expected:
             return text
@@ -54,7 +54,7 @@ def _block(keys: Sequence[str], value: object, column: int, newline: str) -> str
     return f"{newline.join(lines)} {json.dumps(value, ensure_ascii=False)}"
 
 
-def _with(text: str, path: Sequence[str], value: list[Any] | dict[str, Any]) -> str:
+def with_entry(text: str, path: Sequence[str], value: list[Any] | dict[str, Any]) -> str:
     """Return the text with a value at a path of keys. A list there gets the value's entry."""
     newline = "\r\n" if "\r\n" in text else "\n"
     node: Any = yaml.compose(text)
