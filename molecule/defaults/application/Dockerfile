@@ -1,0 +1,5 @@
+ARG PYTHON_IMAGE=python:3.13-slim
+FROM ${PYTHON_IMAGE}
+WORKDIR /app
+COPY . .
+CMD ["python3", "server.py"]
