@@ -1,28 +1,51 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask for confirmation in the middle of a run."""
+"""Ask questions in the middle of a run."""
 
 from __future__ import annotations
+
+from collections.abc import Collection
 
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.utils.display import Display
 
 from .subcommands import Invocation
 
+YES = ("y", "yes")
+
+
+def choose(display: Display, question: str, answers: Collection[str]) -> str | None:
+    """Return the one of the lower-case `answers` that the user types, or else None.
+
+    Nothing is asked without a terminal or with the command's --yes, so neither gives consent.
+    """
+    answer = _ask(display, question)
+    return answer if answer in answers else None
+
+
+def is_confirmed(display: Display, question: str) -> bool:
+    """Return whether the user agrees, in a terminal, to a danger that the run has found."""
+    return _ask(display, f"{question} [y/N]") in YES
+
 
 def is_declined(display: Display, question: str = "Continue?") -> bool:
-    """Ask in a terminal, and return whether the answer is anything but yes.
+    """Return whether the user takes back the command that they have typed.
 
-    Nothing is asked without a terminal or with the command's --yes, and the run goes on.
+    The command itself is the consent, so the run goes on if nothing is asked.
     """
+    return _ask(display, f"{question} [y/N]") not in (None, *YES)
+
+
+def _ask(display: Display, question: str) -> str | None:
+    """Return the answer in lower case, which is empty after Ctrl-C; None if nothing is asked."""
     invocation = Invocation.current()
     if invocation and invocation.yes:
-        return False
+        return None
     try:
-        answer = display.prompt_until(f"{question} [y/N]")
+        answer = display.prompt_until(question)
     except AnsiblePromptNoninteractive:
-        return False
+        return None
     except AnsiblePromptInterrupt:
-        return True
+        return ""
     display.display("")  # Ansible does not echo the Enter key
-    return answer.strip().lower() not in (b"y", b"yes")
+    return str(answer.decode(errors="replace").strip().lower())
