@@ -49,4 +49,4 @@
         ignore: "{{ __inputs.lint.ignore | default({}) }}"
         remarks: "{{ __inputs.remarks | default([]) }}"
         report: "{{ __run.lint_report }}"
-        fail: "{{ not __force }}"
+        force: "{{ __force }}"

@@ -166,7 +166,7 @@
       tags: [shared_storage]
       shared_storage_nodes: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes, known_to='nodes') }}"
       shared_storage_host_info: "{{ survey_host | default({}) }}"
-      shared_storage_force: "{{ __force }}"
+      shared_storage_force: "{{ 'shared-storage' in __run.skipped }}"
 
 - name: Set up the virtual IP
   hosts: "{{ 'virtual_address_work' if 'virtual_address_work' in groups else 'all:!all' }}"

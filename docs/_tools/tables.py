@@ -15,7 +15,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_nam
     CHECKS,
     SKIPPABLE,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES, Rule
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition import (
     SCHEMA,
     Key,
@@ -80,8 +80,14 @@ def definition() -> str:
 
 def lint_rules() -> str:
     """The rules of lint.yml."""
-    rows = ((f"`{name}`", str(rule.level), rule.help) for name, rule in RULES.items())
+    rows = ((f"`{name}`", _severity(rule), rule.help) for name, rule in RULES.items())
     return table(("rule", "severity", "finds"), rows)
+
+
+def _severity(rule: Rule) -> str:
+    if rule.protects:
+        return f"**{rule.level}**"
+    return f"*{rule.level}*" if rule.guesses else str(rule.level)
 
 
 def checks() -> str:

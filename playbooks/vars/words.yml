@@ -476,12 +476,12 @@ words:
   force:
     kind: bool
     default: false
-    help: goes on despite failed checks; each playbook's help names them
+    help: goes on despite failed checks, except those that protect data or access
     help_in:
       adopt.yml: adopts the stack although its services differ from the file, and despite failed checks of hosts
       backup.yml: backs up without the volumes that no node has, or with a short loss of the quorum, and despite
         failed checks of hosts
-      lint.yml: exits with 0 although the lint finds errors
+      lint.yml: turns errors into warnings, except those that protect data or access
       locks.yml: releases the lock although its holder is active, which stops that run
       maintenance.yml: drains a node although its tasks fit nowhere else or PostgreSQL cannot spare it, and despite
         failed checks of hosts
@@ -489,23 +489,22 @@ words:
       node_remove.yml: removes the node although its tasks fit nowhere else or PostgreSQL cannot spare it, and despite
         failed checks of hosts
       node_replace.yml: rejoins the machine despite errors of the host, network and lint checks
-      postgres.yml: drops a database that a deployed stack uses, and runs despite failed checks of hosts
+      postgres.yml: runs despite failed checks of hosts
       rebalance.yml: moves tasks despite failed checks of hosts
       registry_prune.yml: prunes despite failed checks of hosts; images of recorded releases still stay
       restart.yml: restarts despite failed checks of hosts
       restore.yml: restores despite errors of the host and lint checks; it still overwrites no data
       rollback.yml: rolls back despite errors of the host and lint checks, or from an older pipeline
-      rolling_update.yml: releases despite errors of the host and lint checks, including those that protect data and
-        variables, or from an older pipeline
+      rolling_update.yml: releases despite errors of the host and lint checks, except those that protect data or
+        access, or from an older pipeline
       rotate_ca.yml: replaces the CA despite failed checks of hosts
       rotate_secrets.yml: rotates although images would change too, and despite errors of the host and lint checks
       scale.yml: scales although images would change too, and despite errors of the host and lint checks
-      site.yml: applies despite errors of the host, network and lint checks, including those that protect data; also
-        drains nodes without spare capacity, and repoints shared storage in use
+      site.yml: applies despite errors of the host, network and lint checks, except those that protect data or access; also
+        drains nodes without spare capacity
       start.yml: starts the stack despite failed checks of hosts
       stop.yml: stops the stack despite failed checks of hosts
-      teardown.yml: removes the stack despite failed checks of hosts; removes postgres although deployed stacks use
-        its databases
+      teardown.yml: removes the stack despite failed checks of hosts
       volume_import.yml: imports despite failed checks of hosts; it still overwrites no data
       volume_move.yml: moves the volume despite failed checks of hosts
       volume_restore.yml: restores despite failed checks of hosts

@@ -31,6 +31,7 @@ from ..plugin_utils.output import printing, questions
 from ..plugin_utils.preflight import recoveries
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
+from ..plugin_utils.preflight.skip_checks import RECOVERS
 from ..plugin_utils.release import stack_inputs
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.scaffold import further_run
@@ -164,7 +165,9 @@ class ActionModule(ControllerAction):
 
     def _run(self, playbook: str, **variables: Any) -> dict[str, Any]:
         show = partial(printing.say, self._display, quoted=True)
-        if not further_run.run(playbook, show, values=self._values, own=PASSED_ON, **variables):
+        variables[RECOVERS] = True
+        own = [*PASSED_ON, RECOVERS]
+        if not further_run.run(playbook, show, values=self._values, own=own, **variables):
             raise RecoveryError(AGAIN)
         return {"changed": True}
 

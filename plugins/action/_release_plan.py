@@ -36,7 +36,7 @@ from ..plugin_utils.edge.secrets import with_host_names
 from ..plugin_utils.output import lint_report, printing
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight.container_data import ContainerData
-from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
 from ..plugin_utils.release.remote_manager import RemoteManager
@@ -279,6 +279,8 @@ class ActionModule(StackAction):
         listed = ((node.get(HOST_INFO) or {}).get("volumes") or () for node in nodes)
         facts["node_volumes"] = [name for names in listed for name in names]
         facts["restores"] = bool(request.config.recorded)
+        facts["returns"] = facts["restores"] or is_return(self.variables)
+        facts["force"] = request.config.force
         options = {name: value for name, value in facts.items() if value}
         return {**options, "skip_checks": skip_checks(self._templar, self.variables)}
 

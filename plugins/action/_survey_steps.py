@@ -19,7 +19,7 @@ from ..module_utils.backup.archive import lacking
 from ..module_utils.credential import plan as credentials
 from ..module_utils.edge import certificates
 from ..module_utils.model import bundled, registries
-from ..module_utils.model.check_names import rejections
+from ..module_utils.model.check_names import PROTECTING, rejections
 from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.references import login_key
 from ..module_utils.model.run import flag
@@ -41,6 +41,7 @@ from ..plugin_utils.preflight import early_inputs, env_choice, recoveries
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.protections import Protections
+from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.release import stack_inputs
 from ..plugin_utils.release.independence import Traits, are_independent
 from ..plugin_utils.runtime import git
@@ -212,7 +213,7 @@ class ActionModule(ActionBase):
         self._register(survey_fits=found)
         self._protect_databases()
         if releases and run.stack == EDGE and not context.from_record:
-            self._protect_certificates(EdgeNames(context).downgrades())
+            self._protect("edge-certificates", EdgeNames(context).downgrades())
         self._ended = flag(values, "survey_restore")  # a backup brings its own plan
 
     def _protect_projects(self) -> None:
@@ -227,10 +228,12 @@ class ActionModule(ActionBase):
             raise RejectedError(printing.refuse(self, rejections(recoveries.CHECK, errors)))
         self._warnings += map(str, found)
 
-    def _protect_certificates(self, found: list[Finding]) -> None:
-        if found and not self._context.run.force:
-            raise RejectedError(printing.refuse(self, rejections("edge-certificates", found)))
-        self._warnings += [f"{one.where}: {one.problem}" for one in found]
+    def _protect(self, check: str, findings: list[Finding]) -> None:
+        """Reject the run for these findings, unless `skip_checks` names their check."""
+        values = self._context.values
+        if findings and check not in skip_checks(values.templar, values.raw):
+            raise RejectedError(printing.refuse(self, rejections(check, findings)))
+        self._warnings += [f"{finding.where}: {finding.problem}" for finding in findings]
 
     def _protect_databases(self) -> None:
         context = self._context
@@ -243,9 +246,7 @@ class ActionModule(ActionBase):
             found = check_removal(context.run.stack, stacks)
         else:
             found = check_drop(str(values.get("on_database")), stacks)
-        if found and not context.run.force:
-            raise RejectedError(printing.refuse(self, rejections(IN_USE, found)))
-        self._warnings += [f"{one.where}: {one.problem}" for one in found]
+        self._protect(IN_USE, found)
 
     def _plan(self) -> None:
         context = self._context
@@ -504,9 +505,12 @@ class ActionModule(ActionBase):
             preflight, stage=stage, managers=run.managers, workers=run.workers, **args
         )
         if run.force:
-            forced = (
+            forced = [
                 Finding.from_json(one) for one in result["findings"] if one["level"] == "error"
-            )
+            ]
+            if protecting := [finding for finding in forced if finding.rule in PROTECTING]:
+                lines = [finding.with_rule() for finding in protecting]
+                raise RejectedError(printing.refuse(self, lines))
             self._warnings += [one.with_rule() for one in forced]
         return result
 

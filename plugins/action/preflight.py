@@ -53,7 +53,7 @@ from ..module_utils.stackfile.definition import inventory_variable
 from ..module_utils.stackfile.routes import EDGE
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight import options as preflight_options
-from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
 from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import (
@@ -185,7 +185,7 @@ class ActionModule(ControllerAction):
             if args["edge"]["names"]:
                 listed = {one.name for one in listed_stacks(task_vars, self._templar)}
                 findings += check_led(args["edge"]["names"], stack, listed, hosts)
-        findings = excused(findings, args["ignore"], args["force"])
+        findings = excused(findings, args["ignore"], args["force"], is_return(task_vars))
         findings = skipped(findings, skip_checks(self._templar, task_vars))
         result = _result(self, findings, args["fail"])
         # A failed result is printed, so add no data to it.

@@ -70,7 +70,8 @@ class ActionModule(printing.Speaking):
             text = f"the stack {stack} cannot be checked: {problem}"
             return printing.refuse(self, rejections("stack-files", [text]))
         skip = skip_checks(self._templar, task_vars)
-        result = lint.outcome(lint.judge(found, wishes, args["remarks"], skip))
+        judged = lint.judge(found, wishes, args["remarks"], skip, force=args["force"])
+        result = lint.outcome(judged)
         return {"changed": False, "room": [], **result}
 
 

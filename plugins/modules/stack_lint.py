@@ -64,6 +64,10 @@ options:
     type: list
     elements: str
     default: []
+  force:
+    description: Turn errors into warnings, except those of rules that protect data or access.
+    type: bool
+    default: false
   remarks:
     description:
       - Findings from reading the stack's files. O(strict) and O(ignore) apply to them too.

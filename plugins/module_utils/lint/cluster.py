@@ -217,7 +217,9 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     has_workers = any(node.role == "worker" for node in swarm.free)
     wishes = {key: params[key] for key in runner.WISHES if key in params}
     skip = params.get("skip_checks", ())
-    result = runner.outcome(runner.judge(found, wishes, params["remarks"], skip))
+    force, returns = bool(params.get("force")), bool(params.get("returns"))
+    judged = runner.judge(found, wishes, params["remarks"], skip, force=force, returns=returns)
+    result = runner.outcome(judged)
     result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])
     result["room"] += prepared.lines
     if said is not None:

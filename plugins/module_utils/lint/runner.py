@@ -16,7 +16,7 @@ from ..model.check_names import skipped
 from ..model.deprecation import old_name
 from ..model.findings import Finding, Level
 from ..model.hosts import InventoryHost, inventory_host
-from ..model.lint_rules import GUESSES, excused, raised
+from ..model.lint_rules import excused, is_guess, raised
 from ..model.placement import read_constraints
 from ..release import volumes
 from ..stackfile import loopback
@@ -79,6 +79,7 @@ SPEC: dict[str, Any] = {
     "hooked": {"type": "bool", "default": False},
     "report": {"type": "path"},
     "fail": {"type": "bool", "default": True},
+    "force": {"type": "bool", "default": False},
 }
 # The start of the client's warning when it drops the address of a published port.
 NO_ADDRESS = "ignoring IP-address"
@@ -211,11 +212,15 @@ def judge(
     wishes: Mapping[str, Any],
     remarks: Iterable[Mapping[str, str]] = (),
     skip: Collection[str] = (),
+    *,
+    force: bool = False,
+    returns: bool = False,
 ) -> list[Finding]:
     """Apply the key `lint` of definition.yml to findings. WISHES lists its keys.
 
     `remarks` are further findings, as data. An entry of `ignore` that no finding needs becomes a
-    notice. The errors of the rules in `skip` become warnings, also under `strict`.
+    notice. The errors of the rules in `skip` become warnings, also under `strict`. `excused`
+    explains `force` and `returns`.
     """
     ignore = wishes.get("ignore") or {}
     findings = [*findings, *(Finding.from_json(one) for one in remarks)]
@@ -227,7 +232,7 @@ def judge(
     if wishes.get("strict"):
         adjusted = [
             replace(finding, level=Level.ERROR)
-            if finding.level == Level.WARNING and finding.rule not in (*GUESSES, "place-away")
+            if finding.level == Level.WARNING and not is_guess(finding.rule)
             else finding
             for finding in adjusted
         ]
@@ -238,7 +243,7 @@ def judge(
         for rule in ignore
         if rule not in broken
     ]
-    return _sorted(skipped(excused(adjusted, ignore), skip))
+    return _sorted(skipped(excused(adjusted, ignore, force, returns), skip))
 
 
 def outcome(findings: Sequence[Finding]) -> dict[str, Any]:

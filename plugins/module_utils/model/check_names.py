@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from .findings import Finding, Level, error
-from .lint_rules import RULES, is_forceable
+from .lint_rules import RULES
 from .text import did_you_mean
 
 VARIABLE = "skip_checks"
@@ -85,13 +85,14 @@ CHECKS: dict[str, Check] = {
             "cluster-certificates": (
                 "an expired node certificate, two CAs, or a registry's TLS error"
             ),
-            "edge-certificates": "an expired or invalid certificate of the edge",
+            "edge-certificates": "an expired or invalid certificate, or settings that end one",
             "route-response": "a route that the edge cannot serve, or that responds with 5xx",
             "project-host": "a route for a host name that another project's stack serves",
             "virtual-ip": "a virtual IP that no node has, or several",
-            "shared-storage": "shared storage that a node cannot write to",
+            "shared-storage": "shared storage that is not writable, or that changes while in use",
             "registry-login": "a registry that rejects the inventory's login or does not respond",
             "postgres-status": "PostgreSQL without a member or primary, or with failing backups",
+            "database-in-use": "a drop, or a teardown of `postgres`, under a deployed stack",
             "backup-status": "a scheduled backup that failed or is overdue",
             "scheduled-jobs": "a scheduled job whose last run failed or was missed",
         },
@@ -100,7 +101,6 @@ CHECKS: dict[str, Check] = {
         Subject.INPUT,
         {
             "command-line": "an extra variable, tag or limit that the playbook cannot use",
-            "database-in-use": "a drop, or a teardown of `postgres`, under a deployed stack",
             "inventory-groups": "no managers or too many, or an ambiguous or misspelt group",
             "inventory-hosts": "a host with an invalid address, zone, label or network",
             "inventory-variables": "a misspelt variable, or an invalid or contradictory value",
@@ -118,9 +118,15 @@ CHECKS: dict[str, Check] = {
         },
     ),
 }
+# A port that locks SSH out cannot be taken back, so only the stack's `lint.ignore` excuses it.
 SKIPPABLE = frozenset(
     [name for name, check in CHECKS.items() if check.subject is not Subject.INPUT]
-    + [name for name in RULES if is_forceable(name)]
+    + [name for name in RULES if name != "port-reserved"]
+)
+# `force` does not skip these checks and rules, because they protect data or access.
+PROTECTING = frozenset(
+    ["database-in-use", "edge-certificates", "older-checkout", "pin-label", "shared-storage"]
+    + [name for name, rule in RULES.items() if rule.protects]
 )
 
 

@@ -13,14 +13,36 @@ from .ignored import MISSED, REPLACED
 
 @dataclass(frozen=True)
 class Rule:
-    """A lint rule. `help` is a noun phrase for what breaks the rule."""
+    """A lint rule. `help` is a noun phrase for what breaks the rule.
+
+    `force` does not skip a rule that `protects` data or access. One that `spares_returns` only
+    warns in a rollback, a restore and a recovery. `strict` does not raise a rule that `guesses`
+    what an application or a proxy does.
+    """
 
     level: Level
     help: str
+    protects: bool = False
+    spares_returns: bool = False
+    guesses: bool = False
 
 
 def _error(text: str) -> Rule:
     return Rule(Level.ERROR, text)
+
+
+def _barrier(text: str) -> Rule:
+    """Return an error that protects data or access in every release, also in a rollback."""
+    return Rule(Level.ERROR, text, protects=True)
+
+
+def _guard(text: str) -> Rule:
+    """Return an error that protects data or access from what a release would newly do."""
+    return Rule(Level.ERROR, text, protects=True, spares_returns=True)
+
+
+def _guess(text: str) -> Rule:
+    return Rule(Level.WARNING, text, guesses=True)
 
 
 def _warning(text: str) -> Rule:
@@ -31,40 +53,13 @@ def _notice(text: str) -> Rule:
     return Rule(Level.NOTICE, text)
 
 
-# These rules guess what an application or a proxy does, so `strict` leaves them warnings.
-GUESSES = (
-    "depends-on-missing",
-    *("label-unused", "route-access"),
-    "route-neighbour",
-    "volume-writers",
-    "image-volume",
-    "database-unpinned",
-    "data-image-update",
-    "volume-hides",
-    "volume-renewed",
-    "container-data",
-    *("compose-meaning", "compose-built", "bind-host"),
-    "health-own-name",
-    "route-one-node",
-    *("route-development", "route-address", "route-tls", "route-scheme"),
-    *("port-console", "volume-overridden"),
-    *("mount-data", "mount-dropped", "database-volume", "database-tables"),
-    *("secret-known", "secret-empty", "env-unread", "env-built", "network-external"),
-    *("env-vault", "env-shared", "staging-equal"),
-)
-
-
 def ignored_rule(option: str) -> str:
     """The name of the rule about an option that Swarm ignores."""
     return f"ignored-{option.replace('_', '-')}"
 
 
-def is_forceable(rule: str) -> bool:
-    """Return whether `force` and `skip_checks` apply to a rule.
-
-    A port that locks SSH out cannot be taken back, so only the stack's `lint.ignore` excuses it.
-    """
-    return rule in RULES and rule != "port-reserved"
+def is_guess(rule: str) -> bool:
+    return rule in RULES and RULES[rule].guesses
 
 
 def raised(findings: Iterable[Finding], errors: Collection[str]) -> list[Finding]:
@@ -78,16 +73,21 @@ def raised(findings: Iterable[Finding], errors: Collection[str]) -> list[Finding
 
 
 def excused(
-    findings: Iterable[Finding], ignore: Collection[str], force: bool = False
+    findings: Iterable[Finding], ignore: Collection[str], force: bool = False, returns: bool = False
 ) -> list[Finding]:
-    """Drop the findings of ignored rules; `force` turns the rules' errors into warnings."""
-    return [
-        replace(finding, level=Level.WARNING)
-        if force and finding.level == Level.ERROR and is_forceable(finding.rule)
-        else finding
-        for finding in findings
-        if finding.rule not in ignore or finding.rule not in RULES
-    ]
+    """Drop the findings of ignored rules, and turn the errors that this run passes into warnings.
+
+    `returns` is true for a rollback, a restore and a recovery.
+    """
+    result = []
+    for finding in findings:
+        rule = RULES.get(finding.rule)
+        if rule and finding.rule in ignore:
+            continue
+        passes = rule and ((force and not rule.protects) or (returns and rule.spares_returns))
+        is_lowered = passes and finding.level == Level.ERROR
+        result.append(replace(finding, level=Level.WARNING) if is_lowered else finding)
+    return result
 
 
 # A rule's name never changes, because users' definition.yml files refer to it.
@@ -104,9 +104,7 @@ RULES: dict[str, Rule] = {
     ),
     "object-missing": _error("an external secret or config that the swarm does not have"),
     "network-missing": _error("an external network that the swarm does not have"),
-    "network-external": _warning(
-        "an external network in a project from `init`; not raised by `strict`"
-    ),
+    "network-external": _guess("an external network in a project from `init`"),
     "network-changed": _error("a network that exists with other options: Swarm never changes one"),
     "network-bridge": _notice("a network with `driver: bridge`, which becomes an overlay network"),
     "network-rejected": _error(
@@ -126,16 +124,15 @@ RULES: dict[str, Rule] = {
         "or limit, a sysctl of the node, a limit above the node's CPUs"
     ),
     # Ports
-    "port-reserved": _error("a published port that is invalid, or that SSH or Swarm needs"),
+    "port-reserved": _barrier("a published port that is invalid, or that SSH or Swarm needs"),
     "port-taken": _error("a published port that another service, a container or a program has"),
     "port-address": _warning("a port bound to one address: Swarm opens it on all"),
     "port-loopback": _notice(
         "a port for 127.0.0.1 or ::1, which is not published; an error if a smoke test needs it"
     ),
     "port-database": _warning("with `dialect: compose`, a published port of a common database"),
-    "port-console": _warning(
-        "with `dialect: compose`, a published port of an admin console or a debugger; not raised "
-        "by `strict`"
+    "port-console": _guess(
+        "with `dialect: compose`, a published port of an admin console or a debugger"
     ),
     "port-host-full": _error("more tasks with a port in mode `host` than nodes for them"),
     "port-dnsrr": _error("a port in mode `ingress` beside `endpoint_mode: dnsrr`"),
@@ -144,84 +141,61 @@ RULES: dict[str, Rule] = {
         "service is updated"
     ),
     # Routes
-    "route-twice": _error("a router, or a name with a path, that two services have for Traefik"),
+    "route-twice": _barrier("a router, or a name with a path, that two services have for Traefik"),
     "route-open": _warning(
         "a published port that bypasses the password or the networks of a service's route"
     ),
-    "route-access": _warning(
-        "a login or an allow list in Traefik labels that have no effect; not raised by `strict`"
-    ),
+    "route-access": _guess("a login or an allow list in Traefik labels that have no effect"),
     "route-unread": _warning(
         "labels for Traefik that the `edge` does not read as they are meant, in its network"
     ),
-    "route-neighbour": _warning(
-        "a short name that can lead a service to another stack in a shared network; not raised by "
-        "`strict`"
+    "route-neighbour": _guess(
+        "a short name that can lead a service to another stack in a shared network"
     ),
-    "route-one-node": _warning(
-        "a Traefik that sees only the containers of its own node; not raised by `strict`"
+    "route-one-node": _guess("a Traefik that sees only the containers of its own node"),
+    "route-development": _guess("a development server or debug mode on a public route"),
+    "route-address": _guess(
+        "with `dialect: compose`, localhost or a placeholder as the site's own address"
     ),
-    "route-development": _warning(
-        "a development server or debug mode on a public route; not raised by `strict`"
+    "route-tls": _guess("with `dialect: compose`, a proxy behind the edge that ends TLS too"),
+    "route-scheme": _guess(
+        "with `dialect: compose`, a proxy behind the edge that replaces `X-Forwarded-Proto`"
     ),
-    "route-address": _warning(
-        "with `dialect: compose`, localhost or a placeholder as the site's own address; not "
-        "raised by `strict`"
-    ),
-    "route-tls": _warning(
-        "with `dialect: compose`, a proxy behind the edge that ends TLS too; not raised by `strict`"
-    ),
-    "route-scheme": _warning(
-        "with `dialect: compose`, a proxy behind the edge that replaces `X-Forwarded-Proto`; not "
-        "raised by `strict`"
-    ),
-    "label-unused": _warning(
-        "a label for the stack `edge` or `monitoring` that it never acts on; not raised by `strict`"
-    ),
+    "label-unused": _guess("a label for the stack `edge` or `monitoring` that it never acts on"),
     # Data
-    "database-start-first": _error("`start-first` for a database: two servers write to one volume"),
-    "database-shared": _error("several tasks of a database that write to one volume"),
+    "database-start-first": _barrier("`start-first` for a database: two servers on one volume"),
+    "database-shared": _barrier("several tasks of a database that write to one volume"),
     "database-replicas": _warning("several tasks of a database, each with data of its own"),
     "database-remote": _warning("a database on shared storage, NFS or another network file system"),
-    "database-unpinned": _warning("a database's tag without a version; not raised by `strict`"),
-    "database-volume": _warning(
-        "with `dialect: compose`, a database without a volume; not raised by `strict`"
+    "database-unpinned": _guess("a database's tag without a version"),
+    "database-volume": _guess("with `dialect: compose`, a database without a volume"),
+    "database-tables": _guess("a Django project that no command migrates"),
+    "database-mount": _barrier("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
+    "data-image-update": _guess("a service with data whose tag has moved to another image"),
+    "volume-hides": _guess("a volume that hides a build's new files"),
+    "volume-renewed": _guess("a built service's anonymous volume that may be meant for data"),
+    "volume-writers": _guess(
+        "an update, a rollback or replicas with two tasks on one writable local volume or folder"
     ),
-    "database-tables": _warning(
-        "a Django project that no command migrates; not raised by `strict`"
+    "data-left-behind": _barrier(
+        "a change after which a service would find other data than before"
     ),
-    "database-mount": _error("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
-    "data-image-update": _warning(
-        "a service with data whose tag has moved to another image; not raised by `strict`"
+    "volume-options": _barrier("a volume that a node has with other options than the file's"),
+    "volume-in-use": _barrier(
+        "a volume that is new to the stack, and that Compose still writes to"
     ),
-    "volume-hides": _warning("a volume that hides a build's new files; not raised by `strict`"),
-    "volume-renewed": _warning(
-        "a built service's anonymous volume that may be meant for data; not raised by `strict`"
-    ),
-    "volume-writers": _warning(
-        "an update, a rollback or replicas with two tasks on one writable local volume or folder; "
-        "not raised by `strict`"
-    ),
-    "data-left-behind": _error("a change after which a service would find other data than before"),
-    "volume-options": _error("a volume that a node has with other options than the file's"),
-    "volume-in-use": _error("a volume that is new to the stack, and that Compose still writes to"),
     "volume-external": _warning("an external volume that no node has"),
     "volume-unwritable": _error("shared storage or NFS that an eligible node cannot write to"),
     "volume-unknown": _warning("a volume in definition.yml that the stack file does not have"),
-    "volume-overridden": _warning(
-        "a mount that the list in `compose.server.yml` lacks; not raised by `strict`"
-    ),
-    "mount-data": _warning(
+    "volume-overridden": _guess("a mount that the list in `compose.server.yml` lacks"),
+    "mount-data": _guess(
         "a file that a service stored, read or shared through a mount that `compose.server.yml` "
-        "leaves out; not raised by `strict`"
+        "leaves out"
     ),
-    "mount-dropped": _warning("the same, if its use is uncertain; not raised by `strict`"),
+    "mount-dropped": _guess("the same, if its use is uncertain"),
     "volume-moves": _warning("a local volume of a service that can move to another node"),
     "volume-unnamed": _notice("an anonymous volume, which is new in every task"),
-    "image-volume": _warning(
-        "an image's `VOLUME` without a mount, which is empty in every new task; not raised by "
-        "`strict`"
-    ),
+    "image-volume": _guess("an image's `VOLUME` without a mount, which is empty in every new task"),
     "bind-relative": _error("a relative path of a folder: on a node there is no such folder"),
     "bind-carried": _notice(
         "a file or folder beside the stack file, which the nodes get as read-only configs"
@@ -231,15 +205,11 @@ RULES: dict[str, Rule] = {
         "a relative mount whose data is not copied, or whose file cannot be written"
     ),
     "bind-missing": _error("a path of the host that an eligible node does not have"),
-    "bind-host": _warning(
-        "offline with `dialect: compose`, a path that the nodes must have; not raised by `strict`"
-    ),
+    "bind-host": _guess("offline with `dialect: compose`, a path that the nodes must have"),
     "container-database": _warning(
         "a database outside the volumes of a task that the command would replace"
     ),
-    "container-data": _warning(
-        "other data outside the volumes of such a task; not raised by `strict`"
-    ),
+    "container-data": _guess("other data outside the volumes of such a task"),
     "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),
     # Placement
@@ -248,7 +218,7 @@ RULES: dict[str, Rule] = {
     "place-room": _error("reservations that do not fit"),
     "place-update": _warning("an update that needs more capacity than there is"),
     "place-label": _warning("a constraint for a label that no node has yet"),
-    "place-away": _warning("a service that needs nodes that are down; not raised by `strict`"),
+    "place-away": _guess("a service that needs nodes that are down"),
     "place-managers": _notice("a service for workers where there are none"),
     "place-limit": _warning("a memory limit above the memory of every node that may run it"),
     "place-cpus": _warning("a CPU limit above the CPUs of some nodes that may run it"),
@@ -258,8 +228,10 @@ RULES: dict[str, Rule] = {
     # Health and restarts
     "health-missing": _warning("no health check"),
     "health-command": _error("a health check without `CMD` or `CMD-SHELL`, or without a command"),
-    "health-own-name": _error(
-        "a health check that calls its own service by name; a warning if it may pass"
+    "health-own-name": Rule(
+        Level.ERROR,
+        "a health check that calls its own service by name; a warning if it may pass",
+        guesses=True,
     ),
     "health-redis": _warning("`redis-cli ping` without a test for PONG, if Redis has a password"),
     "restart-on-failure": _warning(
@@ -272,9 +244,7 @@ RULES: dict[str, Rule] = {
     "stop-early": _error("a `stop_grace_period` that ends before the drain does"),
     "open-files": _notice("no limit for open files, with a containerd that allows only 1024"),
     # Updates
-    "depends-on-missing": _warning(
-        "a name under `depends_on` that is no service of the release; not raised by `strict`"
-    ),
+    "depends-on-missing": _guess("a name under `depends_on` that is no service of the release"),
     "update-pause": _warning("`failure_action: pause`, which is Swarm's default"),
     "update-monitor": _warning("a `monitor` that ends before a bad task is noticed"),
     "update-places": _warning("`start-first` beside `max_replicas_per_node` without a spare slot"),
@@ -287,12 +257,8 @@ RULES: dict[str, Rule] = {
         "with `dialect: compose`, a setting that is left out and that the service may need"
     ),
     "compose-differs": _notice("with `dialect: compose`, a difference that few services notice"),
-    "compose-meaning": _warning(
-        "an `env_file` or folder that `dialect: compose` reads differently; not raised by `strict`"
-    ),
-    "compose-built": _warning(
-        "with `dialect: compose`, a build of an image that Compose pulls; not raised by `strict`"
-    ),
+    "compose-meaning": _guess("an `env_file` or folder that `dialect: compose` reads differently"),
+    "compose-built": _guess("with `dialect: compose`, a build of an image that Compose pulls"),
     "compose-default": _notice("a service that Compose would let start slowly, or end"),
     # What Docker's client drops
     **{ignored_rule(name): _warning(f"`{name}`, which Swarm ignores") for name in MISSED},
@@ -308,29 +274,22 @@ RULES: dict[str, Rule] = {
     "env-unset": _warning(
         "a variable without a value in `.env`, or anywhere with `dialect: compose`"
     ),
-    "env-unread": _warning("an env file or its example that is not read; not raised by `strict`"),
-    "env-built": _warning("a `.env` that git ignores and an image copies; not raised by `strict`"),
-    "secret-known": _warning(
-        "with `dialect: compose`, a secret from an example, a placeholder or a file in git; not "
-        "raised by `strict`"
+    "env-unread": _guess("an env file or its example that is not read"),
+    "env-built": _guess("a `.env` that git ignores and an image copies"),
+    "secret-known": _guess(
+        "with `dialect: compose`, a secret from an example, a placeholder or a file in git"
     ),
-    "secret-empty": _warning(
-        "with `dialect: compose`, an empty signing key or administrator's password; not raised by "
-        "`strict`"
+    "secret-empty": _guess(
+        "with `dialect: compose`, an empty signing key or administrator's password"
     ),
-    "env-lost": _error("an unset variable that has a value in the running stack"),
-    "env-vault": _warning(
-        "an env file that differs from its copy in the vault; not raised by `strict`"
-    ),
-    "env-shared": _warning(
-        "an instance that reads the env files of its stack; not raised by `strict`"
-    ),
-    "staging-shared": _error(
+    "env-lost": _barrier("an unset variable that has a value in the running stack"),
+    "env-vault": _guess("an env file that differs from its copy in the vault"),
+    "env-shared": _guess("an instance that reads the env files of its stack"),
+    "staging-shared": _barrier(
         "an env file, a volume or a folder that a staging instance shares with its stack"
     ),
-    "staging-equal": _warning(
-        "a secret, an outside address or a network that an instance has in common with its stack; "
-        "not raised by `strict`"
+    "staging-equal": _guess(
+        "a secret, an outside address or a network that an instance has in common with its stack"
     ),
     "yaml-dropped": _warning(
         "YAML that Docker drops: a second document, or a tag such as `!reset`"

@@ -56,6 +56,7 @@ class RunContext:
     several_stacks: bool
     services: list[str]
     force: bool
+    skipped: list[str]
     lock_wait: int
     fail_on_loss: bool
     loads: bool
@@ -114,6 +115,7 @@ def run_context(
         several_stacks=flag(values, "survey_stacks") and "stack" not in values and listed > 1,
         services=names_in(values.get("services", "")),
         force=flag(values, "force"),
+        skipped=[name for text in listed_in(values.get("skip_checks")) for name in names_in(text)],
         lock_wait=whole(values.get("lock_wait", 0)),
         fail_on_loss=flag(values, "fail_on_loss"),
         loads=values.get("images_mode") == "load",

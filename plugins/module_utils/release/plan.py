@@ -161,7 +161,7 @@ class ReleasePlan:
                 lint, errors=lint.errors or outage.errors, room=outage.lines or lint.room
             )
         if lint and not rejections:
-            rejections = ([] if config.force else lint.errors) or comparison.rejections
+            rejections = lint.errors or comparison.rejections
         acts = request.purpose is Purpose.RELEASE and not (request.dry or rejections)
         deploys = acts and needed
         inspect = Inspect() if lint else Inspect.of(request, comparison)
@@ -325,8 +325,7 @@ def _lines(request: ReleaseRequest, comparison: Comparison, lint: LintResult) ->
     config = request.config
     title = f"Plan for release {config.tag} of the stack {config.name}:"
     lines = [title, *comparison.plan_lines, *lint.room] if comparison.deploy_needed else []
-    lines += [move.describe() for move in _moves(request, comparison)]
-    return lines + (lint.errors if config.force else [])
+    return lines + [move.describe() for move in _moves(request, comparison)]
 
 
 def _moves(request: ReleaseRequest, comparison: Comparison) -> list[Move]:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the variable skip_checks for the actions that validate."""
+"""Read which checks a run may pass, for the actions that validate."""
 
 from __future__ import annotations
 
@@ -8,8 +8,15 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.model.check_names import VARIABLE
-from ...module_utils.model.run import names_in
+from ...module_utils.model.run import flag, names_in
 from ...module_utils.model.text import listed_in
+
+RECOVERS = "survey_recovers"  # recover.yml sets this variable for its further runs
+
+
+def is_return(task_vars: Mapping[str, Any]) -> bool:
+    """Return whether the run works from a release's record, restores or recovers."""
+    return any(flag(task_vars, name) for name in ("survey_from_record", "survey_restore", RECOVERS))
 
 
 def skip_checks(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:

@@ -611,13 +611,6 @@ def test_every_rule_has_a_case() -> None:
     assert tried | DEFAULTS | elsewhere == set(RULES)
 
 
-def test_the_table_in_the_docs_matches_the_rules() -> None:
-    """After a change of the rules: the table that this wants is the one for the page."""
-    page = (PROJECT / "docs/lint.md").read_text(encoding="utf-8")
-    rows = [f"| `{name}` | {rule.level} | {rule.help} |" for name, rule in RULES.items()]
-    assert "\n".join(["| rule | severity | finds |", "|---|---|---|", *rows]) in page
-
-
 MANY = {
     "services": {f"web{number}": {"image": "nginx", "volumes": [f"v{number}:/data"]}
                  for number in range(3)},
@@ -703,6 +696,21 @@ def test_ignore_drops_an_error_and_force_downgrades_only_some(
 ) -> None:
     found = excused([Finding(Level.ERROR, "where", "what", "", rule)], ignore, force)
     assert [one.level for one in found] == levels
+
+
+PROTECTING = [name for name, rule in RULES.items() if rule.protects]
+
+
+@pytest.mark.parametrize("rule", PROTECTING)
+def test_force_skips_no_rule_that_protects_data_or_access(rule):
+    findings = [Finding(Level.ERROR, "where", "what", "", rule)]
+    assert judge(findings, {}, force=True) == findings
+
+
+@pytest.mark.parametrize("rule", PROTECTING)
+def test_a_rollback_passes_only_the_rules_about_what_a_release_would_newly_do(rule):
+    (finding,) = judge([Finding(Level.ERROR, "where", "what", "", rule)], {}, returns=True)
+    assert finding.level == (Level.WARNING if RULES[rule].spares_returns else Level.ERROR)
 
 
 def test_strict_turns_warnings_into_errors_and_leaves_notices() -> None:

@@ -178,13 +178,19 @@ PLANS = {
     ),
     "a login": ({"registries": ["docker.io"]}, {}, {}, {"registry_auth": True}),
     "a login everywhere": ({"registries": ["*"]}, {}, {}, {"registry_auth": True}),
+    "forced, with an error that the lint has kept": (
+        {"force": True},
+        {},
+        {"errors": ["bad"]},
+        {"deploys": False, "rejections": ["bad"]},
+    ),
     "forced": (
         {"force": True, "keep_images": True},
         {},
-        {"errors": ["bad"]},
+        {},
         {
             "deploys": True,
-            "lines": ["Plan for release 2 of the stack shop:", "web: changed", "bad"],
+            "lines": ["Plan for release 2 of the stack shop:", "web: changed"],
         },
     ),
 }
