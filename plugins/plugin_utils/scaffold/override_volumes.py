@@ -5,14 +5,31 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import yaml
 
+from ..applications.data import OVERRIDE
+from ..release.resolved_stack import ResolvedStack
 from .server_override import yaml_key
 from .stack_list import inserted
+
+
+def stack_files(stack: ResolvedStack) -> list[Path]:
+    """Return the stack's files in the order in which they are merged. A template has none."""
+    return [Path(os.path.abspath(Path(stack.folder, name))) for name in stack.files]
+
+
+def file_to_edit(stack: ResolvedStack) -> Path:
+    """Return the override file, or else the last stack file. Raises ValueError for a template."""
+    files = stack_files(stack)
+    if not files:
+        raise ValueError("the stack file is a template")
+    return next((file for file in files if file.name == OVERRIDE), files[-1])
 
 
 def with_volumes(text: str, mounts: Mapping[str, Mapping[str, str]]) -> str:
