@@ -456,7 +456,7 @@ class ActionModule(ActionBase):
         names = EdgeNames(context)
         try:
             if names.missing:
-                self._protect_certificates(names.downgrades(names.running_env))
+                self._protect("edge-certificates", names.downgrades(names.running_env))
                 names.check_given()
         except certificates.CertificateError as problem:
             remedy = "Give each certificate with its own key, and one for the host of every route."
